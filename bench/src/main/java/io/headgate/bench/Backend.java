@@ -8,8 +8,10 @@ import java.util.regex.Pattern;
 /**
  * What every subject forwards to: one nginx worker with files of 128 bytes, 64 KiB and 1 MiB, a page that answers with
  * the forwarding headers it got, and nginx's own counters.
+ *
+ * @param http2Port where it speaks HTTP/2 without TLS
  */
-record Backend(Server server, int port) implements AutoCloseable {
+record Backend(Server server, int port, int http2Port) implements AutoCloseable {
 
     static final String HEADERS_PATH = "/headers";
     private static final Pattern COUNTERS = Pattern.compile("handled requests\\s+(\\d+) \\d+ (\\d+)");
@@ -37,12 +39,15 @@ record Backend(Server server, int port) implements AutoCloseable {
         for (var body : Body.values()) {
             Files.writeString(files.resolve(body.fileName()), body.content());
         }
-        int port = Ports.free(1).getFirst();
+        var ports = Ports.free(2);
+        int port = ports.getFirst();
+        int http2Port = ports.getLast();
         var launch = Nginx.foreground(folder, connections + 1024, """
                   sendfile on;
                   open_file_cache max=16;
                   server {
                     %s
+                    listen 127.0.0.1:%d http2;
                     root %s;
                     location = /counters { stub_status; }
                     location = %s {
@@ -50,7 +55,7 @@ record Backend(Server server, int port) implements AutoCloseable {
                     }
                   }
                 """.formatted(
-                        Loopback.list(connections, port, "listen %s backlog=4096;", "\n    "), files, HEADERS_PATH));
+                Loopback.list(connections, port, "listen %s backlog=4096;", "\n    "), http2Port, files, HEADERS_PATH));
         var server = Server.start("backend", launch.onCore(core), folder.resolve("log"));
         try {
             server.awaitAnswer(port, Body.SMALL.path());
@@ -58,7 +63,7 @@ record Backend(Server server, int port) implements AutoCloseable {
             server.close();
             throw failure;
         }
-        return new Backend(server, port);
+        return new Backend(server, port, http2Port);
     }
 
     /** Reads them over a connection of its own. */
@@ -84,7 +89,9 @@ record Backend(Server server, int port) implements AutoCloseable {
         LARGE(64 * 1024, "65536"),
         MEBIBYTE(1024 * 1024, "1048576"),
         /** As small, where a subject counts the requests of each client. */
-        LIMITED(128, "limited");
+        LIMITED(128, "limited"),
+        /** As small, where a subject asks the backend by HTTP/2. */
+        BY_HTTP2(128, "by-http2");
 
         private static final String ALPHABET = "abcdefghijklmnopqrstuvwxyz";
 

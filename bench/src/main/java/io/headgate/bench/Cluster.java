@@ -7,19 +7,22 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Three members of a store on loopback, each a process. It can be stopped and started again with the data that it left.
  * Confined to one thread.
  */
 final class Cluster implements AutoCloseable {
-    private static final int MEMBERS = 3;
+    static final int MEMBERS = 3;
+
     private static final Duration READY_LIMIT = Duration.ofMinutes(5);
     /** A member without a leader may hold a read for seconds: ask the next one instead. */
     private static final Duration ATTEMPT_LIMIT = Duration.ofMillis(500);
 
     private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
     private static final int POLL_MILLIS = 5;
+    private static final String READ = "an answer to a linearizable read";
 
     private final StoreSubject subject;
     private final Path folder;
@@ -63,34 +66,48 @@ final class Cluster implements AutoCloseable {
      * @throws BenchFailure with the end of a member's log, when it ends or none has answered within five minutes
      */
     void awaitOne() throws IOException, InterruptedException {
-        await(members);
+        await(members, READ, Cluster::reads);
     }
 
-    /** The same for every member. */
+    /** The same until one takes a put. */
+    void awaitPut() throws IOException, InterruptedException {
+        await(members, "an answer to a put", Cluster::takesPut);
+    }
+
+    /** Waits until every member answers a linearizable read. */
     void awaitAll() throws IOException, InterruptedException {
         for (var member : members) {
-            await(List.of(member));
+            await(List.of(member), READ, Cluster::reads);
         }
     }
 
-    private void await(List<StoreSubject.Member> some) throws IOException, InterruptedException {
+    private void await(List<StoreSubject.Member> some, String expected, Predicate<StoreSubject.Member> gives)
+            throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + READY_LIMIT.toNanos();
         for (int turn = 0; ; turn++) {
             var member = some.get(turn % some.size());
-            if (reads(member)) {
+            if (gives.test(member)) {
                 return;
             }
             var server = servers.get(members.indexOf(member));
-            server.requireAlive("an answer to a linearizable read");
+            server.requireAlive(expected);
             if (deadlineNanos - System.nanoTime() <= 0) {
-                throw new BenchFailure(subject.name() + " " + member.name() + ": no answer to a linearizable read"
-                        + " (expected: one within " + READY_LIMIT.toSeconds() + " s)\n" + server.logTail());
+                throw new BenchFailure(subject.name() + " " + member.name() + ": nothing (expected: " + expected
+                        + " within " + READY_LIMIT.toSeconds() + " s)\n" + server.logTail());
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }
 
     private static boolean reads(StoreSubject.Member member) {
+        return answers(member, Etcd.RANGE, Etcd.get(KeySpace.key(0)));
+    }
+
+    private static boolean takesPut(StoreSubject.Member member) {
+        return answers(member, Etcd.PUT, Etcd.put(KeySpace.key(0), KeySpace.value(0)));
+    }
+
+    private static boolean answers(StoreSubject.Member member, String method, byte[] message) {
         int port = member.clientPort();
         try {
             if (Etcd.parseStatus(GrpcLoop.call(port, Etcd.STATUS, Etcd.status(), ATTEMPT_LIMIT))
@@ -98,7 +115,7 @@ final class Cluster implements AutoCloseable {
                     == 0) {
                 return false;
             }
-            GrpcLoop.call(port, Etcd.RANGE, Etcd.get(KeySpace.key(0)), ATTEMPT_LIMIT);
+            GrpcLoop.call(port, method, message, ATTEMPT_LIMIT);
             return true;
         } catch (IOException _) {
             return false;
@@ -155,6 +172,12 @@ final class Cluster implements AutoCloseable {
     void stop() {
         servers.forEach(Server::close);
         servers.clear();
+    }
+
+    /** Ends every member without a warning; their data stays as it is then. */
+    void kill() {
+        servers.forEach(Server::kill);
+        stop();
     }
 
     /** Ends every member and deletes their data. */

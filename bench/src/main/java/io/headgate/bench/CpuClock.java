@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -53,6 +54,8 @@ record CpuClock(Path proc, long nanosPerTick) {
      * @param roundingNanos how much the two before may be short of the truth together
      */
     record Sample(long schedulerNanos, long userNanos, long systemNanos, long machineNanos, long roundingNanos) {
+        /** Before they began. */
+        static final Sample NOTHING = new Sample(0, 0, 0, 0, 0);
 
         /** What was spent from this sample to a {@code later} one of the same processes. */
         CpuTime until(Sample later) {
@@ -77,12 +80,23 @@ record CpuClock(Path proc, long nanosPerTick) {
                 var fields = statFields(stat);
                 user += Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[CHILDREN_USER_TICKS]);
                 system += Long.parseLong(fields[SYSTEM_TICKS]) + Long.parseLong(fields[CHILDREN_SYSTEM_TICKS]);
-                scheduler += schedulerNanos(folder.resolve("task"));
+                scheduler += schedulerNanos(folder.resolve("task"), _ -> true);
             }
         }
         long rounding = 2 * nanosPerTick * pids.size();
         return new Sample(
                 scheduler, user * nanosPerTick, system * nanosPerTick, machineTicks() * nanosPerTick, rounding);
+    }
+
+    /** What those threads of processes have spent that live and have such a name, of which Linux keeps 15 characters. */
+    long threadNanos(Collection<Long> pids, Predicate<String> names) throws IOException {
+        long nanos = 0;
+        for (long pid : pids) {
+            nanos += schedulerNanos(
+                    proc.resolve(Long.toString(pid)).resolve("task"),
+                    thread -> names.test(line(thread.resolve("comm")).strip()));
+        }
+        return nanos;
     }
 
     /** What the children that a process has waited for have spent, and theirs, in whole ticks. */
@@ -110,9 +124,9 @@ record CpuClock(Path proc, long nanosPerTick) {
         return line.substring(line.lastIndexOf(')') + 2).split(" ", -1);
     }
 
-    private static long schedulerNanos(Path tasks) throws IOException {
+    private static long schedulerNanos(Path tasks, Predicate<Path> counted) throws IOException {
         try (var threads = Files.list(tasks)) {
-            return threads.mapToLong(CpuClock::threadNanos).sum();
+            return threads.filter(counted).mapToLong(CpuClock::nanosOf).sum();
         } catch (NoSuchFileException _) {
             return 0;
         } catch (UncheckedIOException failure) {
@@ -120,10 +134,14 @@ record CpuClock(Path proc, long nanosPerTick) {
         }
     }
 
-    private static long threadNanos(Path thread) {
+    private static long nanosOf(Path thread) {
+        var line = line(thread.resolve("schedstat"));
+        return line.isEmpty() ? 0 : Long.parseLong(line.substring(0, line.indexOf(' ')));
+    }
+
+    private static String line(Path ofThread) {
         try {
-            var line = Kernel.ofProcess(thread.resolve("schedstat"));
-            return line.isEmpty() ? 0 : Long.parseLong(line.substring(0, line.indexOf(' ')));
+            return Kernel.ofProcess(ofThread);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

@@ -45,6 +45,7 @@ record Direct() implements Subject {
                 site.backendPort(),
                 site.tlsPort(),
                 site.backendPort(),
+                site.backendHttp2Port(),
                 site.certificate(),
                 site.connections());
     }

@@ -46,17 +46,23 @@ record Haproxy() implements Subject {
                   acl limited path %s
                   http-request track-sc0 src if limited
                   http-request deny deny_status 429 if limited { sc_http_req_rate(0) gt 1000000 }
+                  use_backend back2 if { path %s }
                   default_backend back
                 backend back
                   http-reuse always
                   server one 127.0.0.1:%d
+                backend back2
+                  http-reuse always
+                  server one 127.0.0.1:%d proto h2
                 """.formatted(
                         site.connections(),
                         site.httpPort(),
                         site.tlsPort(),
                         site.certificate().both(),
                         Backend.Body.LIMITED.path(),
-                        site.backendPort()));
+                        Backend.Body.BY_HTTP2.path(),
+                        site.backendPort(),
+                        site.backendHttp2Port()));
         return Launch.of("haproxy", "-db", "-f", file.toString());
     }
 

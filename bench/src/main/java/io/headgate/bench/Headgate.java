@@ -73,26 +73,33 @@ record Headgate(String name, Path root, String arguments) implements Subject {
                   web: { bind: "127.0.0.1:%d", protocol: http }
                   tls: { bind: "127.0.0.1:%d", protocol: https, certificates: [{ cert: %s, key: %s }] }
                 %s
-                pools: { b: { policy: round-robin, endpoints: ["127.0.0.1:%d"] } }
+                pools:
+                  b: { policy: round-robin, endpoints: ["127.0.0.1:%d"] }
+                  b2: { policy: round-robin, protocol: http2, endpoints: ["127.0.0.1:%d"] }
                 """.formatted(
                         site.httpPort(),
                         site.tlsPort(),
                         site.certificate().chain(),
                         site.certificate().key(),
                         routes(),
-                        site.backendPort()));
+                        site.backendPort(),
+                        site.backendHttp2Port()));
         return launch(file);
     }
 
     private String routes() {
-        return knowsLimits() ? """
-                limits: { clients: { rate: 1000000/s, burst: 1000000 } }
+        return """
+                %s
                 hosts:
                   "*":
                     routes:
-                      - { match: { path: { exact: %s } }, pool: b, limits: [clients] }
-                      - { match: { path: / }, pool: b }""".formatted(Backend.Body.LIMITED.path()) : """
-                hosts: { "*": { routes: [ { match: { path: / }, pool: b } ] } }""";
+                      - { match: { path: { exact: %s } }, pool: b%s }
+                      - { match: { path: { exact: %s } }, pool: b2 }
+                      - { match: { path: / }, pool: b }""".formatted(
+                        knowsLimits() ? "limits: { clients: { rate: 1000000/s, burst: 1000000 } }" : "",
+                        Backend.Body.LIMITED.path(),
+                        knowsLimits() ? ", limits: [clients]" : "",
+                        Backend.Body.BY_HTTP2.path());
     }
 
     /** Another checkout may be an older one, which would refuse them. */

@@ -100,7 +100,8 @@ final class MillionKeys {
         Progress.say(String.format(Locale.ROOT, "%s %s start %d: %.0f ms", TITLE, name, round, millis));
     }
 
-    private static void requireAll(Cluster cluster, int size) throws IOException {
+    /** @throws BenchFailure unless so many keys are there */
+    static void requireAll(Cluster cluster, int size) throws IOException {
         long count = cluster.count().count();
         if (count != size) {
             throw new BenchFailure(

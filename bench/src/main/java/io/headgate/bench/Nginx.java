@@ -62,6 +62,11 @@ record Nginx() implements Subject {
     }
 
     @Override
+    public boolean serves(Row row) {
+        return row.body() != Backend.Body.BY_HTTP2;
+    }
+
+    @Override
     public int warmUpSeconds() {
         return 3;
     }

@@ -20,7 +20,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * HTTP/1.1 requests at a rate that no answer slows down, as clients that know nothing of one another send them. Each
- * counts from when it was due, whether a connection was free then or not. Confined to one thread.
+ * counts from when it was due, whether a connection was free then or not. Without a rate, a request is due whenever
+ * a connection is free. Confined to one thread.
  */
 final class PacedLoad implements LoadSession {
     private static final long ANSWER_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -35,7 +36,7 @@ final class PacedLoad implements LoadSession {
     private final List<Connection> connections = new ArrayList<>();
     private final Queue<Connection> idle = new ArrayDeque<>();
     private final ByteBuffer request;
-    private final Pace.Fixed pace;
+    private final Pace pace;
     private final SplittableRandom random;
     private final Latencies latencies = new Latencies();
     private long completed;
@@ -43,7 +44,7 @@ final class PacedLoad implements LoadSession {
     private long takenFromNanos;
     private long errors;
 
-    private PacedLoad(Selector selector, ByteBuffer request, Pace.Fixed pace, long seed) {
+    private PacedLoad(Selector selector, ByteBuffer request, Pace pace, long seed) {
         this.selector = selector;
         this.request = request;
         this.pace = pace;
@@ -60,7 +61,7 @@ final class PacedLoad implements LoadSession {
     }
 
     /** Connects; each connection has had an answer then. */
-    static PacedLoad open(URI url, int connections, Pace.Fixed pace, long seed) throws IOException {
+    static PacedLoad open(URI url, int connections, Pace pace, long seed) throws IOException {
         var request = ByteBuffer.wrap(("GET " + url.getPath() + " HTTP/1.1\r\nHost: " + url.getAuthority() + "\r\n\r\n")
                 .getBytes(StandardCharsets.US_ASCII));
         var load = new PacedLoad(Selector.open(), request, pace, seed);
@@ -94,12 +95,12 @@ final class PacedLoad implements LoadSession {
         long begin = System.nanoTime();
         long end = begin + durationNanos;
         takenFromNanos = begin + BEGINNING_NANOS;
-        long due = begin + gapNanos();
+        long due = next(begin);
         while (true) {
             long now = System.nanoTime();
-            while (due - now <= 0 && due - end < 0 && !idle.isEmpty()) {
+            while (due - System.nanoTime() <= 0 && due - end < 0 && !idle.isEmpty()) {
                 send(due);
-                due += gapNanos();
+                due = next(due);
             }
             if ((due - end >= 0 && inFlight == 0) || now - end > ANSWER_LIMIT_NANOS) {
                 break;
@@ -109,7 +110,7 @@ final class PacedLoad implements LoadSession {
             }
         }
         errors += inFlight;
-        for (; due - end < 0; due += gapNanos()) {
+        for (; due - end < 0; due = next(due)) {
             errors++;
         }
         return new LoadResult(
@@ -120,9 +121,12 @@ final class PacedLoad implements LoadSession {
                 latencies.quantileMicros(0.99));
     }
 
-    /** Until the next request is due: many clients by themselves make a Poisson process. */
-    private long gapNanos() {
-        return (long) (-Math.log(1 - random.nextDouble()) * pace.periodNanos());
+    /** When the request after one is due: many clients by themselves make a Poisson process. */
+    private long next(long dueNanos) {
+        return switch (pace) {
+            case Pace.Fixed fixed -> dueNanos + (long) (-Math.log(1 - random.nextDouble()) * fixed.periodNanos());
+            case Pace.Closed _ -> System.nanoTime();
+        };
     }
 
     private void send(long dueNanos) throws IOException {

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * core.
  *
  * @param percent of what the slowest subject can take
- * @param perSecond 0: not known yet
+ * @param perSecond 0: as many as are answered, which tells what a subject can take from this load
  */
 record PacedRequests(int connections, int percent, int perSecond) implements LoadTool {
 
@@ -37,10 +37,11 @@ record PacedRequests(int connections, int percent, int perSecond) implements Loa
 
     /** The load as a program of its own: URL, connections, requests a second, seconds. */
     public static void main(String... arguments) throws IOException {
+        int perSecond = Integer.parseInt(arguments[2]);
         try (var load = PacedLoad.open(
                 URI.create(arguments[0]),
                 Integer.parseInt(arguments[1]),
-                new Pace.Fixed(Integer.parseInt(arguments[2])),
+                perSecond == 0 ? new Pace.Closed() : new Pace.Fixed(perSecond),
                 /* seed= */ 1)) {
             JavaLoad.print(load.run(TimeUnit.SECONDS.toNanos(Integer.parseInt(arguments[3]))));
         }

@@ -103,7 +103,7 @@ final class ProxyComparison {
         @Override
         public Measurement measure(int number, int seconds) throws IOException, InterruptedException {
             if (number == 0) {
-                var warmUp = round.measure(running, row.warmUp(), number, seconds);
+                var warmUp = round.measure(running, row, number, seconds);
                 most.put(running.subject().name(), warmUp.load().requestsPerSecond());
                 return warmUp;
             }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
+import java.util.function.ToDoubleFunction;
 
 /**
  * A comparison as a table: one line for each row and subject that was measured, medians over the rounds that are
@@ -33,6 +34,7 @@ record Report(String operation, List<String> rows, List<? extends Contender> sub
                 "per second",
                 "p50 µs",
                 "p99 µs",
+                "to best peer",
                 "RSS MiB",
                 "void");
         var lines = new ArrayList<List<String>>();
@@ -55,31 +57,34 @@ record Report(String operation, List<String> rows, List<? extends Contender> sub
     private List<String> line(String row, String subject, Figures figures) {
         var voided = Long.toString(figures.voided());
         if (figures.isEmpty()) {
-            return List.of(row, subject, NONE, NONE, NONE, NONE, NONE, NONE, NONE, NONE, voided);
+            return List.of(row, subject, NONE, NONE, NONE, NONE, NONE, NONE, NONE, NONE, NONE, voided);
         }
         var cpu = figures.spread(Measurement::cpuMicros);
-        var bestPeer = bestPeerMicros(row);
+        var slowest = figures.spread(each -> each.load().p99Micros());
         return List.of(
                 row,
                 subject,
                 cpu.text(/* decimals= */ 1),
-                bestPeer.isPresent() ? format("%.2f", cpu.median() / bestPeer.getAsDouble()) : NONE,
+                toBestPeer(row, cpu.median(), Measurement::cpuMicros),
                 format("%.0f%%", 100 * figures.median(each -> each.cpu().userShare())),
                 format("%.1f", figures.median(Measurement::machineMicros)),
                 format("%.0f", figures.median(each -> each.load().requestsPerSecond())),
                 format("%.0f", figures.median(each -> each.load().p50Micros())),
-                format("%.0f", figures.median(each -> each.load().p99Micros())),
+                slowest.text(/* decimals= */ 0),
+                toBestPeer(row, slowest.median(), each -> each.load().p99Micros()),
                 format("%.1f", figures.median(Measurement::residentBytes) / MEBIBYTE),
                 voided);
     }
 
-    private OptionalDouble bestPeerMicros(String row) {
-        return subjects.stream()
+    /** @param figure of which less is better */
+    private String toBestPeer(String row, double median, ToDoubleFunction<Measurement> figure) {
+        OptionalDouble best = subjects.stream()
                 .filter(Contender::isPeer)
                 .map(subject -> Figures.of(row, subject.name(), measurements))
                 .filter(figures -> !figures.isEmpty())
-                .mapToDouble(figures -> figures.median(Measurement::cpuMicros))
+                .mapToDouble(figures -> figures.median(figure))
                 .min();
+        return best.isPresent() ? format("%.2f", median / best.getAsDouble()) : NONE;
     }
 
     private static String format(String format, double value) {

@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 /** What a thousand requests cost where there is so much of something else; they come one after the other. */
 record RequestTrial(SizeRow row, List<Integer> sizes, Growing growing) implements SizeTrial {
     private static final int REQUESTS = 1_000;
+    private static final int WARM_UP_REQUESTS = 30_000;
     private static final int WITHOUT_COUNT = 1;
 
     /** What there is more and more of. */
@@ -19,7 +20,9 @@ record RequestTrial(SizeRow row, List<Integer> sizes, Growing growing) implement
         ENDPOINTS,
         CONNECTIONS,
         LISTENERS,
-        OCTETS
+        OCTETS,
+        /** As {@link #OCTETS}, and each request is logged. */
+        LOGGED_OCTETS
     }
 
     static List<SizeTrial> all() {
@@ -35,7 +38,7 @@ record RequestTrial(SizeRow row, List<Integer> sizes, Growing growing) implement
                 new RequestTrial(
                         SizeRow.of(
                                 "request-endpoints", "endpoints of a pool, 1,000 requests", Work.CONSTANT, Work.LINEAR),
-                        List.of(1, 10, 100, 1_000),
+                        List.of(1, 10, 1_000, 10_000),
                         Growing.ENDPOINTS),
                 new RequestTrial(
                         SizeRow.of(
@@ -56,7 +59,11 @@ record RequestTrial(SizeRow row, List<Integer> sizes, Growing growing) implement
                 new RequestTrial(
                         SizeRow.linear("request-octets", "octets in a request's head, 1,000 requests"),
                         List.of(1, 200, 2_000, 8_000),
-                        Growing.OCTETS));
+                        Growing.OCTETS),
+                new RequestTrial(
+                        SizeRow.linear("request-logged", "the same with an access log"),
+                        List.of(1, 200, 2_000, 8_000),
+                        Growing.LOGGED_OCTETS));
     }
 
     @Override
@@ -66,10 +73,10 @@ record RequestTrial(SizeRow row, List<Integer> sizes, Growing growing) implement
 
     @Override
     public List<SizeCost> measure(int size, SizeBench bench) throws IOException, InterruptedException {
-        try (var endpoints = LocalEndpoints.open(countOf(Growing.ENDPOINTS, size), LocalEndpoints::answer)) {
+        try (var endpoints = ManyEndpoints.start(bench.newFolder(), countOf(Growing.ENDPOINTS, size))) {
             var listeners = Ports.free(countOf(Growing.LISTENERS, size));
             var file = Files.writeString(
-                    bench.newFolder().resolve("front.yaml"), configuration(size, listeners, endpoints.ports()));
+                    bench.newFolder().resolve("front.yaml"), configuration(size, listeners, endpoints.addresses()));
             try (var node = bench.start("run", file.toString())) {
                 node.awaitAnswer(listeners.getFirst());
                 var open = new ArrayList<PlainConnection>();
@@ -91,7 +98,7 @@ record RequestTrial(SizeRow row, List<Integer> sizes, Growing growing) implement
         return growing == what ? size : WITHOUT_COUNT;
     }
 
-    private String configuration(int size, List<Integer> listeners, List<Integer> endpoints) {
+    private String configuration(int size, List<Integer> listeners, List<String> endpoints) {
         var routes = IntStream.range(1, countOf(Growing.ROUTES, size))
                 .mapToObj(route -> "      - { match: { path: { prefix: /" + route + " } }, pool: p }\n")
                 .collect(Collectors.joining());
@@ -101,29 +108,36 @@ record RequestTrial(SizeRow row, List<Integer> sizes, Growing growing) implement
                   "*":
                     routes:
                 %s      - { pool: p }
-                pools: { p: { endpoints: [%s] } }
+                pools: { p: { policy: round-robin, endpoints: [%s] } }
+                %s
                 """.formatted(
-                listeners.stream()
-                        .map(port -> "  web-" + port + ": { bind: \"127.0.0.1:" + port
-                                + "\", limits: { connections: 20000, head: 16KiB, request-line: 16KiB } }\n")
-                        .collect(Collectors.joining()),
-                routes,
-                endpoints.stream().map(port -> "\"127.0.0.1:" + port + "\"").collect(Collectors.joining(", ")));
+                        listeners.stream()
+                                .map(port -> "  web-" + port + ": { bind: \"127.0.0.1:" + port
+                                        + "\", limits: { connections: 20000, head: 16KiB, request-line: 16KiB } }\n")
+                                .collect(Collectors.joining()),
+                        routes,
+                        endpoints.stream().map(address -> '"' + address + '"').collect(Collectors.joining(", ")),
+                        growing == Growing.LOGGED_OCTETS ? "access-log: { path: access.log }" : "");
     }
 
     private double secondsEach(SizedServer node, List<PlainConnection> open, int size)
             throws IOException, InterruptedException {
         var path = switch (growing) {
             case ROUTES -> "/" + Math.max(1, size - 1) + "/";
-            case OCTETS -> "/?" + "a".repeat(size);
+            case OCTETS, LOGGED_OCTETS -> "/?" + "a".repeat(size);
             case ENDPOINTS, CONNECTIONS, LISTENERS -> "/";
         };
         var asked = new int[1];
-        return node.secondsEach(() -> {
+        SizedServer.Call request = () -> {
             int status = open.get(asked[0]++ % open.size()).get(path).status();
             if (status != 200) {
                 throw new BenchFailure(row.title() + " " + size + ": " + status + " (expected: 200)");
             }
-        });
+        };
+        // Until there is a connection to each endpoint, and java has compiled what is done.
+        while (asked[0] < WARM_UP_REQUESTS) {
+            request.make();
+        }
+        return node.secondsEach(request);
     }
 }

@@ -16,11 +16,13 @@ record Row(String title, Backend.Body body, Transport transport, LoadTool tool) 
     static final List<Row> LAYER_7 = List.of(
             new Row("http1-128", Backend.Body.SMALL, Transport.PLAIN, new Wrk(64)),
             new Row("http1-128-50%", Backend.Body.SMALL, Transport.PLAIN, new PacedRequests(256, 50, 0)),
+            new Row("http1-128-80%", Backend.Body.SMALL, Transport.PLAIN, new PacedRequests(256, 80, 0)),
             new Row("http1-64k", Backend.Body.LARGE, Transport.PLAIN, new Wrk(64)),
             new Row("tls-128", Backend.Body.SMALL, Transport.TLS, new Wrk(64)),
             new Row("tls-64k", Backend.Body.LARGE, Transport.TLS, new Wrk(64)),
             new Row("h2-128", Backend.Body.SMALL, Transport.TLS, new H2Streams(16, 10)),
             new Row("h2-64k", Backend.Body.LARGE, Transport.TLS, new H2Streams(16, 10)),
+            new Row("h2-endpoints", Backend.Body.BY_HTTP2, Transport.PLAIN, new Wrk(64)),
             new Row("http1-128-limited", Backend.Body.LIMITED, Transport.PLAIN, new Wrk(64)),
             new Row("http1-128-serial", Backend.Body.SMALL, Transport.PLAIN, new Wrk(1)),
             new Row("tls-handshake", Backend.Body.SMALL, Transport.TLS, new NewTlsConnections(500)));
@@ -39,11 +41,6 @@ record Row(String title, Backend.Body body, Transport transport, LoadTool tool) 
         TLS,
         /** UDP, on the same port as {@link #PLAIN}, in front of the backend's port. */
         DATAGRAMS
-    }
-
-    /** The load that warms up for this one: as much as a subject can take, which says what it can. */
-    Row warmUp() {
-        return tool instanceof PacedRequests ? new Row(title, body, transport, new Wrk(64)) : this;
     }
 
     /** @param mostPerSecond what the slowest subject can take */

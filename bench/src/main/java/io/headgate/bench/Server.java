@@ -17,7 +17,8 @@ import java.util.function.BooleanSupplier;
  * children, by process and never by name; a shutdown hook does the same when the benchmark is interrupted.
  */
 final class Server implements AutoCloseable {
-    private static final Duration START_LIMIT = Duration.ofSeconds(60);
+    static final Duration START_LIMIT = Duration.ofSeconds(60);
+
     private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
     private static final int LOG_TAIL_CHARACTERS = 4_000;
     private static final int LOOK_MILLIS = 10;
@@ -140,6 +141,11 @@ final class Server implements AutoCloseable {
     String logTail() throws IOException {
         var text = Files.readString(log);
         return text.substring(Math.max(0, text.length() - LOG_TAIL_CHARACTERS));
+    }
+
+    /** Ends it without a warning. It is still to be closed. */
+    void kill() {
+        process.destroyForcibly();
     }
 
     @Override

@@ -9,6 +9,14 @@ import java.nio.file.Path;
  * @param httpPort loopback port of the plain listener
  * @param tlsPort loopback port of the TLS listener
  * @param backendPort loopback port to forward to
+ * @param backendHttp2Port the same for HTTP/2 without TLS
  * @param connections client connections it has to be able to hold
  */
-record Site(Path folder, int httpPort, int tlsPort, int backendPort, Certificate certificate, int connections) {}
+record Site(
+        Path folder,
+        int httpPort,
+        int tlsPort,
+        int backendPort,
+        int backendHttp2Port,
+        Certificate certificate,
+        int connections) {}

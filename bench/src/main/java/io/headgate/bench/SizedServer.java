@@ -42,8 +42,7 @@ record SizedServer(Server server, CpuClock clock) implements AutoCloseable {
 
     /** What it has taken since it was started. */
     SizeCost sinceStart() throws IOException {
-        var nothing = new CpuClock.Sample(0, 0, 0, 0, 0);
-        return SizeCost.of(seconds(nothing), residentMebibytes());
+        return SizeCost.of(seconds(CpuClock.Sample.NOTHING), residentMebibytes());
     }
 
     /** Seconds on the CPU that it spends meanwhile. */

@@ -88,6 +88,7 @@ public final class Sizes {
     }
 
     private boolean run() throws IOException, InterruptedException {
+        Prerequisites.require(Set.of("nginx"));
         var headgate = new Headgate("headgate", Output.root(), arguments.text("headgate-args", ""));
         var versions = Contender.versions(List.of(headgate));
         var parent = Path.of(

@@ -19,6 +19,9 @@ public final class Store {
     private static final int KEYS = 10_000;
     private static final int MANY_KEYS = 1_000_000;
 
+    /** Rows that are no load on a cluster that runs. */
+    private static final List<String> OWN_TABLES = List.of(Restarts.TITLE, MillionKeys.TITLE);
+
     private final Arguments arguments;
     private final int rounds;
     private final int seconds;
@@ -44,7 +47,7 @@ public final class Store {
     }
 
     private static List<String> titles(Arguments arguments) {
-        var all = Stream.concat(StoreRow.ALL.stream().map(StoreRow::title), Stream.of(MillionKeys.TITLE))
+        var all = Stream.concat(StoreRow.ALL.stream().map(StoreRow::title), OWN_TABLES.stream())
                 .toList();
         return arguments.rows(all, title -> title);
     }
@@ -58,10 +61,13 @@ public final class Store {
             DiskProbe.requireDisk(folder.path());
             var disk = new DiskProbe(folder.path());
             var many = new MillionKeys(folder.path(), manyKeys);
+            var restarts = new Restarts(folder.path(), KEYS);
             for (var title : titles) {
                 try {
                     if (title.equals(MillionKeys.TITLE)) {
                         many.run(subjects, rounds);
+                    } else if (title.equals(Restarts.TITLE)) {
+                        restarts.run(subjects, rounds);
                     } else {
                         measure(StoreRow.titled(title), folder.path(), disk);
                     }
@@ -75,7 +81,7 @@ public final class Store {
                                     .orElse(""));
                 }
             }
-            report(versions, disk, many);
+            report(versions, disk, restarts, many);
         }
         return failures.isEmpty() && measurements.stream().allMatch(Measurement::isFigure);
     }
@@ -135,10 +141,8 @@ public final class Store {
                 measurement.isFigure() ? "" : ", void: " + measurement.problems()));
     }
 
-    private void report(List<String> versions, DiskProbe disk, MillionKeys many) throws IOException {
-        var rows = titles.stream()
-                .filter(title -> !title.equals(MillionKeys.TITLE))
-                .toList();
+    private void report(List<String> versions, DiskProbe disk, Restarts restarts, MillionKeys many) throws IOException {
+        var rows = titles.stream().filter(title -> !OWN_TABLES.contains(title)).toList();
         var tables = new ArrayList<Table>();
         if (!rows.isEmpty()) {
             tables.add(new StoreReport(rows, subjects, measurements).table());
@@ -148,6 +152,10 @@ public final class Store {
             measurements.stream().map(Measurement::csv).forEach(csv::add);
             Output.writeCsv("store", arguments, csv);
             Output.writeCsv("store-disk", arguments, prepend("row,p50_us,p99_us", disk.csv()));
+        }
+        if (titles.contains(Restarts.TITLE)) {
+            tables.add(restarts.table());
+            Output.writeCsv("store-restart", arguments, restarts.csv());
         }
         if (titles.contains(MillionKeys.TITLE)) {
             tables.add(many.table());

@@ -109,7 +109,7 @@ final class Workbench implements AutoCloseable {
         started++;
         var own = Files.createDirectory(folder.resolve(name + "-" + started));
         List<Integer> ports = Ports.free(2);
-        return new Site(own, ports.get(0), ports.get(1), backend.port(), certificate, connections);
+        return new Site(own, ports.get(0), ports.get(1), backend.port(), backend.http2Port(), certificate, connections);
     }
 
     /** Starts a subject on its core and waits for its first answer. */

@@ -78,6 +78,16 @@ final class PacedLoadTest {
     }
 
     @Test
+    void withoutARateEachConnectionAsksAgainWhenItHasItsAnswer() throws IOException {
+        try (var load = PacedLoad.open(url("/right"), CONNECTIONS, new Pace.Closed(), /* seed= */ 1)) {
+            var result = load.run(LONG_NANOS);
+
+            assertThat(result.errors()).isZero();
+            assertThat(result.completed()).isEqualTo(asked.get() - CONNECTIONS).isGreaterThan(CONNECTIONS);
+        }
+    }
+
+    @Test
     void whatIsNotAnsweredIsAnErrorAndSoIsWhatNoConnectionWasFreeFor() throws IOException {
         try (var load = PacedLoad.open(url("/silent"), CONNECTIONS, new Pace.Fixed(500), /* seed= */ 1)) {
             var result = load.run(SHORT_NANOS);

@@ -34,6 +34,14 @@ final class ReportTest {
     }
 
     @Test
+    void theSlowestAnswersAreHeldAgainstThePeerThatIsBestAtThem() {
+        var report = report(measurement(HEADGATE, 1, 10), measurement(HAPROXY, 1, 20), measurement(NGINX, 1, 40));
+        assertThat(report.table().rows())
+                .extracting(line -> line.get(1) + " " + line.get(8) + " " + line.get(9))
+                .containsExactly("headgate 100 [100..100] 4.00", "haproxy 50 [50..50] 2.00", "nginx 25 [25..25] 1.00");
+    }
+
+    @Test
     void aSubjectWithoutAFigureHasDashes() {
         var report = report(measurement(HEADGATE, 1, 10), measurement(HAPROXY, 1, 20, "5 errors"));
         assertThat(report.table().rows().get(1))
@@ -68,7 +76,7 @@ final class ReportTest {
     }
 
     private static Measurement measurement(Subject subject, int round, long micros, String... problems) {
-        var load = new LoadResult(1_000, problems.length, 100, 5, 9);
+        var load = new LoadResult(1_000, problems.length, 100, 5, 1_000.0 / micros);
         return new Measurement(
                 ROW.title(),
                 subject.name(),
