@@ -109,7 +109,7 @@ final class NodeTables implements AutoCloseable {
                     store,
                     () -> Stream.concat(all().stream(), described.stream()).toList(),
                     PostgresCatalog.functions(),
-                    SqlEnvironment.real(ThreadOrder::comeLast));
+                    SqlEnvironment.real(new ClientsFirst()));
             engine = made;
         }
         return made;

@@ -52,10 +52,22 @@ final class ThreadOrder {
         return each(LOOPS, ShortSlices::give);
     }
 
+    /** Whether a thread of that name is an event loop that serves clients. */
+    static boolean isLoop(String name) {
+        return LOOPS.matcher(name).lookingAt();
+    }
+
     /** Has the caller's thread come last; if that is a virtual one, so do all that its processor's thread runs. */
     static void comeLast() {
         if (IS_LINUX) {
             Last.come(0);
+        }
+    }
+
+    /** Lets another thread of the system have the processor, which {@link Thread#yield} of a virtual one does not. */
+    static void giveWay() {
+        if (IS_LINUX) {
+            Last.giveWay();
         }
     }
 
@@ -87,6 +99,15 @@ final class ThreadOrder {
         private static final int PRIO_PROCESS = 0;
         private static final MethodHandle SET_PRIORITY =
                 SystemFunctions.find("setpriority", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT);
+        private static final MethodHandle YIELD = SystemFunctions.find("sched_yield");
+
+        static void giveWay() {
+            try {
+                int _ = (int) YIELD.invokeExact();
+            } catch (Throwable e) {
+                throw new IllegalStateException("sched_yield", e);
+            }
+        }
 
         /** @param thread 0: the caller's */
         static boolean come(int thread) {

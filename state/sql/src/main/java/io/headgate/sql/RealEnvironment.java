@@ -5,7 +5,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
 /** That of this program: see {@link SqlEnvironment#real}. */
-record RealEnvironment(Runnable resumed) implements SqlEnvironment {
+record RealEnvironment(Precedence precedence) implements SqlEnvironment {
     @Override
     public long nanoTime() {
         return System.nanoTime();
@@ -24,7 +24,6 @@ record RealEnvironment(Runnable resumed) implements SqlEnvironment {
     @Override
     public void pause(long nanos) {
         LockSupport.parkNanos(nanos);
-        resumed.run();
     }
 
     @Override

@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Scan {
     private static final int FIRST_BATCH = 16;
-    private static final int LARGEST_BATCH = 4_096;
+
+    /** Nobody rests or gives way while a batch is read. */
+    private static final int LARGEST_BATCH = 1_024;
 
     /** Keys between two looks at whether to go on; a power of two. */
     private static final int CHECKED = 256;

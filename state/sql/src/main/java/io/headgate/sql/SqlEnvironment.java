@@ -8,16 +8,11 @@ import java.util.random.RandomGenerator;
  */
 public interface SqlEnvironment {
     /** That of this program. */
-    SqlEnvironment REAL = real(() -> {});
+    SqlEnvironment REAL = real(Precedence.NONE);
 
-    /**
-     * That of this program.
-     *
-     * @param resumed run by a thread whose statement computes for long, whenever it goes on after a rest; a virtual one
-     *     may be on another processor's thread by then
-     */
-    static SqlEnvironment real(Runnable resumed) {
-        return new RealEnvironment(resumed);
+    /** That of a program with work that goes before statements. */
+    static SqlEnvironment real(Precedence precedence) {
+        return new RealEnvironment(precedence);
     }
 
     /** A monotonic clock, from an origin that means nothing. */
@@ -31,6 +26,11 @@ public interface SqlEnvironment {
 
     /** Waits for about so long, or less if the thread is interrupted. */
     void pause(long nanos);
+
+    /** What goes before statements. */
+    default Precedence precedence() {
+        return Precedence.NONE;
+    }
 
     /** A thread, not started, for what is done beside the sessions. */
     Thread background(String name, Runnable task);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
-import java.util.ArrayList;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
@@ -14,8 +13,43 @@ class TurnsTest {
     private static final long STEP_NANOS = 50_000;
 
     /** Time passes when somebody computes or rests. */
-    private static final class Clock implements SqlEnvironment {
+    private static final class Clock implements SqlEnvironment, Precedence {
+        /** Processors that other work keeps busy. */
+        private final double others;
+
         private long now = 1;
+
+        /** How long others keep the processor once they have it. */
+        private long keptNanos;
+
+        private int waysGiven;
+        private int rests;
+        private int cameLast;
+
+        Clock(double others) {
+            this.others = others;
+        }
+
+        @Override
+        public Precedence precedence() {
+            return this;
+        }
+
+        @Override
+        public long usedNanos() {
+            return (long) (now * others);
+        }
+
+        @Override
+        public void comeLast() {
+            cameLast++;
+        }
+
+        @Override
+        public void giveWay() {
+            waysGiven++;
+            now += keptNanos;
+        }
 
         @Override
         public long nanoTime() {
@@ -24,6 +58,7 @@ class TurnsTest {
 
         @Override
         public void pause(long nanos) {
+            rests++;
             now += nanos;
         }
 
@@ -43,36 +78,54 @@ class TurnsTest {
         }
     }
 
-    @Test
-    void whoeverGoesOnAfterARestSaysSo() {
-        var threads = new ArrayList<Thread>();
-        var turns =
-                new Turns(SqlEnvironment.real(() -> threads.add(Thread.currentThread())), /* processors= */ 1, () -> 0);
-        turns.rest(turns.begin() - 1_000_000);
-
-        assertThat(threads).containsExactly(Thread.currentThread());
-    }
-
-    /** @param others processors that other work keeps busy */
-    private static double share(int processors, double others) {
-        var clock = new Clock();
-        long[] computed = {0};
-        var turns = new Turns(clock, processors, () -> computed[0] + (long) (clock.now * others));
+    /** Computes for ten seconds, and gives the part of them that it had. */
+    private static double share(Clock clock, int processors) {
+        long computed = 0;
+        var turns = new Turns(clock, processors);
         long since = turns.begin();
-        while (clock.now < 3_000_000_000L) {
+        while (clock.now < 10_000_000_000L) {
             clock.now += STEP_NANOS;
-            computed[0] += STEP_NANOS;
+            computed += STEP_NANOS;
             since = turns.rest(since);
         }
-        return (double) computed[0] / clock.now;
+        return (double) computed / clock.now;
     }
 
     @HegelTest
-    void aStatementHasAQuarterOfTheProcessorsAndHalfOfThatBesideOtherWork(TestCase tc) {
+    void aStatementHasAQuarterOfTheProcessorsAndAQuarterOfThatBesideOtherWork(TestCase tc) {
         int processors = tc.draw(integers(1, 7), "processors");
         double quarter = Math.min(1, processors / 4.0);
 
-        assertThat(share(processors, 0)).isBetween(0.95 * quarter, 1.05 * quarter);
-        assertThat(share(processors, processors / 2.0)).isBetween(0.45 * quarter, 0.55 * quarter);
+        assertThat(share(new Clock(/* others= */ 0), processors)).isBetween(0.95 * quarter, 1.05 * quarter);
+        assertThat(share(new Clock(processors / 2.0), processors)).isBetween(0.23 * quarter, 0.27 * quarter);
+    }
+
+    @Test
+    void whoeverGoesOnAfterARestComesLast() {
+        var clock = new Clock(/* others= */ 0);
+        share(clock, /* processors= */ 2);
+
+        assertThat(clock.cameLast).isPositive().isEqualTo(clock.rests);
+    }
+
+    @Test
+    void aStatementGivesWayAndRestsOftenOnlyBesideOtherWork() {
+        var alone = new Clock(/* others= */ 0);
+        var beside = new Clock(/* others= */ 1);
+        double stepsAlone = share(alone, /* processors= */ 2) * alone.now / STEP_NANOS;
+        double stepsBeside = share(beside, /* processors= */ 2) * beside.now / STEP_NANOS;
+
+        assertThat(alone.waysGiven).isZero();
+        assertThat(stepsAlone / alone.rests).isGreaterThan(30);
+        assertThat(beside.waysGiven / stepsBeside).isGreaterThan(0.5);
+        assertThat(stepsBeside / beside.rests).isLessThan(5);
+    }
+
+    @HegelTest
+    void aStatementGetsOnWhereOthersAlwaysWait(TestCase tc) {
+        var clock = new Clock(/* others= */ 2);
+        clock.keptNanos = 1_000_000L * tc.draw(integers(30, 100), "milliseconds that others keep the processor");
+
+        assertThat(share(clock, /* processors= */ 2)).isGreaterThan(0.08);
     }
 }
