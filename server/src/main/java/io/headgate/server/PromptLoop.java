@@ -57,7 +57,7 @@ final class PromptLoop {
             try {
                 loop.execute(() -> new PromptLoop(found).begin(loop));
             } catch (RejectedExecutionException _) {
-                // The member has ended already, as its port was taken, say.
+                // The member has ended already.
             }
         });
     }

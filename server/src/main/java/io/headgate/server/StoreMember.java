@@ -90,7 +90,6 @@ final class StoreMember implements AutoCloseable {
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(
                 loops, new DefaultThreadFactory("store", /* daemon= */ true), sockets.handler());
         EventLoop loop = group.next();
-        PromptLoop.keep(loop);
         @Nullable FileDisk disk = null;
         @Nullable RunningMember member = null;
         @Nullable Renewed<PeerTls> peerTls = null;
@@ -122,6 +121,7 @@ final class StoreMember implements AutoCloseable {
                     .thenRunAsync(
                             server::dismissClients,
                             task -> Thread.ofVirtual().name("store-dismiss").start(task));
+            PromptLoop.keep(loop);
             return new StoreMember(settings, group, loop, disk, member, server, peerTls);
         } catch (CompletionException e) {
             end(group, loop, disk, peerTls);
