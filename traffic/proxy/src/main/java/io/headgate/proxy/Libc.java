@@ -13,15 +13,21 @@ import java.net.InetSocketAddress;
 import java.nio.ByteOrder;
 
 /**
- * What a connection to an endpoint needs of Linux beyond reading and writing. Confined to one event loop.
+ * What a relayed connection needs of Linux. Confined to one event loop.
  *
  * <p>Netty has these calls too, but asks the kernel for the address of every socket before anything else: two system
  * calls of the seventeen of a short connection, and 5% of the samples that a profile found in system calls.
  *
- * <p>None of them tells why it failed. Nobody needs to know here: epoll reports a socket that could not be connected at
- * once.
+ * <p>None of them tells why it failed, but for having to wait. Nobody needs to know here: epoll reports a socket that
+ * could not be connected at once.
  */
 final class Libc {
+    /** From {@link #receive}: the other side has ended its direction. */
+    static final int END = -1;
+
+    /** From {@link #receive} and {@link #send}: the connection was reset, or is otherwise beyond use. */
+    static final int BROKEN = -2;
+
     private static final int AF_INET = 2;
     private static final int AF_INET6 = 10;
     private static final int SOCK_STREAM = 1;
@@ -30,6 +36,13 @@ final class Libc {
 
     private static final int SHUT_WR = 1;
     private static final int F_SETPIPE_SZ = 1031;
+
+    private static final int IPPROTO_TCP = 6;
+    private static final int TCP_QUICKACK = 12;
+    private static final int MSG_PEEK = 0x2;
+    private static final int MSG_NOSIGNAL = 0x4000;
+    private static final int MSG_MORE = 0x8000;
+    private static final int EAGAIN = 11;
 
     // struct sockaddr_in6; sockaddr_in is shorter, with the address at 4.
     private static final int ADDRESS_BYTES = 28;
@@ -46,7 +59,18 @@ final class Libc {
     /** {@code fcntl(int, int, ...)}; an int may follow as if it were declared. */
     private static final MethodHandle FCNTL = find("fcntl", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT);
 
-    private final MemorySegment address = Arena.ofAuto().allocate(ADDRESS_BYTES, ValueLayout.JAVA_LONG.byteAlignment());
+    private static final MethodHandle SET_OPTION =
+            find("setsockopt", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_INT);
+    private static final MethodHandle RECEIVE = findTransfer("recv");
+    private static final MethodHandle SEND = findTransfer("send");
+    private static final long ERRNO_AT =
+            Linker.Option.captureStateLayout().byteOffset(MemoryLayout.PathElement.groupElement("errno"));
+
+    private final Arena arena = Arena.ofAuto();
+    private final MemorySegment address = arena.allocate(ADDRESS_BYTES, ValueLayout.JAVA_LONG.byteAlignment());
+    private final MemorySegment off = arena.allocateFrom(ValueLayout.JAVA_INT, 0);
+    private final MemorySegment peeked = arena.allocate(1);
+    private final MemorySegment callState = arena.allocate(Linker.Option.captureStateLayout());
 
     /** A function of an int and {@code more}, which gives an int. */
     @SuppressWarnings("restricted")
@@ -58,13 +82,30 @@ final class Libc {
                         .appendArgumentLayouts(more));
     }
 
+    /** A function of a descriptor, where bytes stand, how many, and flags. */
+    @SuppressWarnings("restricted")
+    private static MethodHandle findTransfer(String name) {
+        Linker linker = Linker.nativeLinker();
+        return linker.downcallHandle(
+                linker.defaultLookup().findOrThrow(name),
+                FunctionDescriptor.of(
+                        ValueLayout.JAVA_LONG,
+                        ValueLayout.JAVA_INT,
+                        ValueLayout.JAVA_LONG,
+                        ValueLayout.JAVA_LONG,
+                        ValueLayout.JAVA_INT),
+                Linker.Option.captureCallState("errno"));
+    }
+
     /**
      * Begins to connect a new, non-blocking TCP socket.
      *
+     * @param speaksFirst whether something is written as soon as it is connected: then the last step of the handshake
+     *     goes along with that. Otherwise it must not wait, or an endpoint that speaks first would, for 200 ms
      * @return its descriptor
      * @throws IOException if the process may have no more sockets
      */
-    int connect(InetSocketAddress to) throws IOException {
+    int connect(InetSocketAddress to, boolean speaksFirst) throws IOException {
         byte[] bytes = to.getAddress().getAddress();
         boolean v4 = bytes.length == 4;
         address.fill((byte) 0);
@@ -79,6 +120,9 @@ final class Libc {
             if (descriptor < 0) {
                 throw new IOException("socket: refused (expected: a process that may open more descriptors)");
             }
+            if (speaksFirst) {
+                int _ = (int) SET_OPTION.invokeExact(descriptor, IPPROTO_TCP, TCP_QUICKACK, off, Integer.BYTES);
+            }
             int _ = (int) CONNECT.invokeExact(descriptor, address, v4 ? V4_ADDRESS_BYTES : ADDRESS_BYTES);
             return descriptor;
         } catch (IOException | RuntimeException | Error e) {
@@ -86,6 +130,56 @@ final class Libc {
         } catch (Throwable e) {
             throw new IllegalStateException("connect", e);
         }
+    }
+
+    /**
+     * Reads up to {@code length} bytes to the address {@code at}.
+     *
+     * @return how many, 0 if none are there now, {@link #END} or {@link #BROKEN}
+     */
+    int receive(int descriptor, long at, int length) {
+        return receive(descriptor, at, length, /* flags= */ 0);
+    }
+
+    /** Whether something is there to be read. */
+    boolean hasBytes(int descriptor) {
+        return receive(descriptor, peeked.address(), 1, MSG_PEEK) > 0;
+    }
+
+    private int receive(int descriptor, long at, int length, int flags) {
+        try {
+            long received = (long) RECEIVE.invokeExact(callState, descriptor, at, (long) length, flags);
+            return received == 0 ? END : transferred(received);
+        } catch (RuntimeException | Error e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new IllegalStateException("recv", e);
+        }
+    }
+
+    /**
+     * Writes up to {@code length} bytes from the address {@code at}.
+     *
+     * @param isMoreDue whether another write or {@link #endOutput} follows at once: what fills no packet waits for that
+     * @return how many, 0 if there is no room now, or {@link #BROKEN}
+     */
+    int send(int descriptor, long at, int length, boolean isMoreDue) {
+        try {
+            int flags = isMoreDue ? MSG_NOSIGNAL | MSG_MORE : MSG_NOSIGNAL;
+            return transferred((long) SEND.invokeExact(callState, descriptor, at, (long) length, flags));
+        } catch (RuntimeException | Error e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new IllegalStateException("send", e);
+        }
+    }
+
+    /** A socket that never waits is never interrupted. */
+    private int transferred(long returned) {
+        if (returned >= 0) {
+            return (int) returned;
+        }
+        return callState.get(ValueLayout.JAVA_INT, ERRNO_AT) == EAGAIN ? 0 : BROKEN;
     }
 
     /** Ends the direction away from us. False if the connection is gone. */

@@ -253,12 +253,17 @@ final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable {
         boolean isLast = triedAddresses == addresses.size();
         worker.wheel().arm(this, nowNanos + AddressChoice.patienceNanos(leftNanos, isLast));
         try {
-            TcpSocket connecting = TcpSocket.connecting(next.address(), libc, this);
+            TcpSocket connecting = TcpSocket.connecting(next.address(), speaksFirst(to.pool()), libc, this);
             endpoint = connecting;
             connecting.register(worker);
         } catch (IOException _) {
             connectFailed(nowNanos);
         }
+    }
+
+    /** Whether there is something to say to an endpoint as soon as it has accepted. */
+    private boolean speaksFirst(Pool to) {
+        return to.proxyHeader() != null || (greeting != null && greeting.hasRest()) || client.hasSpoken();
     }
 
     /** Another address of the same endpoint is no other try. */
@@ -333,7 +338,7 @@ final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable {
             buffer.writeBytes(heard.rest());
             greeting = null;
         }
-        if (buffer.isReadable() && !to.write(buffer, buffer.readableBytes(), worker.allocator())) {
+        if (buffer.isReadable() && !to.write(buffer, buffer.readableBytes(), /* isLast= */ false, worker.allocator())) {
             end(client, /* reset= */ true, System.nanoTime());
             return false;
         }
@@ -406,7 +411,7 @@ final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable {
                 if (length <= 0) {
                     return;
                 }
-                taken = to.write(buffer, length, worker.allocator());
+                taken = to.write(buffer, length, /* isLast= */ from.inputEnded(), worker.allocator());
             }
             if (!taken) {
                 to.turnsDeaf();

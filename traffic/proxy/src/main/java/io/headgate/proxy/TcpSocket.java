@@ -27,11 +27,8 @@ import org.jspecify.annotations.Nullable;
  * buffer at all.
  */
 final class TcpSocket implements EpollIoHandle {
-    /** From {@link #read}: the other side has ended its direction. */
-    static final int END = -1;
-
-    /** From {@link #read} and {@link #write}: the connection was reset, or is otherwise beyond use. */
-    static final int BROKEN = -2;
+    /** From {@link #read} and {@link #pour}: the connection was reset, or is otherwise beyond use. */
+    static final int BROKEN = Libc.BROKEN;
 
     /** Moving pages costs less than copying them from about here. */
     private static final int POURED_BYTES = 64 * 1024;
@@ -71,7 +68,7 @@ final class TcpSocket implements EpollIoHandle {
 
     /** Something may be there to read. */
     private boolean readable;
-    /** Nothing more will be announced: reading goes on until it says {@link #END} or {@link #BROKEN}. */
+    /** Nothing more will be announced: reading goes on until it says {@link Libc#END} or {@link #BROKEN}. */
     private boolean last;
     /** The other side has ended its direction, and everything that it said before is there. */
     private boolean complete;
@@ -106,10 +103,12 @@ final class TcpSocket implements EpollIoHandle {
     /**
      * Begins to connect; the relay hears of the outcome.
      *
+     * @param speaksFirst see {@link Libc#connect}
      * @throws IOException if the process may have no more sockets
      */
-    static TcpSocket connecting(InetSocketAddress address, Libc libc, TcpRelay relay) throws IOException {
-        return new TcpSocket(libc.connect(address), libc, relay);
+    static TcpSocket connecting(InetSocketAddress address, boolean speaksFirst, Libc libc, TcpRelay relay)
+            throws IOException {
+        return new TcpSocket(libc.connect(address, speaksFirst), libc, relay);
     }
 
     /** Subscribes; from now on the relay is told what happens. */
@@ -150,6 +149,11 @@ final class TcpSocket implements EpollIoHandle {
         return readable;
     }
 
+    /** Whether something is there to be read now, announced or not. Asks the kernel. */
+    boolean hasSpoken() {
+        return libc.hasBytes(descriptor.intValue());
+    }
+
     /** Whether a write would have to wait. */
     boolean blocked() {
         return unsent != null || unsentPoured != null;
@@ -185,15 +189,10 @@ final class TcpSocket implements EpollIoHandle {
     /**
      * Reads up to {@code length} bytes to {@code address}.
      *
-     * @return how many, 0 if none are there now, {@link #END} or {@link #BROKEN}
+     * @return how many, 0 if none are there now, {@link Libc#END} or {@link #BROKEN}
      */
     int read(long address, int length) {
-        int received;
-        try {
-            received = descriptor.readAddress(address, 0, length);
-        } catch (IOException _) {
-            received = BROKEN;
-        }
+        int received = libc.receive(descriptor.intValue(), address, length);
         pours = received >= POURED_BYTES;
         if (received < 0) {
             inputEnded = true;
@@ -242,13 +241,16 @@ final class TcpSocket implements EpollIoHandle {
      * this is {@link #blocked}. Not to be called when it already is.
      *
      * @param buffer direct; its indexes do not matter
+     * @param isLast whether nothing follows: unless this is blocked then, its direction ends, in the same packet
      * @return false when the connection is broken
      */
-    boolean write(ByteBuf buffer, int length, ByteBufAllocator allocator) {
+    boolean write(ByteBuf buffer, int length, boolean isLast, ByteBufAllocator allocator) {
         try {
-            int sent = send(buffer.memoryAddress(), 0, length);
+            int sent = send(buffer.memoryAddress(), length, isLast);
             if (sent < length) {
                 unsent = allocator.directBuffer(length - sent).writeBytes(buffer, sent, length - sent);
+            } else if (isLast) {
+                endOutput();
             }
             return true;
         } catch (IOException _) {
@@ -264,7 +266,8 @@ final class TcpSocket implements EpollIoHandle {
     boolean writeUnsent() {
         try {
             if (unsent != null) {
-                unsent.skipBytes(send(unsent.memoryAddress(), unsent.readerIndex(), unsent.writerIndex()));
+                unsent.skipBytes(send(
+                        unsent.memoryAddress() + unsent.readerIndex(), unsent.readableBytes(), /* isMoreDue= */ false));
                 if (!unsent.isReadable()) {
                     dropUnsent();
                 }
@@ -281,9 +284,13 @@ final class TcpSocket implements EpollIoHandle {
         }
     }
 
-    private int send(long address, int from, int to) throws IOException {
+    private int send(long address, int length, boolean isMoreDue) throws IOException {
         beforeWrite();
-        return descriptor.writeAddress(address, from, to);
+        int sent = libc.send(descriptor.intValue(), address, length, isMoreDue);
+        if (sent == BROKEN) {
+            throw new IOException("send: the connection is gone");
+        }
+        return sent;
     }
 
     /** One write needs no protection from Nagle's algorithm, and most short connections have only one. */

@@ -68,7 +68,7 @@ class KeepAliveTest {
     void aSocketWithoutAChannelIsLookedAfterAlike() throws Exception {
         assumeLinux();
         try (TcpEndpoint endpoint = new TcpEndpoint()) {
-            Socket socket = new Socket(new Libc().connect(endpoint.address()));
+            Socket socket = new Socket(new Libc().connect(endpoint.address(), /* speaksFirst= */ false));
             try (java.net.Socket _ = endpoint.take()) {
                 KeepAlive.set(socket);
                 assertThat(due(endpoint.address().getPort()))
