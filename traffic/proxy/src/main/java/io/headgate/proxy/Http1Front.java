@@ -37,8 +37,11 @@ final class Http1Front extends ChannelInboundHandlerAdapter implements Front, Ch
     private static final int FIRST_LOOK_BYTES = 2048;
     /** Response bodies up to this size are copied behind the head: one buffer and one write are cheaper than two. */
     private static final int COPY_BYTES = 8192;
-    /** After this time without a request a connection counts as idle, and keeps nothing that only requests need. */
-    private static final long REST_NANOS = 1_000_000_000L;
+    /**
+     * After this time without a request a connection keeps nothing that only requests need: at the next tick, when
+     * nobody is at work on the last one any more.
+     */
+    private static final long REST_NANOS = 1_000_000;
     /** When it is first asked whether the last bytes of a connection are leaving: most have left long before. */
     private static final long LAST_WRITE_NANOS = 2_000_000_000L;
     /** A client that does not read gets this many times the body timeout: a receiver's window opens in large steps. */
