@@ -22,7 +22,7 @@ import java.util.List;
  *
  * <p>{@link #receive}, then for each datagram {@link #read} and perhaps {@link #reply}, then {@link #send}.
  */
-final class DatagramBatch implements AutoCloseable {
+final class DatagramBatch {
     /** Datagrams that one call receives or sends at most. */
     static final int SIZE = 64;
 
@@ -75,7 +75,9 @@ final class DatagramBatch implements AutoCloseable {
     private static final MethodHandle FCNTL =
             function("fcntl", FunctionDescriptor.of(INT, INT, INT, INT), Linker.Option.firstVariadicArg(2));
 
-    private final Arena arena = Arena.ofShared();
+    /** Freed by the collector: memory that can be closed is locked and unlocked around every call that is given it. */
+    private final Arena arena = Arena.ofAuto();
+
     private final MemorySegment callState = arena.allocate(CALL_STATE);
     private final int queryOctets;
     private final int replyOctets;
@@ -274,10 +276,5 @@ final class DatagramBatch implements AutoCloseable {
                 DO_NOT_WAIT,
                 MemorySegment.ofAddress(replyHeaders.get(LONG, NAME)),
                 replyHeaders.get(INT, NAME_OCTETS)));
-    }
-
-    @Override
-    public void close() {
-        arena.close();
     }
 }

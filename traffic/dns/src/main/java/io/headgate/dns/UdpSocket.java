@@ -25,6 +25,9 @@ final class UdpSocket implements EpollIoHandle {
     /** For so long, and a little more, it answers before the loop looks after its other sockets and tasks. */
     private static final long TURN_NANOS = 2_000_000;
 
+    /** The same where it has no other socket: no client waits for the turn to end, which costs two system calls. */
+    private static final long LONE_TURN_NANOS = 20_000_000;
+
     /** How long {@link DatagramBatch#await} waits; the kernel rounds it up to a tick of its clock, 1 to 10 ms. */
     private static final long WAIT_MICROS = 1_000;
 
@@ -113,7 +116,7 @@ final class UdpSocket implements EpollIoHandle {
             worker.answer(batch, received, nowNanos, stats);
             stats.unsent += batch.send(socket.intValue());
             boolean gathers = gathering.pays(received, nowNanos);
-            if (nowNanos - beganNanos >= TURN_NANOS) {
+            if (nowNanos - beganNanos >= (worker.hasOneSocket() ? LONE_TURN_NANOS : TURN_NANOS)) {
                 return;
             }
             if (gathers) {
@@ -142,8 +145,6 @@ final class UdpSocket implements EpollIoHandle {
             socket.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        } finally {
-            batch.close();
         }
     }
 }

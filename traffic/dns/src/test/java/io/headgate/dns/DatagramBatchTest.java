@@ -30,8 +30,8 @@ class DatagramBatchTest {
     void everyDatagramIsReadCutToItsRoomAndAnsweredToItsSender(String literal, Receiving receiving) throws IOException {
         InetAddress address = InetAddress.ofLiteral(literal);
         LinuxSocket server = LinuxSocket.newSocketDgram(literal.contains(":"));
-        try (var batch = new DatagramBatch(ROOM, ROOM);
-                var odd = new DatagramSocket(0, address);
+        var batch = new DatagramBatch(ROOM, ROOM);
+        try (var odd = new DatagramSocket(0, address);
                 var even = new DatagramSocket(0, address)) {
             server.bind(new InetSocketAddress(address, 0));
             int count = DatagramBatch.SIZE + ROOM;

@@ -79,6 +79,7 @@ final class Worker {
     private final TimerWheel wheel;
     private final LostHosts lostHosts;
     private final HeldRequests held = new HeldRequests(this);
+    private boolean isTicking;
     private long recentNanos;
     private final ByteBufAllocator allocator;
 
@@ -162,7 +163,15 @@ final class Worker {
         recentNanos = System.nanoTime();
         wheel = new TimerWheel(recentNanos);
         lostHosts = new LostHosts(wheel);
-        loop.scheduleAtFixedRate(this::tick, TimerWheel.TICK_MILLIS, TimerWheel.TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** From the first listener or pool on: until then nothing has a time, and a node that only answers DNS lets it sleep. */
+    private void beginToTick() {
+        if (!isTicking) {
+            isTicking = true;
+            tick();
+            loop.scheduleAtFixedRate(this::tick, TimerWheel.TICK_MILLIS, TimerWheel.TICK_MILLIS, TimeUnit.MILLISECONDS);
+        }
     }
 
     /** What one timer throws must not end the task that serves them all. */
@@ -218,6 +227,9 @@ final class Worker {
 
     /** Swaps to {@code next}: routes and pools at once. Listeners' sockets are {@link Proxy}'s concern. */
     void adopt(Snapshot next) {
+        if (!next.listeners().isEmpty() || !next.pools().isEmpty()) {
+            beginToTick();
+        }
         long nowNanos = System.nanoTime();
         Map<String, WorkerPool> old = new HashMap<>(pools);
         pools.clear();
