@@ -32,6 +32,7 @@ final class Gathering {
     private static final int INERTIA = 8;
 
     private long lastNanos;
+    private int lastReceived;
     private long averageGapNanos = LONGEST_GAP_NANOS;
 
     Gathering(long nowNanos) {
@@ -51,8 +52,14 @@ final class Gathering {
         }
         long gap = Math.min((nowNanos - lastNanos) / received, LONGEST_GAP_NANOS);
         lastNanos = nowNanos;
+        lastReceived = received;
         averageGapNanos += (gap - averageGapNanos) / INERTIA;
         return averageGapNanos < BUSY_GAP_NANOS && received < LARGE_BATCH;
+    }
+
+    /** Whether the next query will hardly have another one behind it. Who is behind has many waiting. */
+    boolean comeAlone() {
+        return lastReceived == 1 && averageGapNanos >= BUSY_GAP_NANOS;
     }
 
     /**

@@ -123,7 +123,7 @@ final class UdpSocket implements EpollIoHandle {
                 batch.pause();
             }
             if (worker.hasOneSocket() && gathering.isSteady()) {
-                received = gathers ? batch.await(socket.intValue()) : batch.awaitOne(socket.intValue());
+                received = gathering.comeAlone() ? batch.awaitOne(socket.intValue()) : batch.await(socket.intValue());
             } else if (gathers || received == DatagramBatch.SIZE) {
                 received = batch.receive(socket.intValue());
             } else {

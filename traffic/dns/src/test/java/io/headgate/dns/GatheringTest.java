@@ -59,4 +59,22 @@ class GatheringTest {
         }
         assertThat(gathering.isSteady()).isFalse();
     }
+
+    @HegelTest
+    void afterSeveralAtOnceOrAtAHighRateMoreThanOneIsExpected(TestCase tc) {
+        long now = 0;
+        var gathering = new Gathering(now);
+        now += 2L * BUSY_GAP_NANOS;
+        gathering.pays(1, now);
+        assertThat(gathering.comeAlone()).isTrue();
+
+        gathering.pays(tc.draw(integers(2, DatagramBatch.SIZE)), now);
+        assertThat(gathering.comeAlone()).isFalse();
+
+        for (int batch = 0; batch < 2 * NOTICED; batch++) {
+            now += BUSY_GAP_NANOS / 2;
+            gathering.pays(1, now);
+        }
+        assertThat(gathering.comeAlone()).isFalse();
+    }
 }
