@@ -88,7 +88,7 @@ record CpuClock(Path proc, long nanosPerTick) {
                 scheduler, user * nanosPerTick, system * nanosPerTick, machineTicks() * nanosPerTick, rounding);
     }
 
-    /** What those threads of processes have spent that live and have such a name, of which Linux keeps 15 characters. */
+    /** What the living threads of processes have spent that have such a name; Linux keeps 15 characters of it. */
     long threadNanos(Collection<Long> pids, Predicate<String> names) throws IOException {
         long nanos = 0;
         for (long pid : pids) {

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A proxy under measurement, with one worker and no access log. Those that read requests have one route and kept-alive
+ * A proxy under measurement, with one worker and no access log. Those that read requests have few routes and kept-alive
  * connections to one backend, and add {@code X-Forwarded-For}, {@code X-Forwarded-Proto} and {@code X-Request-ID}.
  */
 sealed interface Subject extends Contender

@@ -165,7 +165,7 @@ final class Worker {
         lostHosts = new LostHosts(wheel);
     }
 
-    /** From the first listener or pool on: until then nothing has a time, and a node that only answers DNS lets it sleep. */
+    /** From the first listener or pool on: until then nothing has a time, so that the loop can sleep. */
     private void beginToTick() {
         if (!isTicking) {
             isTicking = true;
