@@ -95,8 +95,8 @@ class DatagramBatchTest {
     void whatTheKernelRefusesIsCountedAndTheOthersLeave(int refused) throws IOException {
         InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
         LinuxSocket server = LinuxSocket.newSocketDgram(false);
-        try (var batch = new DatagramBatch(ROOM, 1 << 16);
-                var client = new DatagramSocket(0, loopback)) {
+        var batch = new DatagramBatch(ROOM, 1 << 16);
+        try (var client = new DatagramSocket(0, loopback)) {
             server.bind(new InetSocketAddress(loopback, 0));
             for (int i = 0; i < 3; i++) {
                 client.send(new DatagramPacket(new byte[] {(byte) i}, 1, server.localAddress()));

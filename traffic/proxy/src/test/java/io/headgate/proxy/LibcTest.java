@@ -99,7 +99,8 @@ class LibcTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void theHandshakeWaitsForFirstWordsOnlyIfThereAreAny(boolean speaksFirst) throws Exception {
-        descriptor = libc.connect(endpoint.address(), speaksFirst);
+        // A handshake that has ended leaves no trace of it.
+        descriptor = libc.connect(TcpEndpoint.nobody(), speaksFirst);
         assertThat(new Socket(descriptor).getIntOpt(IPPROTO_TCP, TCP_QUICKACK)).isEqualTo(speaksFirst ? 0 : 1);
     }
 }
