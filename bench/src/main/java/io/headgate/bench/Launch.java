@@ -17,7 +17,12 @@ record Launch(List<String> command, Map<String, String> environment) {
 
     /** The same, confined to one core. {@code taskset} becomes the server by exec, so the pid stays. */
     Launch onCore(int core) {
-        var pinned = new ArrayList<>(List.of("taskset", "-c", Integer.toString(core)));
+        return onCores(core, 1);
+    }
+
+    /** The same, confined to so many cores from the first on. */
+    Launch onCores(int first, int count) {
+        var pinned = new ArrayList<>(List.of("taskset", "-c", first + "-" + (first + count - 1)));
         pinned.addAll(command);
         return new Launch(pinned, environment);
     }

@@ -26,8 +26,11 @@ import java.util.concurrent.locks.LockSupport;
 final class PacedLoad implements LoadSession {
     private static final long ANSWER_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** How late a request may be sent, and an answer noticed. Shorter naps would cost more than the requests do. */
-    private static final long NAP_NANOS = 50_000;
+    /**
+     * How late a request may be sent, and an answer noticed. To fall asleep and to wake costs a virtual machine as much
+     * as a request: with naps of 50 µs this load and the backend were overloaded before any proxy was.
+     */
+    private static final long NAP_NANOS = 250_000;
 
     /** Meanwhile this program is slow itself: no latencies are taken. */
     private static final long BEGINNING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -105,9 +108,8 @@ final class PacedLoad implements LoadSession {
             if ((due - end >= 0 && inFlight == 0) || now - end > ANSWER_LIMIT_NANOS) {
                 break;
             }
-            if (selector.selectNow(this::receive) == 0) {
-                LockSupport.parkNanos(NAP_NANOS);
-            }
+            LockSupport.parkNanos(NAP_NANOS);
+            selector.selectNow(this::receive);
         }
         errors += inFlight;
         for (; due - end < 0; due = next(due)) {

@@ -16,12 +16,13 @@ import java.util.function.BiFunction;
  */
 final class ProxyComparison {
     private static final Set<String> OPTIONS =
-            Set.of("rounds", "seconds", "warmup", "rows", "subjects", "headgate-args", "variant", "out");
+            Set.of("rounds", "seconds", "warmup", "cores", "rows", "subjects", "headgate-args", "variant", "out");
     private static final int CLIENT_CONNECTIONS = 8192;
 
     private final String command;
     private final Arguments arguments;
     private final Rounds rounds;
+    private final int cores;
     private final List<Row> rows;
     private final List<Subject> subjects;
 
@@ -29,6 +30,7 @@ final class ProxyComparison {
         this.command = command;
         this.arguments = arguments;
         this.rounds = Rounds.of(arguments);
+        this.cores = arguments.number("cores", /* minimum= */ 1, 1);
         this.rows = arguments.rows(rows, Row::title);
         this.subjects = subjects;
     }
@@ -65,7 +67,7 @@ final class ProxyComparison {
         try (var bench = Workbench.open()) {
             try {
                 for (var subject : subjects) {
-                    var started = bench.start(subject, CLIENT_CONNECTIONS);
+                    var started = bench.start(subject, CLIENT_CONNECTIONS, cores);
                     running.add(started);
                     AnswerCheck.run(started, rows.stream().anyMatch(row -> row.tool() instanceof H2Streams));
                     Progress.say(subject.name() + " runs and answers right");
@@ -105,6 +107,7 @@ final class ProxyComparison {
             if (number == 0) {
                 var warmUp = round.measure(running, row, number, seconds);
                 most.put(running.subject().name(), warmUp.load().requestsPerSecond());
+                running.server().awaitRest(round.clock());
                 return warmUp;
             }
             return round.measure(running, row.at(Collections.min(most.values())), number, seconds);

@@ -20,6 +20,10 @@ final class Server implements AutoCloseable {
     static final Duration START_LIMIT = Duration.ofSeconds(60);
 
     private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
+    private static final long LEAST_PAUSE_NANOS = 500_000;
+    private static final long MOST_PAUSE_NANOS = 10_000_000;
+    private static final long REST_NANOS = 100_000_000;
+    private static final int MOST_LOOKS_FOR_REST = 50;
     private static final int LOG_TAIL_CHARACTERS = 4_000;
     private static final int LOOK_MILLIS = 10;
 
@@ -63,19 +67,36 @@ final class Server implements AutoCloseable {
     }
 
     /**
-     * Looks every half millisecond whether it does what is {@code expected}.
+     * Looks whether it does what is {@code expected}: again after a hundredth of the time that has passed, within
+     * {@link #LEAST_PAUSE_NANOS} and {@link #MOST_PAUSE_NANOS}. To look more often takes from a server that starts.
      *
      * @throws BenchFailure with the end of the log, when the server ends or does not do it within {@code limit}
      */
     void await(String expected, Duration limit, BooleanSupplier doesIt) throws IOException, InterruptedException {
-        long deadlineNanos = System.nanoTime() + limit.toNanos();
+        long beginNanos = System.nanoTime();
+        long deadlineNanos = beginNanos + limit.toNanos();
         while (!doesIt.getAsBoolean()) {
             requireAlive(expected);
             if (deadlineNanos - System.nanoTime() <= 0) {
                 throw new BenchFailure(name + ": not ready (expected: " + expected + " within " + limit.toSeconds()
                         + " s)\n" + logTail());
             }
-            TimeUnit.MICROSECONDS.sleep(500);
+            TimeUnit.NANOSECONDS.sleep(
+                    Math.clamp((System.nanoTime() - beginNanos) / 100, LEAST_PAUSE_NANOS, MOST_PAUSE_NANOS));
+        }
+    }
+
+    /**
+     * Waits until it takes less than a tenth of a core, but not for long. A JVM whose one core was full has much left
+     * to compile, and would do that during the rounds, those of others too.
+     */
+    void awaitRest(CpuClock clock) throws IOException, InterruptedException {
+        for (int look = 0; look < MOST_LOOKS_FOR_REST; look++) {
+            var before = clock.sample(pids());
+            TimeUnit.NANOSECONDS.sleep(REST_NANOS);
+            if (before.until(clock.sample(pids())).nanos() < REST_NANOS / 10) {
+                return;
+            }
         }
     }
 

@@ -114,8 +114,13 @@ final class Workbench implements AutoCloseable {
 
     /** Starts a subject on its core and waits for its first answer. */
     Running start(Subject subject, int connections) throws IOException, InterruptedException {
+        return start(subject, connections, /* cores= */ 1);
+    }
+
+    /** The same with so many cores, of which the second is the load's. */
+    Running start(Subject subject, int connections, int cores) throws IOException, InterruptedException {
         var site = subject.place(newSite(subject.name(), connections));
-        var launch = subject.configure(site).onCore(SUBJECT_CORE);
+        var launch = subject.configure(site).onCores(SUBJECT_CORE, cores);
         var server = Server.start(subject.name(), launch, site.folder().resolve("log"));
         try {
             server.awaitAnswer(site.httpPort(), Backend.Body.SMALL.path());
