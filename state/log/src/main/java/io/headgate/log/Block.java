@@ -1,5 +1,6 @@
 package io.headgate.log;
 
+import io.headgate.disk.DiskFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.LongBuffer;
@@ -13,6 +14,9 @@ final class Block {
 
     /** Looked at together by {@link #used}. */
     private static final int PART_BYTES = 64 << 10;
+
+    /** Outside of the heap, or each write would copy them there first. */
+    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(256 << 10).asReadOnlyBuffer();
 
     private Block() {}
 
@@ -61,6 +65,13 @@ final class Block {
             bits |= part[i];
         }
         return bits == 0;
+    }
+
+    /** Writes zeros from one place of a file to another. */
+    static void writeZeros(DiskFile file, int from, int to) {
+        for (int at = from; at < to; at += ZEROS.capacity()) {
+            file.write(at, ZEROS.slice(0, Math.min(ZEROS.capacity(), to - at)));
+        }
     }
 
     /** How many of the blocks from one place to another hold only zeros. */

@@ -81,12 +81,7 @@ final class LogOpening {
             last.file.write(offset, piece.flip());
             offset += piece.limit();
         }
-        ByteBuffer zeros = ByteBuffer.allocate(PIECE_BYTES);
-        while (offset < last.bytes) {
-            zeros.clear().limit(Math.min(PIECE_BYTES, last.bytes - offset));
-            last.file.write(offset, zeros);
-            offset += zeros.limit();
-        }
+        Block.writeZeros(last.file, offset, last.bytes);
         if (last.file.size() > last.bytes) {
             last.file.truncate(last.bytes);
         }

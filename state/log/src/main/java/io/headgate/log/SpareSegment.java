@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * 164 µs and 66 µs where it grew (ext4, 1,500 syncs each). Segments of old logs written again were not faster, and
  * zeros show what was torn; see {@link SegmentScan}. It grows in steps so that no sync waits long for its own.
  *
+ * <p>The one that an earlier process has left is zeroed again where it is, as nobody knows what stands in it: to give
+ * its room back and to take as much anew was a tenth of a member's start.
+ *
  * <p>Confined to its log.
  */
 final class SpareSegment {
@@ -37,6 +40,9 @@ final class SpareSegment {
     private final Runnable changed;
     private State state = State.NONE;
     private @Nullable DiskFile file;
+
+    /** How far the file has been written with zeros; has meaning while it grows. */
+    private int zeroedBytes;
 
     /** Counts the files that were begun: the sync of one that was given up says nothing. */
     private int attempt;
@@ -68,18 +74,36 @@ final class SpareSegment {
         }
         attempt++;
         try {
-            deleteFile();
-            DiskFile created = disk.create(NAME);
-            file = created;
+            DiskFile begun = begin();
+            file = begun;
+            zeroedBytes = 0;
             state = State.GROWING;
-            grow(created, attempt);
+            grow(begun, attempt);
         } catch (DiskException _) {
             refuse();
         }
     }
 
+    /** An empty file, or one of the right size. */
+    private DiskFile begin() {
+        if (disk.exists(NAME)) {
+            DiskFile left = disk.open(NAME);
+            if (left.size() == segmentBytes) {
+                return left;
+            }
+        }
+        deleteFile();
+        return disk.create(NAME);
+    }
+
     private void grow(DiskFile growing, int ofAttempt) {
-        growing.truncate(Math.min(segmentBytes, growing.size() + STEP_BYTES));
+        int end = Math.min(segmentBytes, zeroedBytes + STEP_BYTES);
+        if (growing.size() < end) {
+            growing.truncate(end);
+        } else {
+            Block.writeZeros(growing, zeroedBytes, end);
+        }
+        zeroedBytes = end;
         growing.sync(outcome -> grown(growing, ofAttempt, outcome));
     }
 
@@ -90,7 +114,7 @@ final class SpareSegment {
         if (outcome == SyncOutcome.FAILED) {
             // Nothing stands in it. If the disk is not full but broken, the next sync of the log will say so.
             refuse();
-        } else if (growing.size() < segmentBytes) {
+        } else if (zeroedBytes < segmentBytes) {
             try {
                 grow(growing, ofAttempt);
                 return;
