@@ -39,7 +39,8 @@ final class CertificateWatch implements AutoCloseable {
     CertificateWatch(EventLog events, InstantSource clock) {
         this.events = events;
         this.clock = clock;
-        thread = Thread.ofVirtual().name("headgate-certificates").start(this::run);
+        // Not a virtual one: it would be the first of a process, which takes a start a while.
+        thread = Thread.ofPlatform().daemon().name("headgate-certificates").start(this::run);
     }
 
     /** Another configuration is in force. */

@@ -6,15 +6,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import picocli.CommandLine;
-import picocli.CommandLine.IFactory;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * The command line. Exit codes: 0 done, 1 failed, 2 bad usage.
  *
- * <p>What every start of {@code run} needs is described by calls, not by annotations: reading those makes the JVM
- * generate a class for each kind, which was a quarter of a start.
+ * <p>What every start of {@code run} and of {@code store serve} needs is described by calls, not by annotations:
+ * reading those makes the JVM generate a class for each kind, which was a quarter of a start.
  */
 public final class Main {
     private static final Map<String, Supplier<CommandLine>> COMMANDS = new TreeMap<>(Map.ofEntries(
@@ -53,14 +51,6 @@ public final class Main {
             entry("wait", () -> new CommandLine(new WaitCommand())),
             entry("why", () -> new CommandLine(new WhyCommand()))));
 
-    /** Picocli's own looks through every jar for Groovy as soon as it is there; this one waits until it is needed. */
-    static final IFactory FACTORY = new IFactory() {
-        @Override
-        public <T> T create(Class<T> type) throws Exception {
-            return CommandLine.defaultFactory().create(type);
-        }
-    };
-
     private Main() {}
 
     /** Runs one command and ends the process with its exit code. */
@@ -86,28 +76,19 @@ public final class Main {
     }
 
     private static CommandLine with(Map<String, Supplier<CommandLine>> commands) {
-        CommandSpec spec = CommandSpec.wrapWithoutInspection(null, FACTORY)
-                .name("headgate")
-                .versionProvider(() -> new String[] {VersionCommand.line()})
-                .addOption(help())
-                .addOption(OptionSpec.builder("-V", "--version")
-                        .versionHelp(true)
-                        .description("Print version information and exit.")
-                        .build());
-        spec.usageMessage()
-                .description("The front door of services that live in more than one data centre.")
-                .synopsisSubcommandLabel("COMMAND");
-        CommandLine commandLine = new CommandLine(spec, FACTORY);
+        CommandSpec spec =
+                Described.group("headgate", "The front door of services that live in more than one data centre.");
+        spec.usageMessage().synopsisSubcommandLabel("COMMAND");
+        CommandLine commandLine = new CommandLine(spec);
         commands.forEach((name, command) -> commandLine.addSubcommand(name, command.get()));
+        knowVersion(commandLine);
         // Both hold for the commands that are there when they are set.
         return commandLine.setCaseInsensitiveEnumValuesAllowed(true).setParameterExceptionHandler(new UsageError());
     }
 
-    /** {@code -h} of a command that is described by calls. */
-    static OptionSpec help() {
-        return OptionSpec.builder("-h", "--help")
-                .usageHelp(true)
-                .description("Show this help message and exit.")
-                .build();
+    /** Every command that has {@code -V} says the same. */
+    private static void knowVersion(CommandLine command) {
+        command.getCommandSpec().versionProvider(() -> new String[] {VersionCommand.line()});
+        command.getSubcommands().values().forEach(Main::knowVersion);
     }
 }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +54,17 @@ record MemberFile(
     private static final List<String> NOT_STATE = List.of("lock", UNFINISHED);
 
     /** Another member. */
-    record Other(String id, String name, List<String> peerUrls) {}
+    record Other(String id, String name, List<String> peerUrls) {
+        private String json() {
+            return """
+                    {
+                        "id" : %s,
+                        "name" : %s,
+                        "peerUrls" : %s
+                      }""".formatted(
+                    Json.quoted(id), Json.quoted(name), array(peerUrls.stream().map(Json::quoted)));
+        }
+    }
 
     /** What to write for a member that has not been started yet. */
     static MemberFile of(MemberIdentity identity, String origin) {
@@ -171,7 +182,7 @@ record MemberFile(
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING,
                 StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = ByteBuffer.wrap(Json.page(this));
+            ByteBuffer bytes = StandardCharsets.UTF_8.encode(this + "\n");
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
             }
@@ -181,8 +192,33 @@ record MemberFile(
         PrivateFiles.keepNames(folder);
     }
 
+    /** As {@link Json#page} would write it. By hand, or every start of a member would load what that needs. */
     @Override
     public String toString() {
-        return new String(Json.page(this), StandardCharsets.UTF_8).strip();
+        return """
+                {
+                  "format" : %s,
+                  "cluster" : %s,
+                  "member" : %s,
+                  "name" : %s,
+                  "peer" : %s,
+                  "origin" : %s,
+                  "joining" : %s,
+                  "others" : %s
+                }""".formatted(
+                        format,
+                        Json.quoted(cluster),
+                        Json.quoted(member),
+                        Json.quoted(name),
+                        Json.quoted(peer),
+                        Json.quoted(origin),
+                        joining,
+                        array(others.stream().map(Other::json)));
+    }
+
+    private static String array(Stream<String> items) {
+        var array = new StringJoiner(", ", "[ ", " ]").setEmptyValue("[ ]");
+        items.forEach(array::add);
+        return array.toString();
     }
 }

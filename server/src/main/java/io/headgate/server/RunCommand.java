@@ -14,11 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
@@ -29,74 +27,64 @@ import picocli.CommandLine.ParseResult;
  * says only what is the node's own: its configuration is the one that all nodes of that store share. What the node does
  * from then on is {@link NodeLife}, or, where it only keeps the store, {@link Witness}.
  */
-final class RunCommand implements Callable<Integer> {
+final class RunCommand {
     private final CommandSpec spec;
     private final Orders orders = new Orders();
     private final EventLog events = new EventLog(InstantSource.system());
     private final ServiceManager manager = ServiceManager.of(System.getenv());
 
-    private RunCommand() {
-        spec = CommandSpec.wrapWithoutInspection(this, Main.FACTORY);
+    private RunCommand(CommandSpec spec) {
+        this.spec = spec;
     }
 
     /** Described by calls: see {@link Main}. */
     static CommandLine commandLine() {
-        CommandSpec spec = new RunCommand().spec;
-        spec.name("run")
-                .addOption(Main.help())
-                .addPositional(PositionalParamSpec.builder()
-                        .paramLabel("FILE")
-                        .index("0")
-                        .arity("1")
-                        .required(true)
-                        .type(Path.class)
-                        .description("The configuration file.")
-                        .build())
-                .addOption(option("--workers", "N", Integer.class, "Event loops; one per processor unless given."))
-                .addOption(option(
-                        "--transport", "NAME", Transport.class, "auto, epoll, io_uring or nio; auto unless given."))
-                .addOption(option(
+        CommandSpec spec = Described.command(
+                "run",
+                "Serve a configuration file until SIGTERM, then drain. The file is read again when it, or a"
+                        + " certificate or key that it names, changes, and on SIGHUP.",
+                called -> new RunCommand(called).call());
+        spec.addPositional(PositionalParamSpec.builder()
+                .paramLabel("FILE")
+                .index("0")
+                .arity("1")
+                .required(true)
+                .type(Path.class)
+                .description("The configuration file.")
+                .build());
+        Described.add(
+                spec,
+                Described.option("--workers", "N", Integer.class, "Event loops; one per processor unless given."),
+                Described.option(
+                        "--transport", "NAME", Transport.class, "auto, epoll, io_uring or nio; auto unless given."),
+                Described.option(
                         "--site",
                         "SITE",
                         String.class,
                         "The site this node is in: its endpoints are preferred."
-                                + " The first one in the file unless given."))
-                .addOption(option(
+                                + " The first one in the file unless given."),
+                Described.option(
                         "--round-trips",
                         "FILE",
                         Path.class,
                         "Measure how far away clients are, and write it here every minute for headgate dns"
-                                + " solve. Needs --site."))
-                .addOption(option(
+                                + " solve. Needs --site."),
+                Described.option(
                         "--log-format",
                         "FORMAT",
                         EventFormat.class,
-                        "How events are written to the standard error: text or json; text unless given."))
-                .addOption(option(
+                        "How events are written to the standard error: text or json; text unless given."),
+                Described.option(
                         "--data",
                         "DIR",
                         Path.class,
                         "Where this node keeps what has to outlive it, such as the secret of persistence cookies."
                                 + " Unless given: $STATE_DIRECTORY, or else headgate in $XDG_STATE_HOME or"
                                 + " ~/.local/state."));
-        spec.usageMessage()
-                .description(
-                        "Serve a configuration file until SIGTERM, then drain. The file is read again when it, or a"
-                                + " certificate or key that it names, changes, and on SIGHUP.");
-        return new CommandLine(spec, Main.FACTORY);
+        return new CommandLine(spec);
     }
 
-    private static OptionSpec option(String name, String label, Class<?> type, String description) {
-        return OptionSpec.builder(name)
-                .paramLabel(label)
-                .arity("1")
-                .type(type)
-                .description(description)
-                .build();
-    }
-
-    @Override
-    public Integer call() throws InterruptedException {
+    private int call() throws InterruptedException {
         ServiceSearches.readJars();
         ParseResult given = spec.commandLine().getParseResult();
         Path file = given.matchedPositionalValue(0, Path.of(""));

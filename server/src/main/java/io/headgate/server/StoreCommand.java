@@ -1,34 +1,33 @@
 package io.headgate.server;
 
+import static java.util.Map.entry;
+
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 import picocli.CommandLine;
-import picocli.CommandLine.Command;
 
 /** {@code headgate store}: the store as a product of its own. */
-@Command(
-        name = "store",
-        description = "A replicated, transactional store that speaks the etcd v3 API.",
-        mixinStandardHelpOptions = true)
 final class StoreCommand {
     /** As help lists them. */
-    private static final List<Class<?>> COMMANDS = List.of(
-            StoreServeCommand.class,
-            StoreGetCommand.class,
-            StorePutCommand.class,
-            StoreDelCommand.class,
-            StoreTxnCommand.class,
-            StoreWatchCommand.class,
-            StoreLeaseCommand.class,
-            StoreMemberCommand.class,
-            StoreStatusCommand.class,
-            StoreFormatCommand.class,
-            StoreCompactCommand.class,
-            StoreDefragCommand.class,
-            StoreBackupCommand.class,
-            StoreVerifyCommand.class,
-            StoreRestoreCommand.class,
-            StoreImportCommand.class,
-            StoreBenchCommand.class);
+    private static final List<Map.Entry<String, Supplier<CommandLine>>> COMMANDS = List.of(
+            entry("serve", StoreServeCommand::commandLine),
+            entry("get", () -> new CommandLine(new StoreGetCommand())),
+            entry("put", () -> new CommandLine(new StorePutCommand())),
+            entry("del", () -> new CommandLine(new StoreDelCommand())),
+            entry("txn", () -> new CommandLine(new StoreTxnCommand())),
+            entry("watch", () -> new CommandLine(new StoreWatchCommand())),
+            entry("lease", () -> new CommandLine(new StoreLeaseCommand())),
+            entry("member", () -> new CommandLine(new StoreMemberCommand())),
+            entry("status", () -> new CommandLine(new StoreStatusCommand())),
+            entry("format", () -> new CommandLine(new StoreFormatCommand())),
+            entry("compact", () -> new CommandLine(new StoreCompactCommand())),
+            entry("defrag", () -> new CommandLine(new StoreDefragCommand())),
+            entry("backup", () -> new CommandLine(new StoreBackupCommand())),
+            entry("verify", () -> new CommandLine(new StoreVerifyCommand())),
+            entry("restore", () -> founding(new StoreRestoreCommand())),
+            entry("import", () -> founding(new StoreImportCommand())),
+            entry("bench", () -> new CommandLine(new StoreBenchCommand())));
 
     private StoreCommand() {}
 
@@ -39,15 +38,23 @@ final class StoreCommand {
     /** With the command that is named, if there is one: see {@link Main#commandLine(String[])}. */
     static CommandLine commandLine(String named) {
         return COMMANDS.stream()
-                .filter(command -> command.getAnnotation(Command.class).name().equals(named))
+                .filter(command -> command.getKey().equals(named))
                 .findFirst()
                 .map(command -> with(List.of(command)))
                 .orElseGet(StoreCommand::commandLine);
     }
 
-    private static CommandLine with(List<Class<?>> commands) {
-        var store = new CommandLine(new StoreCommand(), Main.FACTORY);
-        commands.forEach(command -> store.addSubcommand(new CommandLine(command, Main.FACTORY)));
+    private static CommandLine with(List<Map.Entry<String, Supplier<CommandLine>>> commands) {
+        var store = new CommandLine(
+                Described.group("store", "A replicated, transactional store that speaks the etcd v3 API."));
+        commands.forEach(command -> store.addSubcommand(command.getValue().get()));
         return store;
+    }
+
+    /** A command with {@link StoreFounders}. */
+    private static CommandLine founding(Object command) {
+        var commandLine = new CommandLine(command);
+        StoreFolder.describe(commandLine.getCommandSpec());
+        return commandLine;
     }
 }

@@ -7,34 +7,51 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
 
 /**
  * Which member of which cluster, and where its folder is: what {@code serve}, {@code restore} and {@code import} are
  * told alike.
  */
 final class StoreFolder {
-    @Option(names = "--name", paramLabel = "NAME", description = "The member's name; default unless given.")
     private @Nullable String name;
-
-    @Option(
-            names = "--data",
-            paramLabel = "DIR",
-            description = "The member's folder; NAME.store in the current one unless given.")
     private @Nullable Path data;
-
-    @Option(
-            names = "--cluster",
-            paramLabel = "NAME=URL",
-            split = ",",
-            description = "All members of a cluster that begins and their peer URLs; this one alone unless given.")
     private @Nullable Map<String, URI> cluster;
+    private final @Nullable String token;
 
-    @Option(
-            names = "--token",
-            paramLabel = "TEXT",
-            description = "What tells this cluster from another one with the same members; headgate unless given.")
-    private @Nullable String token;
+    /** As they were given. */
+    StoreFolder(ParseResult given) {
+        name = given.matchedOptionValue("--name", null);
+        data = given.matchedOptionValue("--data", null);
+        cluster = given.matchedOptionValue("--cluster", null);
+        token = given.matchedOptionValue("--token", null);
+    }
+
+    /** Adds these options to a command. */
+    static void describe(CommandSpec spec) {
+        Described.add(
+                spec,
+                Described.option("--name", "NAME", String.class, "The member's name; default unless given."),
+                Described.option(
+                        "--data",
+                        "DIR",
+                        Path.class,
+                        "The member's folder; NAME.store in the current one unless given."),
+                Described.option(
+                                "--cluster",
+                                "NAME=URL",
+                                Map.class,
+                                "All members of a cluster that begins and their peer URLs; this one alone unless"
+                                        + " given.")
+                        .auxiliaryTypes(String.class, URI.class)
+                        .splitRegex(","),
+                Described.option(
+                        "--token",
+                        "TEXT",
+                        String.class,
+                        "What tells this cluster from another one with the same members; headgate unless given."));
+    }
 
     /** Takes all of it from the file of a node that keeps the store. {@code --data} is the node's folder then. */
     void takeFrom(NodeFile node, NodeMember member, List<String> problems) {

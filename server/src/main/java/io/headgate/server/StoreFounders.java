@@ -21,8 +21,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
  * Members whose cluster begins with what somebody has kept: what {@code restore} and {@code import} are told alike, and
@@ -32,8 +33,11 @@ final class StoreFounders {
     /** A thousand years of a million revisions a second leave as many to come. */
     private static final long MOST_SKIPPED = 1L << 55;
 
-    @Mixin
-    private StoreFolder folder = new StoreFolder();
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec = CommandSpec.create();
+
+    /** Read from what was given when it is first needed. */
+    private @Nullable StoreFolder given;
 
     @Option(
             names = "--node",
@@ -57,6 +61,13 @@ final class StoreFounders {
                             + " have seen later revisions than FILE has begin anew; 0 unless given.")
     private long skipped;
 
+    private StoreFolder folder() {
+        if (given == null) {
+            given = new StoreFolder(spec.commandLine().getParseResult());
+        }
+        return given;
+    }
+
     /** Adds what is wrong with the options, and with the folders that they name. */
     void problems(List<String> problems) throws IOException {
         if (node != null) {
@@ -68,8 +79,8 @@ final class StoreFounders {
         if (skipped < 0 || skipped > MOST_SKIPPED) {
             problems.add("--bump-revision: " + skipped + " (expected: 0.." + MOST_SKIPPED + ")");
         }
-        folder.foundersProblems(problems);
-        for (Path path : folder.founders().values()) {
+        folder().foundersProblems(problems);
+        for (Path path : folder().founders().values()) {
             if (Files.isDirectory(path)) {
                 try (Stream<Path> entries = Files.list(path)) {
                     entries.findAny()
@@ -96,7 +107,7 @@ final class StoreFounders {
                         "--node: " + file + ": member.join (expected: member.cluster, with all members that the new"
                                 + " cluster begins with)");
             }
-            folder.takeFrom(its, member, problems);
+            folder().takeFrom(its, member, problems);
         }
     }
 
@@ -111,10 +122,10 @@ final class StoreFounders {
         if (skipped > 0) {
             keyspace.skip(skipped);
         }
-        Founding founding = folder.origin().founding(peer, skipped > 0 ? digest + " and " + skipped : digest);
+        Founding founding = folder().origin().founding(peer, skipped > 0 ? digest + " and " + skipped : digest);
         boolean isWhole = false;
         try {
-            for (var member : folder.founders().entrySet()) {
+            for (var member : folder().founders().entrySet()) {
                 work.isAt(() -> "writing " + member.getValue());
                 write(keyspace, founding, member.getKey(), member.getValue());
             }
@@ -124,7 +135,7 @@ final class StoreFounders {
                 empty();
             }
         }
-        folder.founders()
+        folder().founders()
                 .forEach((name, path) -> out.println(path + ": member " + name + " of the new cluster "
                         + StoreText.id(founding.identity(name, List.of()).clusterId()) + " at revision "
                         + keyspace.revision()));
@@ -173,7 +184,7 @@ final class StoreFounders {
 
     /** Takes back what was written. The folders were empty, or not there. */
     private void empty() throws IOException {
-        for (Path path : folder.founders().values()) {
+        for (Path path : folder().founders().values()) {
             if (Files.isDirectory(path)) {
                 try (Stream<Path> entries = Files.list(path)) {
                     for (Path entry : entries.toList()) {

@@ -6,35 +6,47 @@ import io.headgate.replica.Retention;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
 
 /** How much a member keeps: etcd's options under etcd's names, with the values that etcd takes. */
 final class StoreLimits {
     private static final String PERIODIC = "periodic";
     private static final String REVISION = "revision";
 
-    @Option(
-            names = "--quota-backend-bytes",
-            paramLabel = "BYTES",
-            description =
-                    "Refuse to write when the store takes more than this; 0, as unless given: more than the heap has"
-                            + " room for.")
-    private long quotaBytes;
+    private final long quotaBytes;
+    private final String mode;
+    private final String retention;
 
-    @Option(
-            names = "--auto-compaction-mode",
-            paramLabel = "MODE",
-            description =
-                    "What --auto-compaction-retention counts: periodic (time) or revision; periodic unless given.")
-    private String mode = PERIODIC;
+    /** As they were given. */
+    StoreLimits(ParseResult given) {
+        quotaBytes = given.matchedOptionValue("--quota-backend-bytes", 0L);
+        mode = given.matchedOptionValue("--auto-compaction-mode", PERIODIC);
+        retention = given.matchedOptionValue("--auto-compaction-retention", "0");
+    }
 
-    @Option(
-            names = "--auto-compaction-retention",
-            paramLabel = "HOW_MUCH",
-            description =
-                    "History to keep, such as 30m, 1 (an hour) or 1000 (revisions); 0, as unless given: all, until"
-                            + " somebody compacts.")
-    private String retention = "0";
+    /** Adds these options to a command. */
+    static void describe(CommandSpec spec) {
+        Described.add(
+                spec,
+                Described.option(
+                        "--quota-backend-bytes",
+                        "BYTES",
+                        long.class,
+                        "Refuse to write when the store takes more than this; 0, as unless given: more than the heap"
+                                + " has room for."),
+                Described.option(
+                        "--auto-compaction-mode",
+                        "MODE",
+                        String.class,
+                        "What --auto-compaction-retention counts: periodic (time) or revision; periodic unless given."),
+                Described.option(
+                        "--auto-compaction-retention",
+                        "HOW_MUCH",
+                        String.class,
+                        "History to keep, such as 30m, 1 (an hour) or 1000 (revisions); 0, as unless given: all, until"
+                                + " somebody compacts."));
+    }
 
     /** What is wrong with the options; empty if nothing is. */
     List<String> problems() {

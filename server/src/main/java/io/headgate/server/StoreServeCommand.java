@@ -17,79 +17,89 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
+import picocli.CommandLine.ParseResult;
 
 /** {@code headgate store serve}: a member of a store, which may be alone, until SIGTERM. */
-@Command(
-        name = "serve",
-        description = {
-            "Serve a store over the etcd v3 API until SIGTERM. Without options it is a durable store of one member on"
-                    + " loopback. Each member of a cluster that begins is given the same --cluster; one that was added"
-                    + " to a cluster is given --join.",
-        },
-        mixinStandardHelpOptions = true)
-final class StoreServeCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
+final class StoreServeCommand {
+    private final CommandSpec spec;
+    private final StoreFolder folder;
+    private final StoreTls tls;
+    private final StoreLimits limits;
+    private final URI client;
+    private final @Nullable URI advertised;
+    private final URI peer;
+    private final @Nullable URI reached;
+    private final @Nullable URI join;
+    private final @Nullable StoreEndpoint metrics;
 
-    @Mixin
-    private StoreFolder folder = new StoreFolder();
+    private StoreServeCommand(CommandSpec spec) {
+        this.spec = spec;
+        ParseResult given = spec.commandLine().getParseResult();
+        folder = new StoreFolder(given);
+        tls = new StoreTls(given);
+        limits = new StoreLimits(given);
+        client = given.matchedOptionValue("--listen-client", URI.create("http://127.0.0.1:2379"));
+        advertised = given.matchedOptionValue("--advertise-client", null);
+        peer = given.matchedOptionValue("--listen-peer", URI.create("http://127.0.0.1:2380"));
+        reached = given.matchedOptionValue("--advertise-peer", null);
+        join = given.matchedOptionValue("--join", null);
+        metrics = given.matchedOptionValue("--listen-metrics", null);
+    }
 
-    @Mixin
-    private StoreTls tls = new StoreTls();
+    /** Described by calls: see {@link Main}. */
+    static CommandLine commandLine() {
+        CommandSpec spec = Described.command(
+                "serve",
+                "Serve a store over the etcd v3 API until SIGTERM. Without options it is a durable store of one member"
+                        + " on loopback. Each member of a cluster that begins is given the same --cluster; one that was"
+                        + " added to a cluster is given --join.",
+                called -> new StoreServeCommand(called).serve());
+        StoreFolder.describe(spec);
+        StoreTls.describe(spec);
+        StoreLimits.describe(spec);
+        Described.add(
+                spec,
+                Described.option(
+                        "--listen-client",
+                        "URL",
+                        URI.class,
+                        "Where clients connect; http://127.0.0.1:2379 unless given. https:// needs --cert and --key."),
+                Described.option(
+                        "--advertise-client",
+                        "URL",
+                        URI.class,
+                        "Where clients are told to connect; as --listen-client unless given."),
+                Described.option(
+                        "--listen-peer",
+                        "URL",
+                        URI.class,
+                        "Where other members connect; http://127.0.0.1:2380 unless given. https:// needs --peer-cert,"
+                                + " --peer-key and --peer-ca."),
+                Described.option(
+                        "--advertise-peer",
+                        "URL",
+                        URI.class,
+                        "Where other members are told to connect; as --listen-peer unless given."),
+                Described.option(
+                        "--join",
+                        "URL",
+                        URI.class,
+                        "Where a member of a cluster that is there serves clients; this one was added before."),
+                Described.option(
+                                "--listen-metrics",
+                                "HOST:PORT",
+                                StoreEndpoint.class,
+                                "Answer /metrics, /health and /ready there, on loopback only; nowhere unless given.")
+                        .converters(new StoreEndpoint.Converter()));
+        return new CommandLine(spec.addOption(Described.version()));
+    }
 
-    @Mixin
-    private StoreLimits limits = new StoreLimits();
-
-    @Option(
-            names = "--listen-client",
-            paramLabel = "URL",
-            description = "Where clients connect; http://127.0.0.1:2379 unless given. https:// needs --cert and --key.")
-    private URI client = URI.create("http://127.0.0.1:2379");
-
-    @Option(
-            names = "--advertise-client",
-            paramLabel = "URL",
-            description = "Where clients are told to connect; as --listen-client unless given.")
-    private @Nullable URI advertised;
-
-    @Option(
-            names = "--listen-peer",
-            paramLabel = "URL",
-            description = "Where other members connect; http://127.0.0.1:2380 unless given. https:// needs --peer-cert,"
-                    + " --peer-key and --peer-ca.")
-    private URI peer = URI.create("http://127.0.0.1:2380");
-
-    @Option(
-            names = "--advertise-peer",
-            paramLabel = "URL",
-            description = "Where other members are told to connect; as --listen-peer unless given.")
-    private @Nullable URI reached;
-
-    @Option(
-            names = "--join",
-            paramLabel = "URL",
-            description = "Where a member of a cluster that is there serves clients; this one was added before.")
-    private @Nullable URI join;
-
-    @Option(
-            names = "--listen-metrics",
-            paramLabel = "HOST:PORT",
-            converter = StoreEndpoint.Converter.class,
-            description = "Answer /metrics, /health and /ready there, on loopback only; nowhere unless given.")
-    private @Nullable StoreEndpoint metrics;
-
-    @Override
-    public Integer call() throws InterruptedException {
+    private int serve() throws InterruptedException {
         check();
         PrintWriter err = spec.commandLine().getErr();
         CountDownLatch stop = new CountDownLatch(1);

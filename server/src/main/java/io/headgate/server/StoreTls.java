@@ -8,42 +8,56 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
 
 /** The files of a member's TLS: towards clients, and, with certificates on both sides, between members. */
 final class StoreTls {
     /** Of every option that names a key. */
     static final String KEY = "Its private key; not needed if it stands in the same file.";
 
-    @Option(names = "--cert", paramLabel = "FILE", description = "The certificate that clients are shown.")
-    private @Nullable Path certificate;
+    private final @Nullable Path certificate;
+    private final @Nullable Path key;
+    private final @Nullable Path clientAuthority;
+    private final @Nullable Path peerCertificate;
+    private final @Nullable Path peerKey;
+    private final @Nullable Path peerAuthority;
 
-    @Option(names = "--key", paramLabel = "FILE", description = KEY)
-    private @Nullable Path key;
+    /** As they were given. */
+    StoreTls(ParseResult given) {
+        certificate = given.matchedOptionValue("--cert", null);
+        key = given.matchedOptionValue("--key", null);
+        clientAuthority = given.matchedOptionValue("--client-ca", null);
+        peerCertificate = given.matchedOptionValue("--peer-cert", null);
+        peerKey = given.matchedOptionValue("--peer-key", null);
+        peerAuthority = given.matchedOptionValue("--peer-ca", null);
+    }
 
-    @Option(
-            names = "--client-ca",
-            paramLabel = "FILE",
-            description =
-                    "The authority that has to have signed clients' certificates; anyone may connect unless given.")
-    private @Nullable Path clientAuthority;
-
-    @Option(
-            names = "--peer-cert",
-            paramLabel = "FILE",
-            description = "The certificate that other members are shown, by client and server.")
-    private @Nullable Path peerCertificate;
-
-    @Option(names = "--peer-key", paramLabel = "FILE", description = KEY)
-    private @Nullable Path peerKey;
-
-    @Option(
-            names = "--peer-ca",
-            paramLabel = "FILE",
-            description =
-                    "The authority that has to have signed other members' certificates; system for those that this"
-                            + " machine trusts.")
-    private @Nullable Path peerAuthority;
+    /** Adds these options to a command. */
+    static void describe(CommandSpec spec) {
+        Described.add(
+                spec,
+                Described.option("--cert", "FILE", Path.class, "The certificate that clients are shown."),
+                Described.option("--key", "FILE", Path.class, KEY),
+                Described.option(
+                        "--client-ca",
+                        "FILE",
+                        Path.class,
+                        "The authority that has to have signed clients' certificates; anyone may connect unless"
+                                + " given."),
+                Described.option(
+                        "--peer-cert",
+                        "FILE",
+                        Path.class,
+                        "The certificate that other members are shown, by client and server."),
+                Described.option("--peer-key", "FILE", Path.class, KEY),
+                Described.option(
+                        "--peer-ca",
+                        "FILE",
+                        Path.class,
+                        "The authority that has to have signed other members' certificates; system for those that this"
+                                + " machine trusts."));
+    }
 
     /** What is wrong with the options; empty if nothing is. */
     List<String> problems(boolean clientsUseTls, boolean peersUseTls) {

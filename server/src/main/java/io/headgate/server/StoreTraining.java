@@ -1,7 +1,14 @@
 package io.headgate.server;
 
+import com.google.protobuf.ByteString;
 import io.headgate.etcd.EtcdConnection;
 import io.headgate.etcd.EtcdMethods;
+import io.headgate.etcd.EtcdProto.Compare;
+import io.headgate.etcd.EtcdProto.LeaseGrantRequest;
+import io.headgate.etcd.EtcdProto.PutRequest;
+import io.headgate.etcd.EtcdProto.RangeRequest;
+import io.headgate.etcd.EtcdProto.RequestOp;
+import io.headgate.etcd.EtcdProto.TxnRequest;
 import io.headgate.etcd.EtcdProto.WatchCreateRequest;
 import io.headgate.etcd.EtcdProto.WatchRequest;
 import io.headgate.etcd.EtcdProto.WatchResponse;
@@ -92,20 +99,19 @@ final class StoreTraining {
     private FutureTask<Integer> serve() throws IOException, InterruptedException {
         String founders =
                 all.stream().map(place -> place.name() + "=" + place.peer()).collect(Collectors.joining(","));
-        var serve = new FutureTask<>(() -> commandLine()
-                .execute(
-                        "store",
-                        "serve",
-                        "--name",
-                        served.name(),
-                        "--data",
-                        folder.resolve(served.name()).toString(),
-                        "--listen-client",
-                        served.client().toString(),
-                        "--listen-peer",
-                        served.peer().toString(),
-                        "--cluster",
-                        founders));
+        var serve = new FutureTask<>(() -> execute(
+                "store",
+                "serve",
+                "--name",
+                served.name(),
+                "--data",
+                folder.resolve(served.name()).toString(),
+                "--listen-client",
+                served.client().toString(),
+                "--listen-peer",
+                served.peer().toString(),
+                "--cluster",
+                founders));
         Thread.ofPlatform().name("train-store").start(serve);
         long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
         while (ask(List.of(served), "get", "nothing") != CommandLine.ExitCode.OK) {
@@ -134,6 +140,37 @@ final class StoreTraining {
         }
         watch();
         require(ask(List.of(served), "defrag"));
+        changeAfterCheckpoint();
+    }
+
+    /** What the next start finds in the log: each common kind of command. */
+    private void changeAfterCheckpoint() throws IOException {
+        try (EtcdConnection connection = connect()) {
+            long lease = connection
+                    .call(
+                            EtcdMethods.LEASE_GRANT,
+                            LeaseGrantRequest.newBuilder()
+                                    .setTTL(PATIENCE.toSeconds())
+                                    .build(),
+                            PATIENCE)
+                    .getID();
+            ByteString key = StoreClient.bytes("lock");
+            TxnRequest lock = TxnRequest.newBuilder()
+                    .addCompare(Compare.newBuilder().setKey(key).setVersion(0))
+                    .addSuccess(RequestOp.newBuilder()
+                            .setRequestPut(PutRequest.newBuilder().setKey(key).setLease(lease)))
+                    .addFailure(RequestOp.newBuilder()
+                            .setRequestRange(RangeRequest.newBuilder().setKey(key)))
+                    .build();
+            // It is had the first time, and refused the second.
+            connection.call(EtcdMethods.TXN, lock, PATIENCE);
+            connection.call(EtcdMethods.TXN, lock, PATIENCE);
+        }
+        require(ask(List.of(served), "del", "lock"));
+    }
+
+    private EtcdConnection connect() throws IOException {
+        return EtcdConnection.to(served.client().getHost(), served.client().getPort(), null);
     }
 
     /** Many follow a key that is put again and again. */
@@ -142,8 +179,7 @@ final class StoreTraining {
                 .setCreateRequest(WatchCreateRequest.newBuilder().setKey(StoreClient.bytes("bench/0")))
                 .build();
         List<FutureTask<Integer>> followers = new ArrayList<>();
-        try (EtcdConnection connection =
-                EtcdConnection.to(served.client().getHost(), served.client().getPort(), null)) {
+        try (EtcdConnection connection = connect()) {
             for (int i = 0; i < WATCHES; i++) {
                 var stream = new StoreStream<WatchRequest, WatchResponse>(connection.open(EtcdMethods.WATCH));
                 stream.send(request);
@@ -181,12 +217,13 @@ final class StoreTraining {
                 members.stream().map(place -> place.client().getAuthority()).collect(Collectors.joining(","));
         List<String> words = new ArrayList<>(List.of("store", command, "--endpoints", endpoints));
         words.addAll(List.of(arguments));
-        return commandLine().execute(words.toArray(String[]::new));
+        return execute(words.toArray(String[]::new));
     }
 
-    private static CommandLine commandLine() {
-        return Main.commandLine()
+    private static int execute(String... arguments) {
+        return Main.commandLine(arguments)
                 .setOut(new PrintWriter(Writer.nullWriter()))
-                .setErr(new PrintWriter(Writer.nullWriter()));
+                .setErr(new PrintWriter(Writer.nullWriter()))
+                .execute(arguments);
     }
 }

@@ -7,10 +7,13 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 import tools.jackson.databind.json.JsonMapper;
 
 final class MainTest {
@@ -55,6 +58,33 @@ final class MainTest {
         assertThat(Run.of("help", "aply").exitCode()).isEqualTo(2);
         assertThat(Run.of("help", "aply").err())
                 .startsWith("aply: no command of headgate (expected: apply, canary, certs,");
+    }
+
+    private static Stream<CommandSpec> withAllBelow(CommandLine command) {
+        return Stream.concat(
+                Stream.of(command.getCommandSpec()),
+                command.getSubcommands().values().stream().flatMap(MainTest::withAllBelow));
+    }
+
+    @Test
+    void everyCommandThatOffersTheVersionSaysIt() {
+        assertThat(withAllBelow(Main.commandLine()).filter(command -> command.findOption("--version") != null))
+                .hasSizeGreaterThan(20)
+                .allSatisfy(command -> assertThat(command.version()).containsExactly(VersionCommand.line()));
+        assertThat(Run.of("store", "serve", "-V")).isEqualTo(Run.of("version"));
+    }
+
+    /** Launchers have picocli leave them out: see release/java-options. */
+    @Test
+    void noArgumentNeedsPicoclisConvertersOfTimes() {
+        assertThat(withAllBelow(Main.commandLine())
+                        .flatMap(command -> command.args().stream())
+                        .filter(argument -> Stream.of(argument.auxiliaryTypes())
+                                .anyMatch(type -> type.getName().matches("java[.](time|sql)[.].*"))))
+                .isNotEmpty()
+                .allSatisfy(argument -> assertThat(argument.converters())
+                        .as(argument.toString())
+                        .isNotEmpty());
     }
 
     @Test

@@ -6,16 +6,20 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.io.JsonStringEncoder;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Records as JSON and back, for what an operator asks about. Loaded at the first use: a start does without it. */
+/** Records as JSON and back, for what an operator asks about. */
 public final class Json {
-    private static final JsonMapper MAPPER = JsonMapper.builder()
-            .enable(DeserializationFeature.USE_LONG_FOR_INTS)
-            .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
-            .build();
+    /** Made at the first use, of 700 classes: a start does without it. */
+    private static final class Mapper {
+        static final JsonMapper OF_RECORDS = JsonMapper.builder()
+                .enable(DeserializationFeature.USE_LONG_FOR_INTS)
+                .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
+                .build();
+    }
 
     /**
      * What JSON may have in its texts as it is. YAML may not, and configurations are read as that. U+0085 it may have,
@@ -31,13 +35,20 @@ public final class Json {
 
     /** One line, keys in the order of the record's components. YAML reads it, too. */
     public static String line(@Nullable Object value) {
-        return escaped(NOT_IN_YAML, MAPPER.writeValueAsString(value));
+        return escaped(NOT_IN_YAML, Mapper.OF_RECORDS.writeValueAsString(value));
     }
 
     /** Many lines, for people too, in UTF-8. YAML reads them, too. */
     public static byte[] page(Object value) {
-        return (escaped(NOT_SEEN, MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(value)) + "\n")
-                .getBytes(StandardCharsets.UTF_8);
+        String json = Mapper.OF_RECORDS.writerWithDefaultPrettyPrinter().writeValueAsString(value);
+        return (escaped(NOT_SEEN, json) + "\n").getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** A text in its quotes, as {@link #page} has it. Unlike the others, this is cheap the first time too. */
+    public static String quoted(String text) {
+        var json = new StringBuilder("\"");
+        JsonStringEncoder.getInstance().quoteAsString(text, json);
+        return escaped(NOT_SEEN, json.append('"').toString());
     }
 
     /** None of these characters stands anywhere but in a text. */
@@ -54,6 +65,6 @@ public final class Json {
      * @throws JacksonException if it is something else
      */
     public static <T> T read(byte[] json, Class<T> type) {
-        return MAPPER.readValue(json, type);
+        return Mapper.OF_RECORDS.readValue(json, type);
     }
 }
