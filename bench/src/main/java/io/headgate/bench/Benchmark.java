@@ -18,7 +18,13 @@ interface Benchmark {
     /** The same with options that take no value. */
     static int exitCode(Set<String> options, Set<String> flags, Benchmark benchmark, String... commandLine) {
         try {
-            return benchmark.run(Arguments.parse(options, flags, commandLine)) ? 0 : 1;
+            var before = StolenTime.now();
+            boolean isWhole = benchmark.run(Arguments.parse(options, flags, commandLine));
+            long stolen = StolenTime.now().percentSince(before);
+            if (stolen > 0) {
+                Progress.say("this machine's host took " + stolen + "% of its time, which is in all times but CPU");
+            }
+            return isWhole ? 0 : 1;
         } catch (UsageException wrong) {
             System.err.println(wrong.getMessage());
             return 2;
