@@ -86,7 +86,7 @@ final class DnsSockets {
 
         @Override
         public void read() {
-            DnsServer.run(loop, () -> socket.read(loop));
+            DnsServer.run(loop, socket::read);
         }
 
         @Override

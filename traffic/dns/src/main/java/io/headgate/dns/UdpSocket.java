@@ -1,7 +1,6 @@
 package io.headgate.dns;
 
 import io.netty.channel.IoEvent;
-import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.epoll.EpollIoHandle;
 import io.netty.channel.epoll.EpollIoOps;
@@ -15,6 +14,7 @@ import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +25,7 @@ final class UdpSocket implements EpollIoHandle {
     /** For so long, and a little more, it answers before the loop looks after its other sockets and tasks. */
     private static final long TURN_NANOS = 2_000_000;
 
-    /** The same where it has no other socket: no client waits for the turn to end, which costs two system calls. */
+    /** The same where it has no other socket: no client waits for the turn to end, which costs four system calls. */
     private static final long LONE_TURN_NANOS = 20_000_000;
 
     /** How long {@link DatagramBatch#await} waits; the kernel rounds it up to a tick of its clock, 1 to 10 ms. */
@@ -87,13 +87,25 @@ final class UdpSocket implements EpollIoHandle {
         return socket.localAddress();
     }
 
-    /** Begins to answer, when the loop has done what it does now. */
-    void read(IoEventLoop loop) {
-        loop.register(this).addListener((Future<IoRegistration> registered) -> {
-            worker.reads(1);
+    /** Begins to answer, or goes on, when the loop has done what it does now. */
+    void read() {
+        worker.loop().register(this).addListener((Future<IoRegistration> registered) -> {
+            if (registration == null) {
+                worker.reads(1);
+            }
             registration = registered.getNow();
-            registration.submit(EpollIoOps.EPOLLIN);
+            subscribe(registration);
         });
+    }
+
+    /** The kernel needs memory for that. If it has none now, the socket must not stay deaf. */
+    private void subscribe(IoRegistration registered) {
+        try {
+            registered.submit(EpollIoOps.EPOLLIN);
+        } catch (UncheckedIOException _) {
+            // What has been cancelled meanwhile takes it and does nothing.
+            var _ = worker.loop().schedule(() -> subscribe(registered), LONE_TURN_NANOS, TimeUnit.NANOSECONDS);
+        }
     }
 
     @Override
@@ -108,28 +120,51 @@ final class UdpSocket implements EpollIoHandle {
      */
     @Override
     public void handle(IoRegistration registration, IoEvent event) {
-        long beganNanos = System.nanoTime();
-        long nowNanos = beganNanos;
+        if (!waitsAtSocket()) {
+            takeTurn();
+            return;
+        }
+        // Meanwhile the kernel would tell epoll of every datagram that comes or leaves, under a lock: 3% of a query.
+        // After EpollIoOps.NONE, Netty could not subscribe again.
+        registration.cancel();
+        try {
+            takeTurn();
+        } finally {
+            read();
+        }
+    }
+
+    private void takeTurn() {
+        long endNanos = System.nanoTime() + (worker.hasOneSocket() ? LONE_TURN_NANOS : TURN_NANOS);
         int received = batch.receive(socket.intValue());
         while (received > 0) {
-            nowNanos = System.nanoTime();
-            worker.answer(batch, received, nowNanos, stats);
-            stats.unsent += batch.send(socket.intValue());
-            boolean gathers = gathering.pays(received, nowNanos);
-            if (nowNanos - beganNanos >= (worker.hasOneSocket() ? LONE_TURN_NANOS : TURN_NANOS)) {
-                return;
-            }
-            if (gathers) {
-                batch.pause();
-            }
-            if (worker.hasOneSocket() && gathering.isSteady()) {
-                received = gathering.comeAlone() ? batch.awaitOne(socket.intValue()) : batch.await(socket.intValue());
-            } else if (gathers || received == DatagramBatch.SIZE) {
-                received = batch.receive(socket.intValue());
-            } else {
-                return;
-            }
+            received = answerAndReceive(received, endNanos);
         }
+    }
+
+    /**
+     * Returns how many queries the next batch has; none when the turn is over. A method of its own, as Java compiles
+     * what is called often: turns are few.
+     */
+    private int answerAndReceive(int received, long endNanos) {
+        long nowNanos = System.nanoTime();
+        worker.answer(batch, received, nowNanos, stats);
+        stats.unsent += batch.send(socket.intValue());
+        boolean gathers = gathering.pays(received, nowNanos);
+        if (endNanos - nowNanos <= 0) {
+            return 0;
+        }
+        if (gathers) {
+            batch.pause();
+        }
+        if (waitsAtSocket()) {
+            return gathering.comeAlone() ? batch.awaitOne(socket.intValue()) : batch.await(socket.intValue());
+        }
+        return gathers || received == DatagramBatch.SIZE ? batch.receive(socket.intValue()) : 0;
+    }
+
+    private boolean waitsAtSocket() {
+        return worker.hasOneSocket() && gathering.isSteady();
     }
 
     @Override
