@@ -9,6 +9,15 @@ package io.headgate.bench;
  * @param machineNanos of all processors, in whole ticks; what the kernel does for nobody in particular shows only there
  */
 record CpuTime(long nanos, long userNanos, long systemNanos, long machineNanos) {
+    static final CpuTime NONE = new CpuTime(0, 0, 0, 0);
+
+    CpuTime plus(CpuTime more) {
+        return new CpuTime(
+                nanos + more.nanos,
+                userNanos + more.userNanos,
+                systemNanos + more.systemNanos,
+                machineNanos + more.machineNanos);
+    }
 
     /** Share of the time that was spent in user space, {@code 0..1}; 0 when there was less than a tick. */
     double userShare() {

@@ -40,6 +40,7 @@ final class DatagramLoad implements LoadSession {
     private int inFlight;
     private long errors;
     private long lastAnswerNanos;
+    private long loadedNanos;
 
     private DatagramLoad(Messages messages, Pace pace, int window, long seed) {
         this.messages = messages;
@@ -82,6 +83,12 @@ final class DatagramLoad implements LoadSession {
 
     @Override
     public LoadResult run(long durationNanos) throws IOException {
+        go(durationNanos);
+        return result();
+    }
+
+    /** Asks for that long, and then waits for the answers. May be called again. */
+    void go(long durationNanos) throws IOException {
         long begin = System.nanoTime();
         long end = begin + durationNanos;
         long due = begin;
@@ -100,11 +107,20 @@ final class DatagramLoad implements LoadSession {
                 receive(client);
             }
         }
-        errors += inFlight;
+        loadedNanos += lastAnswerNanos - begin;
+    }
+
+    /** Whether a message was lost or answered wrongly so far. */
+    boolean hasErrors() {
+        return errors + inFlight > 0;
+    }
+
+    /** Of all the time that it has asked. */
+    LoadResult result() {
         return new LoadResult(
                 latencies.count(),
-                errors,
-                latencies.count() / ((lastAnswerNanos - begin) / 1e9),
+                errors + inFlight,
+                latencies.count() / (loadedNanos / 1e9),
                 latencies.quantileMicros(0.50),
                 latencies.quantileMicros(0.99));
     }

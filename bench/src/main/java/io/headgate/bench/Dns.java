@@ -5,17 +5,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The comparison of name servers. For each row every subject that can do its job is started, with one thread for UDP on
- * one core; this program is the load, on the other core. Then rounds go A B C A B C.
+ * one core; this program is the load, on the other core. Then they take turns, see {@link DnsRound}.
  */
 public final class Dns {
     private static final Set<String> OPTIONS =
             Set.of("rounds", "seconds", "warmup", "rows", "subjects", "headgate-args", "variant", "out");
-    /** Queries under way, as dnsperf has them. */
-    private static final int WINDOW = 100;
 
     private final Arguments arguments;
     private final Rounds rounds;
@@ -85,7 +82,8 @@ public final class Dns {
             var clock = CpuClock.ofThisMachine();
             return rounds.interleave(
                     row.title(),
-                    running.stream().map(server -> new Loaded(server, clock)).toList());
+                    running.stream().map(server -> new Loaded(server, clock)).toList(),
+                    (round, seconds) -> DnsRound.measure(running, clock, round, seconds));
         } finally {
             for (var server : running) {
                 server.close();
@@ -93,7 +91,7 @@ public final class Dns {
         }
     }
 
-    /** One name server under its row's load. */
+    /** One name server alone under its row's load, as it is warmed up. */
     private record Loaded(NameServer server, CpuClock clock) implements Rounds.Measured {
         @Override
         public Contender contender() {
@@ -101,29 +99,11 @@ public final class Dns {
         }
 
         @Override
-        public Measurement measure(int round, int seconds) throws IOException {
-            var row = server.row();
-            var questions = new Questions(row.content(), row.subnet());
-            var pids = server.server().pids();
-            var problems = new ArrayList<String>();
-            var load = new LoadResult(0, 0, 0, Double.NaN, Double.NaN);
-            var before = clock.sample(pids);
-            try (var session = DatagramLoad.open(
-                    server.port(), questions, row.pace(), /* clients= */ 1, WINDOW, /* seed= */ round)) {
-                load = session.run(TimeUnit.SECONDS.toNanos(seconds));
-            } catch (IOException failure) {
-                problems.add(String.valueOf(failure.getMessage()));
-            }
-            var cpu = before.until(clock.sample(pids));
-            if (load.completed() == 0) {
-                problems.add("nothing completed");
-            }
-            if (load.errors() > 0) {
-                problems.add(load.errors() + " queries lost or answered wrongly");
-            }
-            problems.addAll(questions.problems());
-            return new Measurement(
-                    row.title(), server.subject().name(), round, load, cpu, Kernel.residentBytes(pids), problems);
+        public Measurement measure(int round, int seconds) throws IOException, InterruptedException {
+            var measurement =
+                    DnsRound.measure(List.of(server), clock, round, seconds).getFirst();
+            server.server().awaitRest(clock);
+            return measurement;
         }
     }
 }

@@ -32,8 +32,25 @@ record Rounds(Arguments arguments, int count, int seconds) {
         Measurement measure(int round, int seconds) throws IOException, InterruptedException;
     }
 
-    /** One row. */
+    /** One round of all that run. */
+    interface RoundOfAll {
+        List<Measurement> measure(int round, int seconds) throws IOException, InterruptedException;
+    }
+
+    /** One row, where each has its round in one piece. */
     List<Measurement> interleave(String row, List<? extends Measured> running)
+            throws IOException, InterruptedException {
+        return interleave(row, running, (round, seconds) -> {
+            var measurements = new ArrayList<Measurement>();
+            for (var each : running) {
+                measurements.add(each.measure(round, seconds));
+            }
+            return measurements;
+        });
+    }
+
+    /** One row. */
+    List<Measurement> interleave(String row, List<? extends Measured> running, RoundOfAll all)
             throws IOException, InterruptedException {
         for (var each : running) {
             int warmUp = arguments.number(
@@ -46,13 +63,12 @@ record Rounds(Arguments arguments, int count, int seconds) {
         }
         var measurements = new ArrayList<Measurement>();
         for (int round = 1; round <= count; round++) {
-            for (var each : running) {
-                var measurement = each.measure(round, seconds);
+            for (var measurement : all.measure(round, seconds)) {
                 Progress.say(String.format(
                         Locale.ROOT,
                         "%s %s round %d of %d: %.2f µs of CPU each, %.0f/s%s",
                         row,
-                        each.contender().name(),
+                        measurement.subject(),
                         round,
                         count,
                         measurement.cpuMicros(),

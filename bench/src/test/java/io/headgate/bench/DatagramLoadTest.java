@@ -29,15 +29,36 @@ final class DatagramLoadTest {
     }
 
     @Test
+    void turnsAddUpAndWhatIsLostCountsOnce() throws IOException {
+        int port = Ports.free(1).getFirst();
+        try (var silent = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+                var answered = open(port);
+                var unanswered = open(silent.getLocalPort())) {
+            answered.echo(port);
+            long first = answered.run(SHORT_NANOS).completed();
+            assertThat(answered.run(SHORT_NANOS).completed()).isGreaterThan(first);
+            assertThat(answered.hasErrors()).isFalse();
+
+            unanswered.go(SHORT_NANOS);
+            assertThat(unanswered.hasErrors()).isTrue();
+            assertThat(unanswered.run(SHORT_NANOS).errors()).isEqualTo(7);
+        }
+    }
+
+    private static DatagramLoad open(int port) throws IOException {
+        return DatagramLoad.open(
+                port,
+                new EchoedDatagrams.Payload(),
+                new Pace.Closed(),
+                /* clients= */ 1,
+                /* window= */ 7,
+                /* seed= */ 1);
+    }
+
+    @Test
     void whatIsNotAnsweredIsAnError() throws IOException {
         try (var silent = new DatagramSocket(0, InetAddress.getLoopbackAddress());
-                var load = DatagramLoad.open(
-                        silent.getLocalPort(),
-                        new EchoedDatagrams.Payload(),
-                        new Pace.Closed(),
-                        /* clients= */ 1,
-                        /* window= */ 7,
-                        /* seed= */ 1)) {
+                var load = open(silent.getLocalPort())) {
             var result = load.run(SHORT_NANOS);
             assertThat(result.completed()).isZero();
             assertThat(result.errors()).isEqualTo(7);
