@@ -10,8 +10,6 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Datagrams in native memory, as recvmmsg(2) and sendmmsg(2) of a 64-bit Linux have them: one call receives many, one
@@ -26,15 +24,14 @@ final class DatagramBatch {
     /** Datagrams that one call receives or sends at most. */
     static final int SIZE = 64;
 
-    /** What {@link #receive} and {@link #send} return when the kernel has an error other than that it has to wait. */
-    static final int FAILED = -1;
+    /** What the kernel has not sent for another reason than that its queue is full. */
+    private static final int FAILED = -1;
 
     private static final int PAUSE_MICROS = 20;
     private static final int DO_NOT_WAIT = 0x40; // MSG_DONTWAIT
     private static final int WAIT_FOR_ONE = 0x10000; // MSG_WAITFORONE
     private static final int SET_FLAGS = 4; // F_SETFL
     private static final int TRY_AGAIN = 11; // EAGAIN
-    private static final int INTERRUPTED = 4; // EINTR
     private static final int INET = 2; // AF_INET
 
     /** struct mmsghdr: a struct msghdr of 56 octets and the datagram's length. */
@@ -61,21 +58,22 @@ final class DatagramBatch {
 
     private static final StructLayout CALL_STATE = Linker.Option.captureStateLayout();
     private static final VarHandle ERRNO = CALL_STATE.varHandle(StructLayout.PathElement.groupElement("errno"));
-    private static final MethodHandle RECVMMSG =
-            function("recvmmsg", FunctionDescriptor.of(INT, INT, ValueLayout.ADDRESS, INT, INT, ValueLayout.ADDRESS));
-    private static final MethodHandle SENDMMSG =
-            function("sendmmsg", FunctionDescriptor.of(INT, INT, ValueLayout.ADDRESS, INT, INT));
+    private static final Linker.Option TELLS_WHY = Linker.Option.captureCallState("errno");
 
-    private static final MethodHandle RECVFROM = function(
-            "recvfrom",
-            FunctionDescriptor.of(LONG, INT, ValueLayout.ADDRESS, LONG, INT, ValueLayout.ADDRESS, ValueLayout.ADDRESS));
-    private static final MethodHandle SENDTO = function(
-            "sendto", FunctionDescriptor.of(LONG, INT, ValueLayout.ADDRESS, LONG, INT, ValueLayout.ADDRESS, INT));
+    // Addresses are numbers here, and errno is kept only where it matters: both are paid for at each call.
+    private static final MethodHandle RECVMMSG =
+            function("recvmmsg", FunctionDescriptor.of(INT, INT, LONG, INT, INT, LONG));
+    private static final MethodHandle SENDMMSG =
+            function("sendmmsg", FunctionDescriptor.of(INT, INT, LONG, INT, INT), TELLS_WHY);
+    private static final MethodHandle RECVFROM =
+            function("recvfrom", FunctionDescriptor.of(LONG, INT, LONG, LONG, INT, LONG, LONG));
+    private static final MethodHandle SENDTO =
+            function("sendto", FunctionDescriptor.of(LONG, INT, LONG, LONG, INT, LONG, INT));
     private static final MethodHandle USLEEP = function("usleep", FunctionDescriptor.of(INT, INT));
     private static final MethodHandle FCNTL =
-            function("fcntl", FunctionDescriptor.of(INT, INT, INT, INT), Linker.Option.firstVariadicArg(2));
+            function("fcntl", FunctionDescriptor.of(INT, INT, INT, INT), Linker.Option.firstVariadicArg(2), TELLS_WHY);
 
-    /** Freed by the collector: memory that can be closed is locked and unlocked around every call that is given it. */
+    /** Freed by the collector, with this batch; so whatever hands an address to the kernel uses the batch after it. */
     private final Arena arena = Arena.ofAuto();
 
     private final MemorySegment callState = arena.allocate(CALL_STATE);
@@ -87,9 +85,6 @@ final class DatagramBatch {
     private final MemorySegment replies;
     private final MemorySegment replyHeaders;
     private final MemorySegment replyVectors;
-
-    /** Where the kernel reads and writes the length of the first address. */
-    private final MemorySegment firstAddressUsed;
 
     private int received;
     private int replied;
@@ -107,7 +102,6 @@ final class DatagramBatch {
         replies = arena.allocate((long) SIZE * replyOctets, 64);
         queryHeaders = arena.allocate((long) SIZE * HEADER_OCTETS, 64);
         replyHeaders = arena.allocate((long) SIZE * HEADER_OCTETS, 64);
-        firstAddressUsed = queryHeaders.asSlice(NAME_OCTETS, Integer.BYTES);
         replyVectors = arena.allocate((long) SIZE * VECTOR_OCTETS, 64);
         MemorySegment queryVectors = arena.allocate((long) SIZE * VECTOR_OCTETS, 64);
         for (int i = 0; i < SIZE; i++) {
@@ -129,9 +123,7 @@ final class DatagramBatch {
     @SuppressWarnings("restricted")
     private static MethodHandle function(String name, FunctionDescriptor type, Linker.Option... options) {
         Linker linker = Linker.nativeLinker();
-        var all = new ArrayList<>(List.of(options));
-        all.add(Linker.Option.captureCallState("errno"));
-        return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, all.toArray(Linker.Option[]::new));
+        return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
     }
 
     /** Lets {@link #await} wait at a socket that was opened not to; all other calls say that they do not. */
@@ -147,7 +139,7 @@ final class DatagramBatch {
         }
     }
 
-    /** Takes what has arrived at a socket, at most {@link #SIZE} datagrams. Returns how many, or {@link #FAILED}. */
+    /** Takes what has arrived at a socket, at most {@link #SIZE} datagrams. Returns how many; 0 if it fails. */
     int receive(int socket) {
         return receive(socket, DO_NOT_WAIT);
     }
@@ -163,20 +155,24 @@ final class DatagramBatch {
         long octets;
         try {
             octets = (long) RECVFROM.invokeExact(
-                    callState, socket, queries, (long) queryOctets, 0, addresses, firstAddressUsed);
+                    socket,
+                    queries.address(),
+                    (long) queryOctets,
+                    0,
+                    addresses.address(),
+                    queryHeaders.address() + NAME_OCTETS);
         } catch (Throwable e) {
             throw new IllegalStateException("recvfrom", e);
         }
         queryHeaders.set(INT, LENGTH, (int) octets);
-        received = oneOr(octets);
+        received = octets >= 0 ? 1 : 0;
         return received;
     }
 
     private int receive(int socket, int flags) {
         begin();
         try {
-            received = result(
-                    (int) RECVMMSG.invokeExact(callState, socket, queryHeaders, SIZE, flags, MemorySegment.NULL));
+            received = Math.max(0, (int) RECVMMSG.invokeExact(socket, queryHeaders.address(), SIZE, flags, 0L));
         } catch (Throwable e) {
             throw new IllegalStateException("recvmmsg", e);
         }
@@ -194,23 +190,10 @@ final class DatagramBatch {
     /** Blocks for a moment: some microseconds, and the 50 by which the kernel lets its timers be late. */
     void pause() {
         try {
-            int _ = (int) USLEEP.invokeExact(callState, PAUSE_MICROS);
+            int _ = (int) USLEEP.invokeExact(PAUSE_MICROS);
         } catch (Throwable e) {
             throw new IllegalStateException("usleep", e);
         }
-    }
-
-    /** What is received or sent by a call for one datagram, which returns its octets; there may be none. */
-    private int oneOr(long octets) {
-        return octets >= 0 ? 1 : result(-1);
-    }
-
-    private int result(int returned) {
-        if (returned >= 0) {
-            return returned;
-        }
-        int error = (int) ERRNO.get(callState, 0L);
-        return error == TRY_AGAIN || error == INTERRUPTED ? 0 : FAILED;
     }
 
     /** Copies a datagram that was received and the address it came from. Returns its length. */
@@ -263,18 +246,22 @@ final class DatagramBatch {
     }
 
     private int sendFrom(int socket, int from) throws Throwable {
-        MemorySegment headers = replyHeaders.asSlice((long) from * HEADER_OCTETS);
-        return result((int) SENDMMSG.invokeExact(callState, socket, headers, replied - from, DO_NOT_WAIT));
+        long headers = replyHeaders.address() + (long) from * HEADER_OCTETS;
+        int sent = (int) SENDMMSG.invokeExact(callState, socket, headers, replied - from, DO_NOT_WAIT);
+        if (sent >= 0) {
+            return sent;
+        }
+        return (int) ERRNO.get(callState, 0L) == TRY_AGAIN ? 0 : FAILED;
     }
 
     private int sendOne(int socket) throws Throwable {
-        return oneOr((long) SENDTO.invokeExact(
-                callState,
+        long octets = (long) SENDTO.invokeExact(
                 socket,
-                replies,
+                replies.address(),
                 replyVectors.get(LONG, 8),
                 DO_NOT_WAIT,
-                MemorySegment.ofAddress(replyHeaders.get(LONG, NAME)),
-                replyHeaders.get(INT, NAME_OCTETS)));
+                replyHeaders.get(LONG, NAME),
+                replyHeaders.get(INT, NAME_OCTETS));
+        return octets >= 0 ? 1 : FAILED;
     }
 }

@@ -25,8 +25,7 @@ final class UdpSocket implements EpollIoHandle {
     /** For so long, and a little more, it answers before the loop looks after its other sockets and tasks. */
     private static final long TURN_NANOS = 2_000_000;
 
-    /** The same where it has no other socket: no client waits for the turn to end, which costs four system calls. */
-    private static final long LONE_TURN_NANOS = 20_000_000;
+    private static final long RETRY_NANOS = 20_000_000;
 
     /** How long {@link DatagramBatch#await} waits; the kernel rounds it up to a tick of its clock, 1 to 10 ms. */
     private static final long WAIT_MICROS = 1_000;
@@ -44,6 +43,8 @@ final class UdpSocket implements EpollIoHandle {
 
     /** Set once it is read from. */
     private @Nullable IoRegistration registration;
+
+    private long turnEndNanos;
 
     private UdpSocket(UdpWorker worker, DnsListenerStats stats, Socket socket) {
         this.worker = worker;
@@ -104,7 +105,7 @@ final class UdpSocket implements EpollIoHandle {
             registered.submit(EpollIoOps.EPOLLIN);
         } catch (UncheckedIOException _) {
             // What has been cancelled meanwhile takes it and does nothing.
-            var _ = worker.loop().schedule(() -> subscribe(registered), LONE_TURN_NANOS, TimeUnit.NANOSECONDS);
+            var _ = worker.loop().schedule(() -> subscribe(registered), RETRY_NANOS, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -135,10 +136,10 @@ final class UdpSocket implements EpollIoHandle {
     }
 
     private void takeTurn() {
-        long endNanos = System.nanoTime() + (worker.hasOneSocket() ? LONE_TURN_NANOS : TURN_NANOS);
+        turnEndNanos = System.nanoTime() + TURN_NANOS;
         int received = batch.receive(socket.intValue());
         while (received > 0) {
-            received = answerAndReceive(received, endNanos);
+            received = answerAndReceive(received);
         }
     }
 
@@ -146,13 +147,17 @@ final class UdpSocket implements EpollIoHandle {
      * Returns how many queries the next batch has; none when the turn is over. A method of its own, as Java compiles
      * what is called often: turns are few.
      */
-    private int answerAndReceive(int received, long endNanos) {
+    private int answerAndReceive(int received) {
         long nowNanos = System.nanoTime();
         worker.answer(batch, received, nowNanos, stats);
         stats.unsent += batch.send(socket.intValue());
         boolean gathers = gathering.pays(received, nowNanos);
-        if (endNanos - nowNanos <= 0) {
-            return 0;
+        if (turnEndNanos - nowNanos <= 0) {
+            if (worker.hasOtherWork()) {
+                return 0;
+            }
+            // To end it would cost four system calls, and code that runs too seldom to be compiled.
+            turnEndNanos = nowNanos + TURN_NANOS;
         }
         if (gathers) {
             batch.pause();

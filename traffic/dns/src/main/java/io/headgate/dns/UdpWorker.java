@@ -5,6 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.socket.DatagramPacket;
+import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
@@ -77,6 +78,14 @@ final class UdpWorker {
     /** Whether nobody waits while this worker waits at its socket. */
     boolean hasOneSocket() {
         return sockets == 1;
+    }
+
+    /** Whether anything waits for the loop while it answers at one socket. */
+    boolean hasOtherWork() {
+        return !hasOneSocket()
+                || loop.isShuttingDown()
+                || !(loop instanceof SingleThreadEventExecutor own)
+                || own.pendingTasks() > 0;
     }
 
     /** Answers a batch that has been received, and leaves the responses in it. */
