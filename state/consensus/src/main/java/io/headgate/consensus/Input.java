@@ -30,6 +30,13 @@ public sealed interface Input {
     /** A checkpoint that covers the log up to this slot is durable: these entries are not needed any more. */
     record Compacted(long throughSlot) implements Input {}
 
+    /**
+     * The shell can read the entries up to this slot, which it was handed, from its disk: their commands are kept here
+     * no longer. Messages may hold entries that are {@linkplain Payload#isShelved shelved} from then on. The shell fills
+     * them in; or, if it cannot, drops the message and makes a checkpoint.
+     */
+    record Shelved(long throughSlot) implements Input {}
+
     /** Proposes the next membership, at the leader. Answered like {@link Propose}. */
     record ChangeMembership(long tag, MembershipEntry next) implements Input {
         /** With nothing else to know. */

@@ -246,6 +246,7 @@ public final class Paxos {
                 acceptor.settle();
             }
             case Input.Compacted(var through) -> compacted(through);
+            case Input.Shelved(var through) -> shelved(through);
             case Input.SnapshotRead(var to, var part) -> {
                 if (leadership == null || !leadership.snapshotRead(to, part)) {
                     outbox.send(to, new Message.Part(acceptor.promised(), part));
@@ -266,6 +267,13 @@ public final class Paxos {
         if (through > acceptor.log.compactedThrough()) {
             acceptor.compact(through);
         }
+    }
+
+    private void shelved(long through) {
+        if (through > handedOut) {
+            throw new IllegalArgumentException("shelved: " + through + " (expected: up to " + handedOut + ")");
+        }
+        acceptor.log.shelve(through);
     }
 
     private void receive(long from, Message message, long nowNanos) {

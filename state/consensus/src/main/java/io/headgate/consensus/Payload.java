@@ -2,36 +2,54 @@ package io.headgate.consensus;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** Bytes that nobody changes any more. What they mean is not known here. */
 public final class Payload {
     /** No bytes. */
-    public static final Payload EMPTY = new Payload(new byte[0]);
+    public static final Payload EMPTY = new Payload(new byte[0], 0);
 
-    private final byte[] bytes;
+    /** Null if they are shelved. */
+    private final byte @Nullable [] bytes;
 
-    private Payload(byte[] bytes) {
+    private final int size;
+
+    private Payload(byte @Nullable [] bytes, int size) {
         this.bytes = bytes;
+        this.size = size;
     }
 
     /** These bytes, not a copy: the caller gives the array away and never writes to it again. */
     public static Payload of(byte[] bytes) {
-        return bytes.length == 0 ? EMPTY : new Payload(bytes);
+        return bytes.length == 0 ? EMPTY : new Payload(bytes, bytes.length);
     }
 
     /** How many bytes. */
     public int size() {
-        return bytes.length;
+        return size;
+    }
+
+    /** What is left of it when its bytes stand on the disk only. */
+    Payload shelved() {
+        return new Payload(null, size);
+    }
+
+    /** Whether only its size is known here; see {@link Input.Shelved}. */
+    public boolean isShelved() {
+        return bytes == null;
     }
 
     /** A read-only view from the first byte to the last, with a position of its own. */
     public ByteBuffer buffer() {
+        if (bytes == null) {
+            throw new IllegalStateException(this + " (expected: read from the disk before)");
+        }
         return ByteBuffer.wrap(bytes).asReadOnlyBuffer();
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof Payload that && Arrays.equals(bytes, that.bytes);
+        return other instanceof Payload that && size == that.size && Arrays.equals(bytes, that.bytes);
     }
 
     @Override
@@ -41,6 +59,6 @@ public final class Payload {
 
     @Override
     public String toString() {
-        return bytes.length + " bytes";
+        return size + (bytes == null ? " bytes, shelved" : " bytes");
     }
 }

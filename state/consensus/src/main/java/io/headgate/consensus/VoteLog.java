@@ -20,7 +20,10 @@ final class VoteLog {
     /** All slots after the compaction point and up to this one hold entries that can be read. */
     private long intactThrough;
 
-    /** Weight of all entries. */
+    /** No entry up to this slot has commands in memory. */
+    private long shelvedThrough;
+
+    /** Weight of all entries, shelved or not: a start reads them all. */
     private long bytes;
 
     VoteLog(long compactedThrough) {
@@ -109,6 +112,18 @@ final class VoteLog {
         last = Math.max(last, compactedThrough);
         intactThrough = Math.max(intactThrough, compactedThrough);
         advanceIntact();
+    }
+
+    /** Lets go of the commands of all entries up to a slot; they are chosen. Memberships stay, as they are read here. */
+    void shelve(long through) {
+        for (long slot = Math.max(shelvedThrough, compactedThrough) + 1; slot <= through; slot++) {
+            Entry entry = entry(slot);
+            if (entry.kind() == EntryKind.COMMANDS) {
+                ring[index(slot)] = new Entry(
+                        slot, entry.ballot(), entry.kind(), entry.payload().shelved());
+            }
+        }
+        shelvedThrough = Math.max(shelvedThrough, through);
     }
 
     /** The first slot whose entry cannot be read, 0 if there is none. */

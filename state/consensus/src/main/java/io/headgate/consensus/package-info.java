@@ -16,6 +16,8 @@
  *   <li>After a sync that failed, end the process: what is durable is not known any more.
  *   <li>Now and then write a checkpoint of what was applied, and report it with
  *       {@link io.headgate.consensus.Input.Compacted}. Keep some entries behind it for members that lag.
+ *   <li>If entries are not to stay in memory until then, say which can be read from the disk, with
+ *       {@link io.headgate.consensus.Input.Shelved}.
  *   <li>Never start a member under an id with less on its disk than it had. A member whose disk is lost joins under a
  *       new id ({@link io.headgate.consensus.Membership#nextId}); one whose promises are lost is
  *       {@link io.headgate.consensus.Recovered#forgetful} until then.

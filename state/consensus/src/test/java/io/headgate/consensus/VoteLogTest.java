@@ -11,6 +11,7 @@ import io.headgate.property.StateMachine;
 import io.headgate.property.TestCase;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 
 final class VoteLogTest {
     /** The ring beside a sorted map. */
@@ -78,6 +79,27 @@ final class VoteLogTest {
             assertThat(log.bytes()).isEqualTo(bytes);
             assertThat(log.firstFaulty()).isEqualTo(faulty);
         }
+    }
+
+    @Test
+    void whatIsShelvedKeepsAllButItsCommands() {
+        var log = new VoteLog(0);
+        var ballot = new Ballot(1, 1);
+        var payload = Payload.of(new byte[] {1, 2, 3});
+        log.set(new Entry(1, ballot, EntryKind.COMMANDS, payload));
+        log.set(new Entry(2, ballot, EntryKind.MEMBERSHIP, payload));
+        log.set(new Entry(3, ballot, EntryKind.COMMANDS, payload));
+        long bytes = log.bytes();
+
+        log.shelve(2);
+
+        assertThat(log.entry(1)).isEqualTo(new Entry(1, ballot, EntryKind.COMMANDS, payload.shelved()));
+        assertThat(log.entry(1).payload().isShelved()).isTrue();
+        assertThat(log.entry(2).payload()).isSameAs(payload);
+        assertThat(log.entry(3).payload()).isSameAs(payload);
+        assertThat(log.bytes()).isEqualTo(bytes);
+        log.compact(3);
+        assertThat(log.bytes()).isZero();
     }
 
     @HegelTest(testCases = 300)

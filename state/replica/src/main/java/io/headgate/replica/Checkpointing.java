@@ -101,14 +101,25 @@ final class Checkpointing {
     }
 
     /**
-     * A large state is written less often, so that writing it costs no more than writing the log does. But entries are
-     * in memory until then, and may not take what the store needs.
+     * A large state is written less often, so that writing it costs no more than writing the log does. But a start
+     * has all entries since then in memory, and they may not take what the store needs.
      */
     private long bytesBetween(AppliedState state) {
         long storeBytes = state.keyspace().storeBytes();
         long most = settings.consensus().limits().logBytes() / 2;
         long wanted = Math.max(settings.checkpointBytes(), storeBytes);
         return Math.min(Math.min(wanted, most), room.logBytes(storeBytes));
+    }
+
+    /** An entry that was applied cannot be read from the log any more: writes a checkpoint, which covers it. */
+    void replaceUnreadable(long slot, AppliedState state) {
+        // After a full disk, maintain tries it again.
+        if (writing == null && !isFinishing && !isReserveReleased) {
+            environment.log(
+                    "slot " + slot + " of the log cannot be read (expected: a disk that keeps what it is given);"
+                            + " a checkpoint takes its place");
+            var _ = begin(state);
+        }
     }
 
     /** Writes a checkpoint of this state, unless one is being written: then that one will do. */

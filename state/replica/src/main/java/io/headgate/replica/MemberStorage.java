@@ -15,6 +15,7 @@ import io.headgate.log.FaultyRange;
 import io.headgate.log.HardState;
 import io.headgate.log.Recovery;
 import io.headgate.log.SlotContent;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -190,6 +191,29 @@ final class MemberStorage {
         return log.ballot(entry.slot()) > ballot
                 ? log.repair(entry.slot(), ballot, kind, payload)
                 : log.append(entry.slot(), ballot, kind, payload);
+    }
+
+    /** Whether the log has taken all that was to be persisted, and so can give it back. */
+    boolean hasAll() {
+        return unwritten.isEmpty() && !isDead();
+    }
+
+    /** Whether the log has forgotten a slot, since a checkpoint covers it. */
+    boolean isTruncated(long slot) {
+        return slot <= log.truncatedThrough();
+    }
+
+    /** The payload of an entry that is chosen and that the log has taken; null if it cannot be read. */
+    @Nullable
+    Payload read(Entry entry) {
+        if (isDead() || isTruncated(entry.slot())) {
+            return null;
+        }
+        try {
+            return log.read(entry.slot()) instanceof SlotContent.Intact found ? copy(found.payload()) : null;
+        } catch (UncheckedIOException _) {
+            return null;
+        }
     }
 
     /** From now on entries may hold what comes with this format: older releases have to refuse the folder. */

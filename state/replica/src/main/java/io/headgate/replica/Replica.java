@@ -5,6 +5,7 @@ import io.headgate.consensus.Entry;
 import io.headgate.consensus.Input;
 import io.headgate.consensus.Membership;
 import io.headgate.consensus.MembershipEntry;
+import io.headgate.consensus.Message;
 import io.headgate.consensus.Paxos;
 import io.headgate.consensus.PaxosStatus;
 import io.headgate.consensus.Payload;
@@ -77,6 +78,7 @@ final class Replica {
     private final MemberEnvironment environment;
     private final Paxos paxos;
     private final MemberStorage storage;
+    private final Shelf shelf = new Shelf(this::readShelved);
     private final Checkpointing checkpointing;
     private final StoreKeeper keeper;
     private final LeaderDesk desk;
@@ -519,6 +521,9 @@ final class Replica {
         if (paxos.nextTickNanos() - now <= 0) {
             inputs.add(new Input.Tick());
         }
+        if (storage.hasAll()) {
+            inputs.add(new Input.Shelved(state.slot()));
+        }
         List<Input> step = inputs;
         inputs = new ArrayList<>();
         paxos.step(step, now, this::carryOut);
@@ -552,7 +557,7 @@ final class Replica {
     private void carryOut(Effect effect) {
         switch (effect) {
             case Effect.Persist persist -> storage.persist(persist);
-            case Effect.Send(var to, var message) -> peers.send(to, new PeerMessage.Consensus(message));
+            case Effect.Send(var to, var message) -> send(to, message);
             case Effect.Chosen(var entry) -> apply(entry);
             case Effect.Proposed(var tag, var slot, var _) -> desk.proposed(tag, slot);
             case Effect.Refused(var tag, var reason, var _) -> refused(tag, reason);
@@ -563,6 +568,22 @@ final class Replica {
             case Effect.StorePart(var part) -> checkpointing.store(part);
             case Effect.InstallSnapshot(var sequence, var slot, var _) -> install(sequence, slot);
         }
+    }
+
+    private void send(long to, Message message) {
+        Message filled = shelf.fill(message);
+        if (filled != null) {
+            peers.send(to, new PeerMessage.Consensus(filled));
+        }
+    }
+
+    /** What cannot be read is made needless by a checkpoint, which whoever is behind gets then. */
+    private @Nullable Payload readShelved(Entry entry) {
+        Payload payload = storage.read(entry);
+        if (payload == null && !storage.isTruncated(entry.slot())) {
+            checkpointing.replaceUnreadable(entry.slot(), state);
+        }
+        return payload;
     }
 
     private void refused(long tag, Refusal reason) {

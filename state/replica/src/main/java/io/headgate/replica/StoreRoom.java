@@ -103,7 +103,7 @@ final class StoreRoom {
     }
 
     /**
-     * Bytes of entries that the log may have in memory at all. Whoever writes faster than checkpoints are made waits
+     * Bytes of entries that the log may have at all: a start reads them into memory. Whoever writes faster than checkpoints are made waits
      * for them.
      */
     static long mostLogBytes(long heapBytes) {
@@ -157,7 +157,7 @@ final class StoreRoom {
     }
 
     /**
-     * Bytes of entries that the log may have in memory before there is a checkpoint: less, the less the store leaves.
+     * Bytes of entries that the log may have before there is a checkpoint: less, the less the store leaves.
      */
     long logBytes(long storeBytes) {
         long least = Math.max(LEAST_LOG_BYTES, heap.mostBytes() / LOG_PART);
