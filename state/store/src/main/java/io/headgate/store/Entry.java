@@ -111,12 +111,31 @@ final class Entry {
 
     /** How many versions there are up to a revision: a slot that is empty counts as one from the future. */
     private static int count(KeyValue[] held, long revision) {
+        // Most ask for the newest. It is found by the array alone: each version that is looked at misses the caches.
+        int high = filled(held);
+        @Nullable KeyValue newest = high == 0 ? null : held[high - 1];
+        if (newest != null && newest.modRevision() <= revision) {
+            return high;
+        }
         int low = 0;
-        int high = held.length;
         while (low < high) {
             int middle = (low + high) >>> 1;
             @Nullable KeyValue version = held[middle];
             if (version != null && version.modRevision() <= revision) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    private static int filled(KeyValue[] held) {
+        int low = 0;
+        int high = held.length;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (held[middle] != null) {
                 low = middle + 1;
             } else {
                 high = middle;

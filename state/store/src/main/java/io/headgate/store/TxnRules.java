@@ -75,9 +75,13 @@ public final class TxnRules {
 
     private void put(Bytes key, Set<Bytes> excused) throws Violation {
         boolean isTwice = !puts.add(key) && !excused.contains(key);
-        if (isTwice || deletes.stream().anyMatch(range -> range.contains(key))) {
+        if (isTwice || isDeleted(key)) {
             throw new Violation(new Refusal.DuplicateKey(key));
         }
+    }
+
+    private boolean isDeleted(Bytes key) {
+        return !deletes.isEmpty() && deletes.stream().anyMatch(range -> range.contains(key));
     }
 
     private static final class Violation extends Exception {
