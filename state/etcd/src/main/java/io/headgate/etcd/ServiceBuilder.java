@@ -1,5 +1,6 @@
 package io.headgate.etcd;
 
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
@@ -59,9 +60,7 @@ final class ServiceBuilder {
     static <Q extends Message, R extends Message> io.grpc.MethodDescriptor<Q, R> describe(
             ServiceDescriptor schema, String name, Q request, R answer) {
         MethodDescriptor method = schema.findMethodByName(name);
-        if (method == null
-                || !method.getInputType().equals(request.getDescriptorForType())
-                || !method.getOutputType().equals(answer.getDescriptorForType())) {
+        if (method == null || !isOf(method.getInputType(), request) || !isOf(method.getOutputType(), answer)) {
             throw new IllegalArgumentException(schema.getFullName() + "/" + name
                     + " with these types (expected: one of " + schema.getMethods() + ")");
         }
@@ -71,6 +70,11 @@ final class ServiceBuilder {
                 .setRequestMarshaller(ProtoUtils.marshaller(request))
                 .setResponseMarshaller(ProtoUtils.marshaller(answer))
                 .build();
+    }
+
+    /** By its name: a message that is asked for its descriptor looks up all its accessors by reflection first. */
+    private static boolean isOf(Descriptor type, Message message) {
+        return type.getName().equals(message.getClass().getSimpleName());
     }
 
     private static MethodType type(MethodDescriptor method) {
