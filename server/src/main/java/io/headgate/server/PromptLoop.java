@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
  * cores may have nothing to do.
  *
  * <p>Only while the loop has little to do. A busy one would take everybody else's time; and it does more at once, and
- * so more altogether, when it is not woken for each single message. Confined to the loop.
+ * so more altogether, when it is not woken for each single message. Then, and without the right, it has
+ * {@link ShortSlices}. Confined to the loop.
  */
 final class PromptLoop {
     private static final Logger LOG = LoggerFactory.getLogger(PromptLoop.class);
@@ -54,6 +55,7 @@ final class PromptLoop {
         AfterStart.run("store-priority", () -> {
             MethodHandle found = SystemFunctions.find(
                     "sched_setscheduler", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.ADDRESS);
+            ShortSlices.prepare();
             try {
                 loop.execute(() -> new PromptLoop(found).begin(loop));
             } catch (RejectedExecutionException _) {
@@ -63,11 +65,13 @@ final class PromptLoop {
     }
 
     private void begin(EventLoop loop) {
+        // Linux keeps them while the policy is another one.
+        ShortSlices.give(0);
         if (set(SCHED_RR, 1)) {
             isPrompt = true;
             loop.scheduleAtFixedRate(this::look, PERIOD.toNanos(), PERIOD.toNanos(), TimeUnit.NANOSECONDS);
         } else {
-            LOG.debug("the store waits for its turn as others do (expected, for prompt answers: LimitRTPRIO=1)");
+            LOG.debug("the store has no real-time policy (expected, for prompt answers: LimitRTPRIO=1)");
         }
     }
 

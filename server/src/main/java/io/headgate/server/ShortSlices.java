@@ -45,7 +45,14 @@ final class ShortSlices {
 
     private ShortSlices() {}
 
-    /** Returns whether the thread has them now. Its nice value stays; one with another policy is left alone. */
+    /** Looks the calls up, which takes some milliseconds: for who must not wait for that in {@link #give}. */
+    static void prepare() {}
+
+    /**
+     * Returns whether the thread has them now. Its nice value stays; one with another policy is left alone.
+     *
+     * @param thread 0: the caller's
+     */
     static boolean give(int thread) {
         if (SET_ATTRIBUTES == 0) {
             return false;

@@ -11,6 +11,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -18,12 +19,15 @@ import org.junit.jupiter.api.condition.OS;
 
 @EnabledOnOs(OS.LINUX)
 class PromptLoopTest {
-    private static final String NAME = "prompt-test";
+    private static final AtomicInteger TESTS = new AtomicInteger();
     private static final int ORDINARY = 0;
     private static final int REAL_TIME = 2;
 
+    /** The thread of the test before may still be ending. */
+    private final String name = "prompt-" + TESTS.incrementAndGet();
+
     private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory(NAME, /* daemon= */ true), NioIoHandler.newFactory());
+            1, new DefaultThreadFactory(name, /* daemon= */ true), NioIoHandler.newFactory());
     private final EventLoop loop = group.next();
     private final AtomicBoolean isBusy = new AtomicBoolean();
 
@@ -34,8 +38,8 @@ class PromptLoopTest {
     }
 
     /** -1 without the thread: a loop has one from its first task on. */
-    private static int policy(String name) throws IOException {
-        return SystemThread.named(name).stream()
+    private static int policy(String thread) throws IOException {
+        return SystemThread.named(thread).stream()
                 .mapToInt(SystemThread::policy)
                 .findFirst()
                 .orElse(-1);
@@ -61,10 +65,23 @@ class PromptLoopTest {
     }
 
     @Test
+    void aBusyLoopHasShortSlices() throws Exception {
+        assumeTrue(ShortSlices.of(0) > 0, "Linux tells slices since 6.12");
+        isBusy.set(true);
+        loop.execute(this::work);
+
+        PromptLoop.keep(loop);
+
+        Patience.until(
+                "it has them",
+                () -> loop.submit(() -> ShortSlices.of(0)).syncUninterruptibly().getNow() == ShortSlices.SLICE_NANOS);
+    }
+
+    @Test
     void aLoopGoesFirstUnlessItIsBusyAndWhatItStartsDoesNot() throws Exception {
         assumeTrue(mayBeRealTime(), "no right to real-time scheduling");
         PromptLoop.keep(loop);
-        Patience.until("the idle loop goes first", () -> policy(NAME) == REAL_TIME);
+        Patience.until("the idle loop goes first", () -> policy(name) == REAL_TIME);
         Thread started = loop.submit(() -> Thread.ofPlatform()
                         .name("its-thread")
                         .start(() -> {
@@ -81,8 +98,8 @@ class PromptLoopTest {
 
         isBusy.set(true);
         loop.execute(this::work);
-        Patience.until("the busy loop waits like others", () -> policy(NAME) == ORDINARY);
+        Patience.until("the busy loop waits like others", () -> policy(name) == ORDINARY);
         isBusy.set(false);
-        Patience.until("it goes first again", () -> policy(NAME) == REAL_TIME);
+        Patience.until("it goes first again", () -> policy(name) == REAL_TIME);
     }
 }

@@ -103,8 +103,8 @@ final class StoreRoom {
     }
 
     /**
-     * Bytes of entries that the log may have at all: a start reads them into memory. Whoever writes faster than checkpoints are made waits
-     * for them.
+     * Bytes of entries that the log may have at all: a start reads them into memory. Whoever writes faster than
+     * checkpoints are made waits for them.
      */
     static long mostLogBytes(long heapBytes) {
         return Math.max(2 * LEAST_LOG_BYTES, heapBytes / MOST_LOG_PART);
