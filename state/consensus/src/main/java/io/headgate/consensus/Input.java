@@ -32,8 +32,8 @@ public sealed interface Input {
 
     /**
      * The shell can read the entries up to this slot, which it was handed, from its disk: their commands are kept here
-     * no longer. Messages may hold entries that are {@linkplain Payload#isShelved shelved} from then on. The shell fills
-     * them in; or, if it cannot, drops the message and makes a checkpoint.
+     * no longer. Messages may hold entries that are {@linkplain Payload#isShelved shelved} from then on. The shell
+     * fills them in; or, if it cannot, drops the message and makes a checkpoint.
      */
     record Shelved(long throughSlot) implements Input {}
 

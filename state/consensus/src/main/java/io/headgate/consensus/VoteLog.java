@@ -114,7 +114,7 @@ final class VoteLog {
         advanceIntact();
     }
 
-    /** Lets go of the commands of all entries up to a slot; they are chosen. Memberships stay, as they are read here. */
+    /** Lets go of the commands of entries up to a slot, which are chosen. Memberships stay: they are read here. */
     void shelve(long through) {
         for (long slot = Math.max(shelvedThrough, compactedThrough) + 1; slot <= through; slot++) {
             Entry entry = entry(slot);
