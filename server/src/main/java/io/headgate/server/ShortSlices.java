@@ -45,9 +45,6 @@ final class ShortSlices {
 
     private ShortSlices() {}
 
-    /** Looks the calls up, which takes some milliseconds: for who must not wait for that in {@link #give}. */
-    static void prepare() {}
-
     /**
      * Returns whether the thread has them now. Its nice value stays; one with another policy is left alone.
      *

@@ -121,7 +121,6 @@ final class StoreMember implements AutoCloseable {
                     .thenRunAsync(
                             server::dismissClients,
                             task -> Thread.ofVirtual().name("store-dismiss").start(task));
-            PromptLoop.keep(loop);
             return new StoreMember(settings, group, loop, disk, member, server, peerTls);
         } catch (CompletionException e) {
             end(group, loop, disk, peerTls);

@@ -11,9 +11,8 @@ import java.util.List;
  *
  * @param number by which the system knows it
  * @param nice how much less than others it gets of a busy processor
- * @param policy as sched.h counts them
  */
-record SystemThread(int number, int nice, int policy) {
+record SystemThread(int number, int nice) {
     /** Those with this in their name, of which Linux keeps 15 characters. */
     static List<SystemThread> named(String name) throws IOException {
         List<SystemThread> found = new ArrayList<>();
@@ -30,9 +29,7 @@ record SystemThread(int number, int nice, int policy) {
                 if (stat.substring(0, end).contains(name)) {
                     String[] fields = stat.substring(end + 2).split(" ", -1);
                     found.add(new SystemThread(
-                            Integer.parseInt(thread.getFileName().toString()),
-                            Integer.parseInt(fields[19 - 3]),
-                            Integer.parseInt(fields[41 - 3])));
+                            Integer.parseInt(thread.getFileName().toString()), Integer.parseInt(fields[19 - 3])));
                 }
             }
         }
