@@ -165,6 +165,11 @@ public final class FragileDisk implements Disk {
         syncsFail = true;
     }
 
+    /** Syncs succeed again; what those that failed have tried is not made good by that. */
+    public void mendSyncs() {
+        syncsFail = false;
+    }
+
     /** No sync ends from now on, until {@link #goOn}. */
     public void stall() {
         isStalled = true;

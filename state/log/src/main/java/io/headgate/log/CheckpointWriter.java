@@ -41,6 +41,9 @@ public final class CheckpointWriter {
     private long end;
     private State state = State.OPEN;
 
+    /** A system tells of lost writes once: a later sync may succeed without them. */
+    private boolean hasSyncFailed;
+
     /**
      * Begins the file.
      *
@@ -85,6 +88,20 @@ public final class CheckpointWriter {
         end += CheckpointFormat.CHUNK_HEAD_BYTES + length;
     }
 
+    /**
+     * Has the disk take what was added so far, so that {@link #finish} has little left to wait for, and so have the
+     * syncs that come behind its one. If that fails, {@code finish} says so.
+     *
+     * @param then called once, later, also if it was given up meanwhile
+     */
+    public void sync(Runnable then) {
+        checkOpen();
+        file.sync(outcome -> {
+            hasSyncFailed |= outcome == SyncOutcome.FAILED;
+            then.run();
+        });
+    }
+
     /** How many chunks were added. */
     int chunks() {
         return chunks;
@@ -115,7 +132,7 @@ public final class CheckpointWriter {
         file.write(end, CheckpointFormat.trailer(totals));
         state = State.FINISHING;
         file.sync(ofFile -> {
-            if (ofFile == SyncOutcome.FAILED) {
+            if (ofFile == SyncOutcome.FAILED || hasSyncFailed) {
                 state = State.OVER;
                 completion.accept(new End.Failed("the sync of " + CheckpointFormat.UNFINISHED_NAME + " failed"));
                 return;

@@ -261,6 +261,22 @@ final class CheckpointsTest {
     }
 
     @Test
+    void aSyncThatFailedOnTheWayIsNotMadeGoodByTheLastOne() {
+        FragileDisk disk = new FragileDisk();
+        Checkpoints checkpoints = open(disk);
+        List<CheckpointWriter.End> ends = new ArrayList<>();
+        CheckpointWriter writer = begin(checkpoints, 4);
+        disk.failSyncs();
+        writer.sync(() -> {
+            disk.mendSyncs();
+            writer.finish(ends::add);
+        });
+        disk.endSyncs();
+        assertThat(ends).singleElement().isInstanceOf(CheckpointWriter.End.Failed.class);
+        assertThat(checkpoints.newest()).isEmpty();
+    }
+
+    @Test
     void aNameThatOnlyTheCacheShowsAfterAFailedSyncIsGivenAgainBeforeItCounts() {
         for (int cut = 0; cut < 6; cut++) {
             FragileDisk disk = new FragileDisk();

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Writes this member's checkpoints, gives them to members that are far behind, and takes theirs.
  *
  * <p>A checkpoint is written a chunk at a time between other work; the state it shows is the one at its begin, however
- * long it takes.
+ * long it takes. It goes faster when the log grows fast, so as to be done well before the next one is due.
  *
  * <p>Confined to the replica's thread.
  */
@@ -30,6 +30,9 @@ final class Checkpointing {
      * A checkpoint that a full disk ended is tried again so much later: until it fails it may cost all that one costs.
      */
     private static final long RETRY_NANOS = 5_000_000_000L;
+
+    /** So much of a checkpoint goes to the disk at a time, for some milliseconds: syncs of the log wait for it. */
+    private static final long SYNC_BYTES = 1 << 20;
 
     private final ReplicaSettings settings;
     private final StoreRoom room;
@@ -65,9 +68,30 @@ final class Checkpointing {
         final StateStream stream;
         final List<CompletableFuture<Void>> futures = new ArrayList<>();
 
-        Writing(CheckpointWriter writer, StateStream stream) {
+        /** Bytes that are to be written for each one that the log grows by. */
+        final long pace;
+
+        /** What the next turn has to write for that. */
+        long owedBytes;
+
+        long unsyncedBytes;
+
+        Writing(CheckpointWriter writer, StateStream stream, long pace) {
             this.writer = writer;
             this.stream = stream;
+            this.pace = pace;
+        }
+
+        /** Writes a chunk, or what is owed if that is more. Returns whether any is left. */
+        boolean writeSome() {
+            do {
+                if (!stream.writeNext(writer::add)) {
+                    return false;
+                }
+                unsyncedBytes += StateStream.CHUNK_BYTES;
+                owedBytes = Math.max(0, owedBytes - StateStream.CHUNK_BYTES);
+            } while (owedBytes > 0);
+            return true;
         }
     }
 
@@ -89,6 +113,9 @@ final class Checkpointing {
     /** An entry was applied with that payload. */
     void applied(int payloadBytes) {
         bytesSinceBegin += payloadBytes;
+        if (writing != null) {
+            writing.owedBytes += writing.pace * payloadBytes;
+        }
     }
 
     /** To be called about every second: writes a checkpoint of this state if one is due. */
@@ -152,19 +179,28 @@ final class Checkpointing {
                 state.slot(),
                 /* ballot= */ 0,
                 state.membership().toPayload().buffer());
-        CheckpointWriter writer = checkpoints.write(header);
-        environment.soon(this::writeOn);
-        return new Writing(writer, StateStream.of(state));
+        long pace = Math.ceilDiv(2 * state.keyspace().storeBytes(), Math.max(1, bytesBetween(state)));
+        var begun = new Writing(checkpoints.write(header), StateStream.of(state), pace);
+        goOn(begun);
+        return begun;
     }
 
-    private void writeOn() {
-        Writing now = writing;
-        if (now == null) {
+    private void goOn(Writing now) {
+        if (now.unsyncedBytes < Math.min(SYNC_BYTES, settings.checkpointBytes())) {
+            environment.after(0, "checkpoint", () -> writeOn(now));
+        } else {
+            now.unsyncedBytes = 0;
+            now.writer.sync(() -> goOn(now));
+        }
+    }
+
+    private void writeOn(Writing now) {
+        if (writing != now) {
             return;
         }
         try {
-            if (now.stream.writeNext(now.writer::add)) {
-                environment.soon(this::writeOn);
+            if (now.writeSome()) {
+                goOn(now);
             } else {
                 isFinishing = true;
                 now.writer.finish(end -> finished(now, end));
@@ -173,6 +209,17 @@ final class Checkpointing {
             now.writer.abort();
             releaseReserve();
             finished(now, new CheckpointWriter.End.Failed(String.valueOf(full.getMessage())));
+        }
+    }
+
+    /** Writes no more of the one under way: the disk is about to be closed. The next start deletes what there is. */
+    void stop(String why) {
+        Writing left = writing;
+        if (left != null && !isFinishing) {
+            writing = null;
+            left.stream.close();
+            left.futures.forEach(future -> future.completeExceptionally(
+                    Unavailable.answer(Unavailable.Reason.STOPPED, /* definite= */ true, why)));
         }
     }
 

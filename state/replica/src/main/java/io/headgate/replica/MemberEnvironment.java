@@ -38,10 +38,16 @@ interface MemberEnvironment {
 
     RandomGenerator random();
 
-    /** Runs a task once, not before this call returns and not before {@code delayNanos} are over. */
+    /**
+     * Runs a task once, not before this call returns and not before {@code delayNanos} are over. Even if that is 0,
+     * what arrives meanwhile is taken in first.
+     */
     void after(long delayNanos, String name, Runnable task);
 
-    /** Runs a task once, after what has arrived by now was handled. */
+    /**
+     * Runs a task once, at the end of this turn. Nothing that arrives is taken in before: long work goes on by
+     * {@link #after}.
+     */
     void soon(Runnable task);
 
     /** Sends a message, which may be lost, to a member that {@link #reach} named. */

@@ -383,6 +383,7 @@ final class Replica {
         }
         batches.stop(Unavailable.Reason.STOPPED, over);
         questions.stop(Unavailable.Reason.STOPPED, over);
+        checkpointing.stop(over);
         if (readers != null) {
             readers.completeExceptionally(refusal());
             readers = null;

@@ -37,6 +37,9 @@ final class StoreKeeper {
 
     private boolean isFull;
 
+    /** Whether a task is to come that frees more. */
+    private boolean isTidying;
+
     /**
      * Keeps this store from now on.
      *
@@ -102,7 +105,9 @@ final class StoreKeeper {
             environment.log("compacts to revision " + old);
             var _ = log.apply(new Command.Compact(old));
         }
-        tidy();
+        if (!isTidying) {
+            tidy();
+        }
     }
 
     private void raise() {
@@ -128,8 +133,9 @@ final class StoreKeeper {
 
     /** Commands free some of what was compacted before them; this does it when none come. */
     private void tidy() {
-        if (keyspace.tidy(TIDIED_PER_TURN)) {
-            environment.soon(this::tidy);
+        isTidying = keyspace.tidy(TIDIED_PER_TURN);
+        if (isTidying) {
+            environment.after(0, "tidy", this::tidy);
         }
     }
 }
