@@ -181,6 +181,8 @@ sealed interface Calls {
         private final KeySpace keys;
         private final int[] starts;
         private int next;
+        private long answeredNanos = System.nanoTime();
+        private long longestPauseNanos;
 
         Fill(KeySpace keys, int clients) {
             this.keys = keys;
@@ -210,12 +212,20 @@ sealed interface Calls {
 
         @Override
         public boolean accept(int client, byte[] answer) {
+            long now = System.nanoTime();
+            longestPauseNanos = Math.max(longestPauseNanos, now - answeredNanos);
+            answeredNanos = now;
             long revision = Etcd.revisionOf(answer);
             int end = Math.min(keys.size(), starts[client] + BATCH);
             for (int index = starts[client]; index < end; index++) {
                 keys.filled(index, tag(index), revision);
             }
             return Etcd.succeeded(answer);
+        }
+
+        /** The longest time in which no client got an answer. */
+        double longestPauseMillis() {
+            return longestPauseNanos / 1e6;
         }
 
         /** Below zero, where {@link KeySpace#newTag} never comes. */

@@ -27,7 +27,7 @@ final class MillionKeys {
     private final List<Started> starts = new ArrayList<>();
 
     /** A cluster that was filled, with its resident memory before and after. */
-    private record Filled(String subject, double keysPerSecond, long emptyBytes, long fullBytes) {}
+    private record Filled(String subject, double keysPerSecond, double pauseMillis, long emptyBytes, long fullBytes) {}
 
     /** One start with all keys; the memory is that of all members, when all answer. */
     private record Started(String subject, int round, double millis, long residentBytes) {}
@@ -64,18 +64,18 @@ final class MillionKeys {
         long empty = settledBytes(cluster);
         Progress.say(TITLE + " " + name + " gets " + size + " keys");
         long begin = System.nanoTime();
-        fill(cluster, new KeySpace(size));
+        var calls = fill(cluster, new KeySpace(size));
         double seconds = (System.nanoTime() - begin) / 1e9;
-        fills.add(new Filled(name, size / seconds, empty, settledBytes(cluster)));
+        fills.add(new Filled(name, size / seconds, calls.longestPauseMillis(), empty, settledBytes(cluster)));
         cluster.stop();
     }
 
     /**
-     * Puts every key once.
+     * Puts every key once, and returns the calls that did.
      *
      * @throws BenchFailure when a transaction fails or not all keys are there afterwards
      */
-    static void fill(Cluster cluster, KeySpace keys) throws IOException {
+    static Calls.Fill fill(Cluster cluster, KeySpace keys) throws IOException {
         var calls = new Calls.Fill(keys, CLIENTS);
         try (var session = CallSession.open(List.of(cluster.leaderPort()), CLIENTS, calls, new Pace.Closed())) {
             var result = session.run(FILL_LIMIT_NANOS);
@@ -85,6 +85,7 @@ final class MillionKeys {
             }
         }
         requireAll(cluster, keys.size());
+        return calls;
     }
 
     private void start(Cluster cluster, int round) throws IOException, InterruptedException {
@@ -119,6 +120,7 @@ final class MillionKeys {
         var header = List.of(
                 size + " keys",
                 "put/s",
+                "longest pause ms",
                 "start ms",
                 "to etcd",
                 "empty MiB",
@@ -138,6 +140,7 @@ final class MillionKeys {
             lines.add(List.of(
                     fill.subject(),
                     format("%.0f", fill.keysPerSecond()),
+                    format("%.0f", fill.pauseMillis()),
                     millis.text(/* decimals= */ 0),
                     ratioToEtcd(millis.median()),
                     format("%.1f", fill.emptyBytes() / MEBIBYTE),

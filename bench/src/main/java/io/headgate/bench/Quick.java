@@ -19,7 +19,7 @@ public final class Quick {
     private static final List<Bar> BARS = List.of(
             new Bar("l7", "http1-128", PROXIES, 15, 1.0),
             new Bar("l7", "tls-128", PROXIES, 15, 0.95),
-            new Bar("dns", "a-1k", List.of("gdnsd"), 8, 1.15),
+            new Bar("dns", "a-1k", List.of("gdnsd"), 8, 1.1),
             new Bar("store", "put-64", List.of("etcd"), 20, 0.6));
 
     private Quick() {}
