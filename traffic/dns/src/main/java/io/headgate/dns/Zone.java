@@ -69,7 +69,8 @@ public final class Zone {
 
     /**
      * @param table offsets into the arena, 0 for none
-     * @param negative offset of the template of the SOA record as negative answers have it
+     * @param negative offset of the template of the SOA record as negative answers have it; the nodes stand from 1
+     *     up to it
      */
     Zone(DnsName apex, byte[] arena, int[] table, int apexNode, int negative, int nodes, List<SiteHost> hosts) {
         this.apex = apex;
@@ -166,13 +167,25 @@ public final class Zone {
         return apex + ", " + nodes + (nodes == 1 ? " name" : " names");
     }
 
-    /** Shows the node of every name, in no order. */
+    /** Shows the node of every name as they stand in the arena: by the table, each would miss the processor's cache. */
     void forEachNode(IntConsumer visitor) {
-        for (int node : table) {
-            if (node != 0) {
-                visitor.accept(node);
-            }
+        for (int node = 1; node < negative; node = behindNode(node)) {
+            visitor.accept(node);
         }
+    }
+
+    private int behindNode(int node) {
+        int at = templates(node);
+        for (int left = arena[at++] & 0xFF; left > 0; left--) {
+            at = behind(at);
+        }
+        if ((flags(node) & ALIAS) == 0) {
+            return at;
+        }
+        while (arena[at] != 0) {
+            at += 1 + arena[at];
+        }
+        return at + 1;
     }
 
     /** The node of the apex. */
@@ -287,7 +300,7 @@ public final class Zone {
     /** The node's template of a type, or {@link #NONE}. */
     int template(int node, int type) {
         int at = templates(node);
-        int left = arena[at++];
+        int left = arena[at++] & 0xFF;
         for (; left > 0; left--) {
             int found = u16(at);
             if (found >= type) {

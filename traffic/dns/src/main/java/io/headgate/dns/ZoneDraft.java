@@ -3,6 +3,7 @@ package io.headgate.dns;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 
 /**
  * The names and records of a zone before they are compiled. All stand in two arrays: an object for each would take
@@ -84,7 +85,8 @@ final class ZoneDraft {
         }
         table[slot] = made;
         if (2 * ++count > table.length) {
-            grow();
+            table = new int[2 * table.length];
+            enterAll(name -> name);
         }
         return made;
     }
@@ -134,13 +136,15 @@ final class ZoneDraft {
         return slot;
     }
 
-    private void grow() {
-        int[] before = table;
-        table = new int[2 * before.length];
-        for (int name : before) {
-            if (name != NONE) {
-                table[slot(name)] = name;
+    /** Fills an empty table with something for each name, as they stand: in any other order each is a cache miss. */
+    private void enterAll(IntUnaryOperator entry) {
+        int mask = table.length - 1;
+        for (int name = FIRST; isName(name); name = nextName(name)) {
+            int slot = names.u32At(name + HASH) & mask;
+            while (table[slot] != NONE) {
+                slot = (slot + 1) & mask;
             }
+            table[slot] = entry.applyAsInt(name);
         }
     }
 
@@ -289,11 +293,10 @@ final class ZoneDraft {
 
     /** Where names are in the compiled zone, by their hashes. Nothing is found here any more. */
     int[] releaseTable() {
+        Arrays.fill(table, NONE);
+        enterAll(this::compiled);
         int[] released = table;
         table = new int[0];
-        for (int slot = 0; slot < released.length; slot++) {
-            released[slot] = released[slot] == NONE ? NONE : compiled(released[slot]);
-        }
         return released;
     }
 }

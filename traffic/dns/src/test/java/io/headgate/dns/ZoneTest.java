@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Rcode;
@@ -31,6 +32,30 @@ class ZoneTest {
                     .as("%s %s of %s", name, Type.string(type), lines)
                     .isEqualTo(Asked.describe(model.answer(name, type)));
         }
+    }
+
+    @HegelTest(testCases = 500)
+    void everyNameIsShownOnce(TestCase tc) {
+        Zone zone = Zones.zone(Zones.drawLines(tc).toArray(String[]::new));
+        List<Integer> nodes = new ArrayList<>();
+
+        zone.forEachNode(nodes::add);
+
+        assertThat(nodes).hasSize(zone.size()).doesNotHaveDuplicates().contains(zone.apexNode());
+    }
+
+    @Test
+    void aNameMayHaveAsManyTypesAsAreTaken() {
+        List<Integer> types = IntStream.range(1_000, 1_255).boxed().toList();
+        Asked asked = Asked.plain(Zones.zone(types.stream()
+                .map(type -> "many.example.test. 60 TYPE" + type + " \\# 1 2a")
+                .toArray(String[]::new)));
+
+        assertThat(types)
+                .allMatch(type -> asked.ask("many.example.test.", type)
+                                .getSection(Section.ANSWER)
+                                .size()
+                        == 1);
     }
 
     @Test
