@@ -45,11 +45,7 @@ final class ShortSlices {
 
     private ShortSlices() {}
 
-    /**
-     * Returns whether the thread has them now. Its nice value stays; one with another policy is left alone.
-     *
-     * @param thread 0: the caller's
-     */
+    /** Returns whether the thread has them now. Its nice value stays; one with another policy is left alone. */
     static boolean give(int thread) {
         if (SET_ATTRIBUTES == 0) {
             return false;

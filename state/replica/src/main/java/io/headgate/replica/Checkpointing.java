@@ -31,7 +31,7 @@ final class Checkpointing {
      */
     private static final long RETRY_NANOS = 5_000_000_000L;
 
-    /** So much of a checkpoint goes to the disk at a time, for some milliseconds: syncs of the log wait for it. */
+    /** So much of a checkpoint goes to the disk at a time, unless more is owed: syncs of the log wait for it. */
     private static final long SYNC_BYTES = 1 << 20;
 
     private final ReplicaSettings settings;
@@ -92,6 +92,11 @@ final class Checkpointing {
                 owedBytes = Math.max(0, owedBytes - StateStream.CHUNK_BYTES);
             } while (owedBytes > 0);
             return true;
+        }
+
+        void fail(Unavailable.Reason reason, String why) {
+            futures.forEach(
+                    future -> future.completeExceptionally(Unavailable.answer(reason, /* definite= */ true, why)));
         }
     }
 
@@ -218,8 +223,7 @@ final class Checkpointing {
         if (left != null && !isFinishing) {
             writing = null;
             left.stream.close();
-            left.futures.forEach(future -> future.completeExceptionally(
-                    Unavailable.answer(Unavailable.Reason.STOPPED, /* definite= */ true, why)));
+            left.fail(Unavailable.Reason.STOPPED, why);
         }
     }
 
@@ -246,9 +250,7 @@ final class Checkpointing {
                 consensus.accept(new Input.Compacted(checkpoint.header().slot()));
                 done.futures.forEach(future -> future.complete(null));
             }
-            case CheckpointWriter.End.Failed(var reason) ->
-                done.futures.forEach(future -> future.completeExceptionally(
-                        Unavailable.answer(Unavailable.Reason.DISK, /* definite= */ true, reason)));
+            case CheckpointWriter.End.Failed(var reason) -> done.fail(Unavailable.Reason.DISK, reason);
         }
     }
 

@@ -74,6 +74,27 @@ final class CheckpointingTest {
     }
 
     @Test
+    void aDiskThatGetsFullHalfwayEndsItAndTheNextOneIsWhole() {
+        var hash = member.replica().hash();
+        var first = member.replica().checkpoint();
+        cluster.step(member);
+        cluster.step(member);
+        member.disk.setFull(true);
+        cluster.run(member);
+        assertThat(first).isCompletedExceptionally();
+        assertThat(member.disk.list()).doesNotContain(UNFINISHED);
+
+        member.disk.setFull(false);
+        var second = member.replica().checkpoint();
+        cluster.run(member);
+
+        assertThat(second).isCompleted();
+        member.failPower();
+        cluster.pass(3_000, member);
+        assertThat(member.replica().hash()).isEqualTo(hash);
+    }
+
+    @Test
     void aMemberThatStopsWritesNoMoreAndStartsWithAll() {
         var hash = member.replica().hash();
         var checkpoint = member.replica().checkpoint();
