@@ -63,13 +63,7 @@ final class CallSession implements LoadSession {
             }
             loop.turn(open && pace instanceof Pace.Fixed ? due - System.nanoTime() : LONGEST_WAIT_NANOS);
         }
-        double seconds = (lastAnswerNanos - begin) / 1e9;
-        return new LoadResult(
-                latencies.count(),
-                errors,
-                latencies.count() / seconds,
-                latencies.quantileMicros(0.50),
-                latencies.quantileMicros(0.99));
+        return latencies.result(errors, lastAnswerNanos - begin);
     }
 
     /** Lets idle clients call and returns when the next call is due. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * is needed again or a second after the end. Confined to one thread, which never sleeps: whoever answers must not pay
  * for waking it.
  */
-final class DatagramLoad implements LoadSession {
+final class DatagramLoad implements TurnLoad {
     private static final int IDS = 1 << 16;
     private static final int BUFFER_BYTES = 4 << 20;
     private static final long LONGEST_LAG_NANOS = 1_000_000;
@@ -33,8 +33,8 @@ final class DatagramLoad implements LoadSession {
 
     private final int[] numbers = new int[IDS];
     private final Latencies latencies = new Latencies();
-    /** Sends back whatever it gets, if there is one. */
-    private @Nullable DatagramChannel backend;
+    /** Where it sends back whatever it gets, if it does. */
+    private @Nullable InetSocketAddress backendAddress;
 
     private int nextId;
     private int inFlight;
@@ -73,22 +73,25 @@ final class DatagramLoad implements LoadSession {
         }
     }
 
-    /** Is from now on also the backend that listens on that port of loopback. */
-    void echo(int port) throws IOException {
-        backend = DatagramChannel.open();
-        backend.setOption(StandardSocketOptions.SO_RCVBUF, BUFFER_BYTES);
-        backend.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        backend.configureBlocking(false);
+    /** Is also the backend during its turns, which listens on that port of loopback. */
+    void echo(int port) {
+        backendAddress = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 
     @Override
-    public LoadResult run(long durationNanos) throws IOException {
-        go(durationNanos);
-        return result();
+    public void go(long durationNanos) throws IOException {
+        if (backendAddress == null) {
+            go(durationNanos, /* backend= */ null);
+            return;
+        }
+        try (var backend = DatagramChannel.open()) {
+            backend.setOption(StandardSocketOptions.SO_RCVBUF, BUFFER_BYTES);
+            backend.bind(backendAddress).configureBlocking(false);
+            go(durationNanos, backend);
+        }
     }
 
-    /** Asks for that long, and then waits for the answers. May be called again. */
-    void go(long durationNanos) throws IOException {
+    private void go(long durationNanos, @Nullable DatagramChannel backend) throws IOException {
         long begin = System.nanoTime();
         long end = begin + durationNanos;
         long due = begin;
@@ -110,19 +113,14 @@ final class DatagramLoad implements LoadSession {
         loadedNanos += lastAnswerNanos - begin;
     }
 
-    /** Whether a message was lost or answered wrongly so far. */
-    boolean hasErrors() {
+    @Override
+    public boolean hasErrors() {
         return errors + inFlight > 0;
     }
 
-    /** Of all the time that it has asked. */
-    LoadResult result() {
-        return new LoadResult(
-                latencies.count(),
-                errors + inFlight,
-                latencies.count() / (loadedNanos / 1e9),
-                latencies.quantileMicros(0.50),
-                latencies.quantileMicros(0.99));
+    @Override
+    public LoadResult result() {
+        return latencies.result(errors + inFlight, loadedNanos);
     }
 
     /** Asks what is due and returns when the next question is. */
@@ -190,9 +188,6 @@ final class DatagramLoad implements LoadSession {
     public void close() throws IOException {
         for (var client : clients) {
             client.close();
-        }
-        if (backend != null) {
-            backend.close();
         }
     }
 }

@@ -8,7 +8,7 @@ import java.util.Set;
 
 /**
  * The comparison of name servers. For each row every subject that can do its job is started, with one thread for UDP on
- * one core; this program is the load, on the other core. Then they take turns, see {@link DnsRound}.
+ * one core; this program is the load, on the other core. Then they take turns, see {@link Turns}.
  */
 public final class Dns {
     private static final Set<String> OPTIONS =
@@ -83,7 +83,7 @@ public final class Dns {
             return rounds.interleave(
                     row.title(),
                     running.stream().map(server -> new Loaded(server, clock)).toList(),
-                    (round, seconds) -> DnsRound.measure(running, clock, round, seconds));
+                    (round, seconds) -> round(running, clock, round, seconds));
         } finally {
             for (var server : running) {
                 server.close();
@@ -91,7 +91,12 @@ public final class Dns {
         }
     }
 
-    /** One name server alone under its row's load, as it is warmed up. */
+    private static List<Measurement> round(List<NameServer> servers, CpuClock clock, int round, int seconds)
+            throws IOException, InterruptedException {
+        return Turns.shortOnes(seconds).measure(servers, server -> new DnsRound(server, clock, round), round);
+    }
+
+    /** One name server under its row's load. */
     private record Loaded(NameServer server, CpuClock clock) implements Rounds.Measured {
         @Override
         public Contender contender() {
@@ -99,11 +104,9 @@ public final class Dns {
         }
 
         @Override
-        public Measurement measure(int round, int seconds) throws IOException, InterruptedException {
-            var measurement =
-                    DnsRound.measure(List.of(server), clock, round, seconds).getFirst();
+        public void warmUp(int seconds) throws IOException, InterruptedException {
+            round(List.of(server), clock, /* round= */ 0, seconds);
             server.server().awaitRest(clock);
-            return measurement;
         }
     }
 }

@@ -2,42 +2,23 @@ package io.headgate.bench;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * UDP through a proxy: {@code clients} with a socket each send 128 octets, one datagram at a time, and get them back.
  * The backend that sends them back is the same thread as the clients, so that nobody has to be woken. It is there only
- * while it is measured.
+ * during a turn.
  */
-record EchoedDatagrams(int clients) implements LoadTool {
+record EchoedDatagrams(int clients) implements Load {
 
+    /** @param url {@code udp://FRONT-PORT/BACKEND-PORT} */
     @Override
-    public List<String> command(String url, int seconds, Path log) {
-        return JavaLoad.command(EchoedDatagrams.class, url, Integer.toString(clients), Integer.toString(seconds));
-    }
-
-    /** The load as a program of its own: {@code udp://FRONT-PORT/BACKEND-PORT}, clients, seconds. */
-    public static void main(String... arguments) throws IOException {
-        var ports = arguments[0].substring("udp://".length()).split("/", -1);
-        int clients = Integer.parseInt(arguments[1]);
-        try (var load = DatagramLoad.open(
-                Integer.parseInt(ports[0]), new Payload(), new Pace.Closed(), clients, clients, /* seed= */ 1)) {
-            load.echo(Integer.parseInt(ports[1]));
-            JavaLoad.print(load.run(TimeUnit.SECONDS.toNanos(Integer.parseInt(arguments[2]))));
-        }
-    }
-
-    @Override
-    public LoadResult parse(String output, Path log) {
-        return JavaLoad.parse(output);
-    }
-
-    @Override
-    public int inFlight() {
-        return clients;
+    public TurnLoad open(String url, Workbench bench, long seed) throws IOException {
+        var ports = url.substring("udp://".length()).split("/", -1);
+        var load =
+                DatagramLoad.open(Integer.parseInt(ports[0]), new Payload(), new Pace.Closed(), clients, clients, seed);
+        load.echo(Integer.parseInt(ports[1]));
+        return load;
     }
 
     /** An id and 126 octets that depend on the message's number. */

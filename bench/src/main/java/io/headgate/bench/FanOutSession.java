@@ -88,13 +88,7 @@ final class FanOutSession implements LoadSession {
             }
             loop.turn(open ? due + pace.periodNanos() - System.nanoTime() : LONGEST_WAIT_NANOS);
         }
-        double seconds = (lastEventNanos - begin) / 1e9;
-        return new LoadResult(
-                latencies.count(),
-                errors,
-                latencies.count() / seconds,
-                latencies.quantileMicros(0.50),
-                latencies.quantileMicros(0.99));
+        return latencies.result(errors, lastEventNanos - begin);
     }
 
     private void put(long tag) throws IOException {

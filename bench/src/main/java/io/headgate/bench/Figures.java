@@ -1,6 +1,7 @@
 package io.headgate.bench;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -43,5 +44,15 @@ record Figures(List<Measurement> rounds, long voided) {
     /** @throws IllegalArgumentException when there are none */
     double median(ToDoubleFunction<Measurement> figure) {
         return spread(figure).median();
+    }
+
+    /** A figure of each round over that of the same round of another; nothing if they have no round in common. */
+    Optional<Spread> over(Figures other, ToDoubleFunction<Measurement> figure) {
+        double[] ratios = rounds.stream()
+                .flatMapToDouble(own -> other.rounds.stream()
+                        .filter(its -> its.round() == own.round())
+                        .mapToDouble(its -> figure.applyAsDouble(own) / figure.applyAsDouble(its)))
+                .toArray();
+        return ratios.length == 0 ? Optional.empty() : Optional.of(Spread.of(ratios));
     }
 }

@@ -16,9 +16,10 @@ record HeadgateTcp(Headgate headgate) implements Subject {
         return headgate.version();
     }
 
+    /** What is done once for a connection is done seldom, and compiled late. */
     @Override
     public int warmUpSeconds() {
-        return headgate.warmUpSeconds();
+        return 2 * headgate.warmUpSeconds();
     }
 
     @Override

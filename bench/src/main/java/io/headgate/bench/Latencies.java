@@ -25,6 +25,11 @@ final class Latencies {
         return count;
     }
 
+    /** Of a load that has worked for so long, and completed what is here. */
+    LoadResult result(long errors, long loadedNanos) {
+        return new LoadResult(count, errors, count / (loadedNanos / 1e9), quantileMicros(0.50), quantileMicros(0.99));
+    }
+
     /** The latency, in microseconds, that {@code share} of all do not exceed; NaN when there are none. */
     double quantileMicros(double share) {
         if (count == 0) {

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A load generator with the load it makes. */
-sealed interface LoadTool permits Wrk, PacedRequests, H2Streams, NewTlsConnections, NewConnections, EchoedDatagrams {
+/** A load generator that is a program of its own, with the load it makes. It has a round in one piece. */
+sealed interface LoadTool extends Load permits Wrk, H2Streams, NewTlsConnections {
 
     /** {@code log} is a file that does not exist yet, for tools that write one line per request. */
     List<String> command(String url, int seconds, Path log);
@@ -17,6 +17,13 @@ sealed interface LoadTool permits Wrk, PacedRequests, H2Streams, NewTlsConnectio
      */
     LoadResult parse(String output, Path log) throws IOException;
 
-    /** How many requests may be under way, begun but not completed, when the time is up. */
-    int inFlight();
+    @Override
+    default TurnLoad open(String url, Workbench bench, long seed) {
+        return new ToolRun(this, url, bench);
+    }
+
+    @Override
+    default Turns turns(int seconds) {
+        return Turns.one(seconds);
+    }
 }

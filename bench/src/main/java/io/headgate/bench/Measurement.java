@@ -2,6 +2,7 @@ package io.headgate.bench;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * One round of one row on one subject.
@@ -30,6 +31,12 @@ record Measurement(
 
     boolean isFigure() {
         return problems.isEmpty();
+    }
+
+    /** The same with more reasons why it is no figure. */
+    Measurement with(List<String> more) {
+        var all = Stream.concat(problems.stream(), more.stream()).toList();
+        return new Measurement(row, subject, round, load, cpu, residentBytes, all);
     }
 
     /** CPU time of one operation. */

@@ -81,11 +81,14 @@ final class PlainConnection implements AutoCloseable {
 
     /** How long the body is that follows a head; empty when it does not say. */
     static OptionalLong contentLength(String head) {
-        return head.lines()
-                .filter(line -> line.regionMatches(true, 0, LENGTH, 0, LENGTH.length()))
-                .mapToLong(
-                        line -> Long.parseLong(line.substring(LENGTH.length()).strip()))
-                .findFirst();
+        // A load does this for every answer, and shares its core with the backend: no stream.
+        for (int line = head.indexOf('\n') + 1; line > 0; line = head.indexOf('\n', line) + 1) {
+            if (head.regionMatches(true, line, LENGTH, 0, LENGTH.length())) {
+                var value = head.substring(line + LENGTH.length(), head.indexOf('\n', line));
+                return OptionalLong.of(Long.parseLong(value.strip()));
+            }
+        }
+        return OptionalLong.empty();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.headgate.bench;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.function.BiFunction;
 
 /**
  * A comparison of proxies. All subjects run throughout, pinned to one core with one worker; the backend and the load
- * generator have the other core. For each row every subject is warmed up, then rounds go A B C A B C.
+ * have the other core. For each row every subject is warmed up, then they take {@link Turns}.
  */
 final class ProxyComparison {
     private static final Set<String> OPTIONS =
@@ -65,23 +66,19 @@ final class ProxyComparison {
     private List<Measurement> measureAll() throws IOException, InterruptedException {
         var running = new ArrayList<Workbench.Running>();
         try (var bench = Workbench.open()) {
+            Workbench.confineLoad();
             try {
                 for (var subject : subjects) {
                     var started = bench.start(subject, CLIENT_CONNECTIONS, cores);
                     running.add(started);
-                    AnswerCheck.run(started, rows.stream().anyMatch(row -> row.tool() instanceof H2Streams));
+                    AnswerCheck.run(started, rows.stream().anyMatch(row -> row.load() instanceof H2Streams));
                     Progress.say(subject.name() + " runs and answers right");
                 }
                 var measurements = new ArrayList<Measurement>();
-                var round = new Round(bench, CpuClock.ofThisMachine());
+                var clock = CpuClock.ofThisMachine();
                 for (var row : rows) {
-                    var most = new HashMap<String, Double>();
-                    measurements.addAll(rounds.interleave(
-                            row.title(),
-                            running.stream()
-                                    .filter(each -> each.subject().serves(row))
-                                    .map(each -> new Loaded(round, row, each, most))
-                                    .toList()));
+                    Precedence.set(row.load() instanceof PacedRequests);
+                    measurements.addAll(measure(new Trial(bench, clock, row), running));
                 }
                 return measurements;
             } finally {
@@ -90,27 +87,50 @@ final class ProxyComparison {
         }
     }
 
+    private List<Measurement> measure(Trial trial, List<Workbench.Running> running)
+            throws IOException, InterruptedException {
+        var serving = running.stream()
+                .filter(each -> each.subject().serves(trial.row()))
+                .toList();
+        var most = new HashMap<String, Double>();
+        return rounds.interleave(
+                trial.row().title(),
+                serving.stream().map(each -> new Loaded(trial, each, most)).toList(),
+                (number, seconds) -> trial.at(most.values()).round(serving, number, seconds));
+    }
+
+    /** One row on a workbench. */
+    private record Trial(Workbench bench, CpuClock clock, Row row) {
+        /** @param most requests a second that each subject can take */
+        Trial at(Collection<Double> most) {
+            return most.isEmpty() ? this : new Trial(bench, clock, row.at(Collections.min(most)));
+        }
+
+        List<Measurement> round(List<Workbench.Running> serving, int number, int seconds)
+                throws IOException, InterruptedException {
+            return row.load()
+                    .turns(seconds)
+                    .measure(serving, each -> new Round(bench, clock, each, row, number), number);
+        }
+    }
+
     /**
      * One subject under one row's load.
      *
      * @param most requests a second that each subject took when it was last warmed up, by name
      */
-    private record Loaded(Round round, Row row, Workbench.Running running, Map<String, Double> most)
-            implements Rounds.Measured {
+    private record Loaded(Trial trial, Workbench.Running running, Map<String, Double> most) implements Rounds.Measured {
         @Override
         public Contender contender() {
             return running.subject();
         }
 
         @Override
-        public Measurement measure(int number, int seconds) throws IOException, InterruptedException {
-            if (number == 0) {
-                var warmUp = round.measure(running, row, number, seconds);
-                most.put(running.subject().name(), warmUp.load().requestsPerSecond());
-                running.server().awaitRest(round.clock());
-                return warmUp;
-            }
-            return round.measure(running, row.at(Collections.min(most.values())), number, seconds);
+        public void warmUp(int seconds) throws IOException, InterruptedException {
+            var measured =
+                    trial.round(List.of(running), /* number= */ 0, seconds).getFirst();
+            most.put(running.subject().name(), measured.load().requestsPerSecond());
+            running.server().awaitRest(trial.clock());
         }
     }
 }

@@ -1,9 +1,10 @@
 package io.headgate.bench;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.OptionalDouble;
+import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -59,32 +60,36 @@ record Report(String operation, List<String> rows, List<? extends Contender> sub
         if (figures.isEmpty()) {
             return List.of(row, subject, NONE, NONE, NONE, NONE, NONE, NONE, NONE, NONE, NONE, voided);
         }
-        var cpu = figures.spread(Measurement::cpuMicros);
-        var slowest = figures.spread(each -> each.load().p99Micros());
         return List.of(
                 row,
                 subject,
-                cpu.text(/* decimals= */ 1),
-                toBestPeer(row, cpu.median(), Measurement::cpuMicros),
+                format("%.1f", figures.median(Measurement::cpuMicros)),
+                toBestPeer(row, figures, Measurement::cpuMicros),
                 format("%.0f%%", 100 * figures.median(each -> each.cpu().userShare())),
                 format("%.1f", figures.median(Measurement::machineMicros)),
                 format("%.0f", figures.median(each -> each.load().requestsPerSecond())),
                 format("%.0f", figures.median(each -> each.load().p50Micros())),
-                slowest.text(/* decimals= */ 0),
-                toBestPeer(row, slowest.median(), each -> each.load().p99Micros()),
+                format("%.0f", figures.median(each -> each.load().p99Micros())),
+                toBestPeer(row, figures, each -> each.load().p99Micros()),
                 format("%.1f", figures.median(Measurement::residentBytes) / MEBIBYTE),
                 voided);
     }
 
-    /** @param figure of which less is better */
-    private String toBestPeer(String row, double median, ToDoubleFunction<Measurement> figure) {
-        OptionalDouble best = subjects.stream()
+    /**
+     * Round by round, over the peer whose median is least: the machine changes more between rounds than within one.
+     *
+     * @param figure of which less is better
+     */
+    private String toBestPeer(String row, Figures figures, ToDoubleFunction<Measurement> figure) {
+        return subjects.stream()
                 .filter(Contender::isPeer)
                 .map(subject -> Figures.of(row, subject.name(), measurements))
-                .filter(figures -> !figures.isEmpty())
-                .mapToDouble(figures -> figures.median(figure))
-                .min();
-        return best.isPresent() ? format("%.2f", median / best.getAsDouble()) : NONE;
+                .filter(peer -> !peer.isEmpty())
+                .min(Comparator.comparingDouble(peer -> peer.median(figure)))
+                .flatMap(best -> best.equals(figures)
+                        ? Optional.of("1")
+                        : figures.over(best, figure).map(ratios -> ratios.text(/* decimals= */ 2)))
+                .orElse(NONE);
     }
 
     private static String format(String format, double value) {

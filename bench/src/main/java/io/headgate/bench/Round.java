@@ -1,83 +1,79 @@
 package io.headgate.bench;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
 /**
- * Puts one load on one subject and accounts for it. Beside what the load generator says it asks two others: the
- * backend's counters must agree on the number of requests and show that connections to it were reused, and the kernel
- * must have accepted a connection per request where the row promises that.
+ * One proxy's part of a round. Beside what the load says it asks two others: the backend's counters must agree on the
+ * number of requests and show that connections to it were reused, and the kernel must have accepted a connection per
+ * request where the row promises that.
  */
-record Round(Workbench bench, CpuClock clock) {
+final class Round implements Turns.Taker {
     /** Connections to the backend that are no sign of missing reuse: every client may need one of its own at first. */
     private static final long BACKEND_CONNECTIONS = 256;
 
-    Measurement measure(Workbench.Running running, Row row, int number, int seconds)
-            throws IOException, InterruptedException {
-        var tool = row.tool();
-        var log = bench.folder().resolve("requests.log");
-        Files.deleteIfExists(log);
-        var command = new ArrayList<>(List.of("taskset", "-c", Integer.toString(Workbench.LOAD_CORE)));
-        command.addAll(tool.command(row.url(running.site()), seconds, log));
+    private final Workbench bench;
+    private final Subject subject;
+    private final Row row;
+    private final int number;
+    private final TimedLoad load;
 
+    // What others have counted during its turns.
+    private long backendRequests;
+    private long backendConnections;
+    private long accepted;
+
+    Round(Workbench bench, CpuClock clock, Workbench.Running running, Row row, int number) throws IOException {
+        this.bench = bench;
+        this.subject = running.subject();
+        this.row = row;
+        this.number = number;
+        var clients = row.load().open(row.url(running.site()), bench, /* seed= */ number);
+        load = new TimedLoad(clients, running.server().pids(), clock);
+    }
+
+    @Override
+    public void takeTurn(long nanos) throws IOException, InterruptedException {
         var backendBefore = bench.backend().counters();
         long acceptedBefore = Kernel.acceptedConnections();
-        var cpuBefore = clock.sample(running.server().pids());
-        var problems = new ArrayList<String>();
-        var load = new LoadResult(0, 0, 0, Double.NaN, Double.NaN);
-        try {
-            load = tool.parse(Command.output(command, bench.loadEnvironment(), seconds + 30), log);
-        } catch (BenchFailure failure) {
-            problems.add(String.valueOf(failure.getMessage()).replaceAll("\\s+", " "));
-        }
-        var cpu = cpuBefore.until(clock.sample(running.server().pids()));
-        long accepted = Kernel.acceptedConnections() - acceptedBefore;
+        load.takeTurn(nanos);
+        accepted += Kernel.acceptedConnections() - acceptedBefore;
         var backend = bench.backend().counters().since(backendBefore);
-        if (problems.isEmpty()) {
-            problems.addAll(problems(load));
-            if (row.transport() != Row.Transport.DATAGRAMS) {
-                problems.addAll(problems(running.subject(), row, load, backend, accepted));
-            }
-        }
-        long resident = Kernel.residentBytes(running.server().pids());
-        return new Measurement(row.title(), running.subject().name(), number, load, cpu, resident, problems);
+        backendRequests += backend.requests();
+        backendConnections += backend.connections();
     }
 
-    private static List<String> problems(LoadResult load) {
-        var problems = new ArrayList<String>();
-        if (load.completed() == 0) {
-            problems.add("nothing completed");
-        }
-        if (load.errors() > 0) {
-            problems.add(load.errors() + " errors");
-        }
-        return problems;
+    @Override
+    public Measurement measurement() throws IOException {
+        var measured = load.measurement(row.title(), subject.name(), number);
+        return measured.isFigure() && row.transport() != Row.Transport.DATAGRAMS
+                ? measured.with(differences(measured.load().completed()))
+                : measured;
     }
 
-    /** What others than the load generator have counted differently. */
-    private static List<String> problems(
-            Subject subject, Row row, LoadResult load, Backend.Counters backend, long accepted) {
+    /** What others than the load have counted differently. */
+    private List<String> differences(long completed) {
         var problems = new ArrayList<String>();
-        long most = load.completed() + row.tool().inFlight() + load.completed() / 100;
-        if (backend.requests() < load.completed() || backend.requests() > most) {
+        long most = completed + row.load().inFlight() + completed / 100;
+        if (backendRequests < completed || backendRequests > most) {
             problems.add(String.format(
-                    Locale.ROOT,
-                    "backend saw %d requests (expected: %d..%d)",
-                    backend.requests(),
-                    load.completed(),
-                    most));
+                    Locale.ROOT, "backend saw %d requests (expected: %d..%d)", backendRequests, completed, most));
         }
         boolean mayReuse = subject.readsRequests() || !row.hasNewConnectionPerRequest();
-        if (mayReuse && backend.connections() > BACKEND_CONNECTIONS + load.completed() / 100) {
-            problems.add(backend.connections() + " new connections to the backend (expected: reuse)");
+        if (mayReuse && backendConnections > BACKEND_CONNECTIONS + completed / 100) {
+            problems.add(backendConnections + " new connections to the backend (expected: reuse)");
         }
-        long behind = subject.endsConnections() ? backend.connections() : 0;
-        if (row.hasNewConnectionPerRequest() && accepted - behind < load.completed()) {
+        long behind = subject.endsConnections() ? backendConnections : 0;
+        if (row.hasNewConnectionPerRequest() && accepted - behind < completed) {
             problems.add(accepted + " connections accepted (expected: one per request)");
         }
         return problems;
+    }
+
+    @Override
+    public void close() throws IOException {
+        load.close();
     }
 }

@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Measures several that run at the same time: a warm-up for each, then rounds A B C A B C, so that a slow spell of the
- * machine meets all of them.
+ * Measures several that run at the same time: a warm-up for each, then rounds that each has its {@link Turns}
+ * in, so that a slow spell of the machine meets all of them.
  *
  * @param count rounds that are figures
  * @param seconds load of one round
@@ -28,25 +28,13 @@ record Rounds(Arguments arguments, int count, int seconds) {
     interface Measured {
         Contender contender();
 
-        /** Measures it once; round 0 is the warm-up. */
-        Measurement measure(int round, int seconds) throws IOException, InterruptedException;
+        /** Has it alone under the load, for no figure. */
+        void warmUp(int seconds) throws IOException, InterruptedException;
     }
 
-    /** One round of all that run. */
+    /** One round of all that run; rounds count from 1. */
     interface RoundOfAll {
         List<Measurement> measure(int round, int seconds) throws IOException, InterruptedException;
-    }
-
-    /** One row, where each has its round in one piece. */
-    List<Measurement> interleave(String row, List<? extends Measured> running)
-            throws IOException, InterruptedException {
-        return interleave(row, running, (round, seconds) -> {
-            var measurements = new ArrayList<Measurement>();
-            for (var each : running) {
-                measurements.add(each.measure(round, seconds));
-            }
-            return measurements;
-        });
     }
 
     /** One row. */
@@ -58,7 +46,7 @@ record Rounds(Arguments arguments, int count, int seconds) {
             Progress.say(row + " " + each.contender().name() + " warms up for " + warmUp + " s");
             // As the rounds go: what java has compiled before the first connection ends is compiled anew after it.
             for (int left = warmUp; left > 0; left -= seconds) {
-                each.measure(/* round= */ 0, Math.min(left, seconds));
+                each.warmUp(Math.min(left, seconds));
             }
         }
         var measurements = new ArrayList<Measurement>();

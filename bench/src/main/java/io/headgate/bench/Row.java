@@ -8,13 +8,13 @@ import java.util.List;
  * @param title its name in tables and on the command line
  * @param body what is asked for
  * @param transport which listener is asked
- * @param tool the load
+ * @param load how
  */
-record Row(String title, Backend.Body body, Transport transport, LoadTool tool) {
+record Row(String title, Backend.Body body, Transport transport, Load load) {
 
     /** For proxies that read requests, in the order of the table. */
     static final List<Row> LAYER_7 = List.of(
-            new Row("http1-128", Backend.Body.SMALL, Transport.PLAIN, new Wrk(64)),
+            new Row("http1-128", Backend.Body.SMALL, Transport.PLAIN, new EagerRequests(64)),
             new Row("http1-128-50%", Backend.Body.SMALL, Transport.PLAIN, new PacedRequests(256, 50, 0)),
             new Row("http1-128-80%", Backend.Body.SMALL, Transport.PLAIN, new PacedRequests(256, 80, 0)),
             new Row("http1-64k", Backend.Body.LARGE, Transport.PLAIN, new Wrk(64)),
@@ -22,16 +22,16 @@ record Row(String title, Backend.Body body, Transport transport, LoadTool tool) 
             new Row("tls-64k", Backend.Body.LARGE, Transport.TLS, new Wrk(64)),
             new Row("h2-128", Backend.Body.SMALL, Transport.TLS, new H2Streams(16, 10)),
             new Row("h2-64k", Backend.Body.LARGE, Transport.TLS, new H2Streams(16, 10)),
-            new Row("h2-endpoints", Backend.Body.BY_HTTP2, Transport.PLAIN, new Wrk(64)),
-            new Row("http1-128-limited", Backend.Body.LIMITED, Transport.PLAIN, new Wrk(64)),
-            new Row("http1-128-serial", Backend.Body.SMALL, Transport.PLAIN, new Wrk(1)),
+            new Row("h2-endpoints", Backend.Body.BY_HTTP2, Transport.PLAIN, new EagerRequests(64)),
+            new Row("http1-128-limited", Backend.Body.LIMITED, Transport.PLAIN, new EagerRequests(64)),
+            new Row("http1-128-serial", Backend.Body.SMALL, Transport.PLAIN, new EagerRequests(1)),
             new Row("tls-handshake", Backend.Body.SMALL, Transport.TLS, new NewTlsConnections(500)));
 
     /** For proxies that forward bytes. */
     static final List<Row> LAYER_4 = List.of(
             new Row("tcp-short", Backend.Body.SMALL, Transport.PLAIN, new NewConnections(64)),
-            new Row("tcp-message", Backend.Body.SMALL, Transport.PLAIN, new Wrk(64)),
-            new Row("tcp-serial", Backend.Body.SMALL, Transport.PLAIN, new Wrk(1)),
+            new Row("tcp-message", Backend.Body.SMALL, Transport.PLAIN, new EagerRequests(64)),
+            new Row("tcp-serial", Backend.Body.SMALL, Transport.PLAIN, new EagerRequests(1)),
             new Row("tcp-bulk", Backend.Body.MEBIBYTE, Transport.PLAIN, new Wrk(16)),
             new Row("udp-message", Backend.Body.SMALL, Transport.DATAGRAMS, new EchoedDatagrams(64)));
 
@@ -45,11 +45,11 @@ record Row(String title, Backend.Body body, Transport transport, LoadTool tool) 
 
     /** @param mostPerSecond what the slowest subject can take */
     Row at(double mostPerSecond) {
-        return tool instanceof PacedRequests paced ? new Row(title, body, transport, paced.of(mostPerSecond)) : this;
+        return load instanceof PacedRequests paced ? new Row(title, body, transport, paced.of(mostPerSecond)) : this;
     }
 
     boolean hasNewConnectionPerRequest() {
-        return tool instanceof NewTlsConnections || tool instanceof NewConnections;
+        return load instanceof NewTlsConnections || load instanceof NewConnections;
     }
 
     String url(Site site) {

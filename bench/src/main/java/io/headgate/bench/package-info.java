@@ -8,7 +8,8 @@
  * compares Headgate with itself.
  *
  * <p>For proxies a {@code Workbench} holds the backend and starts each {@code Subject}; a {@code Round} puts the {@code
- * LoadTool} of a {@code Row} on one and takes its time from the {@code CpuClock}; a {@code Report} makes the table.
+ * Load} of a {@code Row} on one, in {@code Turns}, and takes its time from the {@code CpuClock}; a {@code Report} makes
+ * the table.
  *
  * <p>For name servers a {@code NameServer} runs each {@code DnsSubject} with the {@code DnsContent} of a {@code
  * DnsRow}, and a {@code DatagramLoad} asks its {@code Questions}.

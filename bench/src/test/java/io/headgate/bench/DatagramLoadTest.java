@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +23,7 @@ final class DatagramLoadTest {
                 /* window= */ 7,
                 /* seed= */ 1)) {
             load.echo(port);
-            var result = load.run(SHORT_NANOS);
+            var result = afterATurn(load);
             assertThat(result.errors()).isZero();
             assertThat(result.completed()).isPositive();
         }
@@ -35,14 +36,19 @@ final class DatagramLoadTest {
                 var answered = open(port);
                 var unanswered = open(silent.getLocalPort())) {
             answered.echo(port);
-            long first = answered.run(SHORT_NANOS).completed();
-            assertThat(answered.run(SHORT_NANOS).completed()).isGreaterThan(first);
+            long first = afterATurn(answered).completed();
+            assertThat(afterATurn(answered).completed()).isGreaterThan(first);
             assertThat(answered.hasErrors()).isFalse();
 
             unanswered.go(SHORT_NANOS);
             assertThat(unanswered.hasErrors()).isTrue();
-            assertThat(unanswered.run(SHORT_NANOS).errors()).isEqualTo(7);
+            assertThat(afterATurn(unanswered).errors()).isEqualTo(7);
         }
+    }
+
+    private static LoadResult afterATurn(DatagramLoad load) throws IOException {
+        load.go(SHORT_NANOS);
+        return load.result();
     }
 
     private static DatagramLoad open(int port) throws IOException {
@@ -56,10 +62,22 @@ final class DatagramLoadTest {
     }
 
     @Test
+    void twoLoadsTakeTurnsInBeingTheBackend() throws IOException {
+        int port = Ports.free(1).getFirst();
+        try (var one = open(port);
+                var other = open(port)) {
+            for (var load : List.of(one, other, one)) {
+                load.echo(port);
+                assertThat(afterATurn(load).errors()).isZero();
+            }
+        }
+    }
+
+    @Test
     void whatIsNotAnsweredIsAnError() throws IOException {
         try (var silent = new DatagramSocket(0, InetAddress.getLoopbackAddress());
                 var load = open(silent.getLocalPort())) {
-            var result = load.run(SHORT_NANOS);
+            var result = afterATurn(load);
             assertThat(result.completed()).isZero();
             assertThat(result.errors()).isEqualTo(7);
         }
@@ -72,7 +90,7 @@ final class DatagramLoadTest {
         try (var load = DatagramLoad.open(
                 port, questions, new Pace.Fixed(1_000), /* clients= */ 1, /* window= */ 1, /* seed= */ 1)) {
             load.echo(port);
-            var result = load.run(SHORT_NANOS);
+            var result = afterATurn(load);
             assertThat(result.completed()).isZero();
             assertThat(result.errors()).isPositive();
         }

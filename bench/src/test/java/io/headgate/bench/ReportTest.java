@@ -13,7 +13,7 @@ final class ReportTest {
     private static final Subject NGINX = new Nginx();
 
     @Test
-    void theRatioIsToTheBestPeerByMedianAndVoidRoundsAreNoFigures() {
+    void ratiosAreRoundByRoundToTheBestPeerByMedianAndVoidRoundsAreNoFigures() {
         var report = report(
                 measurement(HEADGATE, 1, 10),
                 measurement(HEADGATE, 2, 12),
@@ -27,9 +27,7 @@ final class ReportTest {
         assertThat(report.table().rows())
                 .extracting(line -> line.get(1) + " " + line.get(2) + " " + line.get(3) + " " + line.getLast())
                 .containsExactly(
-                        "headgate 11.0 [10.0..12.0] 0.52 0",
-                        "haproxy 21.0 [20.0..22.0] 1.00 1",
-                        "nginx 31.0 [30.0..32.0] 1.48 0");
+                        "headgate 11.0 0.52 [0.50..0.55] 0", "haproxy 21.0 1 1", "nginx 31.0 1.45 [1.41..1.50] 0");
         assertThat(report.problems()).containsExactly("http1-128, haproxy, round 3 is void: 1 errors");
     }
 
@@ -38,7 +36,7 @@ final class ReportTest {
         var report = report(measurement(HEADGATE, 1, 10), measurement(HAPROXY, 1, 20), measurement(NGINX, 1, 40));
         assertThat(report.table().rows())
                 .extracting(line -> line.get(1) + " " + line.get(8) + " " + line.get(9))
-                .containsExactly("headgate 100 [100..100] 4.00", "haproxy 50 [50..50] 2.00", "nginx 25 [25..25] 1.00");
+                .containsExactly("headgate 100 4.00 [4.00..4.00]", "haproxy 50 2.00 [2.00..2.00]", "nginx 25 1");
     }
 
     @Test

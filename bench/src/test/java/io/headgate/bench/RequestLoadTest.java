@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -17,13 +19,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-final class PacedLoadTest {
+final class RequestLoadTest {
     private static final int CONNECTIONS = 4;
     private static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(1_000);
     private static final long SHORT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ExecutorService answering = Executors.newVirtualThreadPerTaskExecutor();
     private final AtomicInteger asked = new AtomicInteger();
+    private final Set<InetSocketAddress> clients = ConcurrentHashMap.newKeySet();
     private final Semaphore end = new Semaphore(0);
     private HttpServer server;
 
@@ -33,6 +36,7 @@ final class PacedLoadTest {
         server.setExecutor(answering);
         server.createContext("/right", exchange -> {
             asked.incrementAndGet();
+            clients.add(exchange.getRemoteAddress());
             exchange.sendResponseHeaders(200, 40_000);
             try (var body = exchange.getResponseBody()) {
                 body.write(new byte[40_000]);
@@ -67,9 +71,10 @@ final class PacedLoadTest {
 
     @Test
     void everythingThatIsDueIsAskedAndCounted() throws IOException {
-        try (var load = PacedLoad.open(url("/right"), CONNECTIONS, new Pace.Fixed(40), /* seed= */ 1)) {
+        try (var load = RequestLoad.napping(url("/right"), CONNECTIONS, new Pace.Fixed(40), /* seed= */ 1)) {
             assertThat(asked).hasValue(CONNECTIONS);
-            var result = load.run(LONG_NANOS);
+            load.go(LONG_NANOS);
+            var result = load.result();
 
             assertThat(result.errors()).isZero();
             assertThat(result.completed()).isEqualTo(asked.get() - CONNECTIONS).isBetween(20L, 60L);
@@ -79,8 +84,9 @@ final class PacedLoadTest {
 
     @Test
     void withoutARateEachConnectionAsksAgainWhenItHasItsAnswer() throws IOException {
-        try (var load = PacedLoad.open(url("/right"), CONNECTIONS, new Pace.Closed(), /* seed= */ 1)) {
-            var result = load.run(LONG_NANOS);
+        try (var load = RequestLoad.napping(url("/right"), CONNECTIONS, new Pace.Closed(), /* seed= */ 1)) {
+            load.go(LONG_NANOS);
+            var result = load.result();
 
             assertThat(result.errors()).isZero();
             assertThat(result.completed()).isEqualTo(asked.get() - CONNECTIONS).isGreaterThan(CONNECTIONS);
@@ -88,10 +94,38 @@ final class PacedLoadTest {
     }
 
     @Test
-    void whatIsNotAnsweredIsAnErrorAndSoIsWhatNoConnectionWasFreeFor() throws IOException {
-        try (var load = PacedLoad.open(url("/silent"), CONNECTIONS, new Pace.Fixed(500), /* seed= */ 1)) {
-            var result = load.run(SHORT_NANOS);
+    void eagerClientsKeepTheirConnectionsAndTheirTurnsAddUp() throws IOException {
+        try (var load = RequestLoad.eager(url("/right"), CONNECTIONS)) {
+            load.go(LONG_NANOS);
+            long first = load.result().completed();
+            load.go(LONG_NANOS);
 
+            assertThat(load.hasErrors()).isFalse();
+            assertThat(load.result().completed())
+                    .isEqualTo(asked.get() - CONNECTIONS)
+                    .isGreaterThan(first);
+            assertThat(clients).hasSize(CONNECTIONS);
+        }
+    }
+
+    @Test
+    void reconnectingClientsAskOnNewConnections() throws IOException {
+        try (var load = RequestLoad.reconnecting(url("/right"), CONNECTIONS)) {
+            load.go(LONG_NANOS);
+
+            assertThat(load.hasErrors()).isFalse();
+            assertThat(load.result().completed()).isEqualTo(asked.get() - CONNECTIONS);
+            assertThat(clients).hasSizeGreaterThan(CONNECTIONS);
+        }
+    }
+
+    @Test
+    void whatIsNotAnsweredIsAnErrorAndSoIsWhatNoConnectionWasFreeFor() throws IOException {
+        try (var load = RequestLoad.napping(url("/silent"), CONNECTIONS, new Pace.Fixed(500), /* seed= */ 1)) {
+            load.go(SHORT_NANOS);
+            var result = load.result();
+
+            assertThat(load.hasErrors()).isTrue();
             assertThat(result.completed()).isZero();
             assertThat(asked).hasValue(2 * CONNECTIONS);
             assertThat(result.errors()).isGreaterThan(CONNECTIONS);
@@ -108,7 +142,7 @@ final class PacedLoadTest {
 
     @Test
     void anAnswerThatIsNoSuccessIsRefused() {
-        assertThatThrownBy(() -> PacedLoad.open(url("/wrong"), CONNECTIONS, new Pace.Fixed(500), /* seed= */ 1))
+        assertThatThrownBy(() -> RequestLoad.napping(url("/wrong"), CONNECTIONS, new Pace.Fixed(500), /* seed= */ 1))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("expected: a success");
     }
