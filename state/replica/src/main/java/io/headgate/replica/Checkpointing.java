@@ -44,6 +44,9 @@ final class Checkpointing {
     /** Of entries that were applied since one was due. */
     private long bytesSinceBegin;
 
+    /** The slot that the newest checkpoint has to cover, however little the log has grown; 0 when one does. */
+    private long uncoveredSlot;
+
     private @Nullable Writing writing;
     private @Nullable CheckpointReceiver receiving;
     private long receivingSlot;
@@ -125,7 +128,7 @@ final class Checkpointing {
 
     /** To be called about every second: writes a checkpoint of this state if one is due. */
     void maintain(AppliedState state) {
-        boolean isMissed = isReserveReleased && retryAtNanos - environment.nanoTime() <= 0;
+        boolean isMissed = isReserveReleased ? retryAtNanos - environment.nanoTime() <= 0 : uncoveredSlot > 0;
         if ((isMissed || bytesSinceBegin > bytesBetween(state)) && writing == null) {
             bytesSinceBegin = 0;
             var _ = begin(state);
@@ -152,6 +155,12 @@ final class Checkpointing {
                             + " a checkpoint takes its place");
             var _ = begin(state);
         }
+    }
+
+    /** Sees to it that a checkpoint has this state or a later one, also if one with an earlier state is under way. */
+    void cover(AppliedState state) {
+        uncoveredSlot = state.slot();
+        var _ = begin(state);
     }
 
     /** Writes a checkpoint of this state, unless one is being written: then that one will do. */
@@ -236,6 +245,9 @@ final class Checkpointing {
     private void truncate(Checkpoint durable) {
         storage.truncate(durable);
         isReserveReleased = false;
+        if (durable.header().slot() >= uncoveredSlot) {
+            uncoveredSlot = 0;
+        }
     }
 
     private void finished(Writing done, CheckpointWriter.End end) {

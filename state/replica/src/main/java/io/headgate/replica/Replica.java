@@ -664,7 +664,7 @@ final class Replica {
                     formats.follow(state.format());
                 } else {
                     // Somebody holds it, and may go back to a release that cannot read this entry.
-                    var _ = checkpointing.begin(state);
+                    checkpointing.cover(state);
                 }
             }
         }

@@ -123,6 +123,33 @@ final class FormatStoriesTest {
                         && member.consensus().compactedThrough() >= proposed);
     }
 
+    /** That one shows the state before the entry. */
+    @Test
+    void aCheckpointThatIsUnderWayWhenTheFormatIsHeldIsFollowedByAnother() {
+        upgrade(three);
+        cluster.pass(LOOK_MILLIS - 10, one, two, three);
+        var _ = one.replica().submit(HOLD);
+        cluster.pass(20, one);
+        long proposed = one.consensus().lastSlot();
+        two.disk.stall();
+        CompletableFuture<Void> underWay = two.replica().checkpoint();
+        cluster.pass(20, one, two, three);
+        two.disk.goOn();
+        cluster.run(one, two, three);
+        assertThat(underWay).isCompleted();
+        assertThat(two.consensus().compactedThrough()).isLessThan(proposed);
+
+        cluster.pass(2 * LOOK_MILLIS, one, two, three);
+
+        assertThat(format(two)).isZero();
+        long covered = two.consensus().compactedThrough();
+        assertThat(covered).isGreaterThanOrEqualTo(proposed);
+
+        submit(one, HOLD);
+        cluster.pass(2 * LOOK_MILLIS, one, two, three);
+        assertThat(two.consensus().compactedThrough()).as("no third one").isEqualTo(covered);
+    }
+
     @Test
     void theFormatIsAmongWhatOutlivesARestartAndIsGivenToWhoJoins() {
         upgrade(three);
