@@ -39,7 +39,6 @@ final class Libc {
 
     private static final int IPPROTO_TCP = 6;
     private static final int TCP_QUICKACK = 12;
-    private static final int MSG_PEEK = 0x2;
     private static final int MSG_NOSIGNAL = 0x4000;
     private static final int MSG_MORE = 0x8000;
     private static final int EAGAIN = 11;
@@ -69,7 +68,7 @@ final class Libc {
     private final Arena arena = Arena.ofAuto();
     private final MemorySegment address = arena.allocate(ADDRESS_BYTES, ValueLayout.JAVA_LONG.byteAlignment());
     private final MemorySegment off = arena.allocateFrom(ValueLayout.JAVA_INT, 0);
-    private final MemorySegment peeked = arena.allocate(1);
+    private final MemorySegment on = arena.allocateFrom(ValueLayout.JAVA_INT, 1);
     private final MemorySegment callState = arena.allocate(Linker.Option.captureStateLayout());
 
     /** A function of an int and {@code more}, which gives an int. */
@@ -98,14 +97,13 @@ final class Libc {
     }
 
     /**
-     * Begins to connect a new, non-blocking TCP socket.
+     * Begins to connect a new, non-blocking TCP socket. The last step of the handshake waits, for 200 ms at most, to go
+     * along with the first thing that is written; who has nothing to write has to {@link #endHandshake}.
      *
-     * @param speaksFirst whether something is written as soon as it is connected: then the last step of the handshake
-     *     goes along with that. Otherwise it must not wait, or an endpoint that speaks first would, for 200 ms
      * @return its descriptor
      * @throws IOException if the process may have no more sockets
      */
-    int connect(InetSocketAddress to, boolean speaksFirst) throws IOException {
+    int connect(InetSocketAddress to) throws IOException {
         byte[] bytes = to.getAddress().getAddress();
         boolean v4 = bytes.length == 4;
         address.fill((byte) 0);
@@ -120,9 +118,7 @@ final class Libc {
             if (descriptor < 0) {
                 throw new IOException("socket: refused (expected: a process that may open more descriptors)");
             }
-            if (speaksFirst) {
-                int _ = (int) SET_OPTION.invokeExact(descriptor, IPPROTO_TCP, TCP_QUICKACK, off, Integer.BYTES);
-            }
+            setQuickAck(descriptor, off);
             int _ = (int) CONNECT.invokeExact(descriptor, address, v4 ? V4_ADDRESS_BYTES : ADDRESS_BYTES);
             return descriptor;
         } catch (IOException | RuntimeException | Error e) {
@@ -132,23 +128,29 @@ final class Libc {
         }
     }
 
+    /** Lets the other side of a socket that has been connected know of that now. */
+    void endHandshake(int descriptor) {
+        setQuickAck(descriptor, on);
+    }
+
+    private static void setQuickAck(int descriptor, MemorySegment value) {
+        try {
+            int _ = (int) SET_OPTION.invokeExact(descriptor, IPPROTO_TCP, TCP_QUICKACK, value, Integer.BYTES);
+        } catch (RuntimeException | Error e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new IllegalStateException("setsockopt", e);
+        }
+    }
+
     /**
      * Reads up to {@code length} bytes to the address {@code at}.
      *
      * @return how many, 0 if none are there now, {@link #END} or {@link #BROKEN}
      */
     int receive(int descriptor, long at, int length) {
-        return receive(descriptor, at, length, /* flags= */ 0);
-    }
-
-    /** Whether something is there to be read. */
-    boolean hasBytes(int descriptor) {
-        return receive(descriptor, peeked.address(), 1, MSG_PEEK) > 0;
-    }
-
-    private int receive(int descriptor, long at, int length, int flags) {
         try {
-            long received = (long) RECEIVE.invokeExact(callState, descriptor, at, (long) length, flags);
+            long received = (long) RECEIVE.invokeExact(callState, descriptor, at, (long) length, /* flags= */ 0);
             return received == 0 ? END : transferred(received);
         } catch (RuntimeException | Error e) {
             throw e;

@@ -102,11 +102,6 @@ final class TcpGreeting {
         return serverName;
     }
 
-    /** Whether the endpoint is to get anything of it. */
-    boolean hasRest() {
-        return start < length;
-    }
-
     /** What the endpoint is to get of it. */
     byte[] rest() {
         return Arrays.copyOfRange(received, start, length);

@@ -253,17 +253,12 @@ final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable {
         boolean isLast = triedAddresses == addresses.size();
         worker.wheel().arm(this, nowNanos + AddressChoice.patienceNanos(leftNanos, isLast));
         try {
-            TcpSocket connecting = TcpSocket.connecting(next.address(), speaksFirst(to.pool()), libc, this);
+            TcpSocket connecting = TcpSocket.connecting(next.address(), libc, this);
             endpoint = connecting;
             connecting.register(worker);
         } catch (IOException _) {
             connectFailed(nowNanos);
         }
-    }
-
-    /** Whether there is something to say to an endpoint as soon as it has accepted. */
-    private boolean speaksFirst(Pool to) {
-        return to.proxyHeader() != null || (greeting != null && greeting.hasRest()) || client.hasSpoken();
     }
 
     /** Another address of the same endpoint is no other try. */
@@ -321,6 +316,7 @@ final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable {
             // Both may have spoken already, and no other edge will say so.
             pass(client, accepted, /* writable= */ false);
             if (state == State.PASSING) {
+                accepted.endHandshake();
                 pass(accepted, client, /* writable= */ false);
             }
         }

@@ -101,14 +101,12 @@ final class TcpSocket implements EpollIoHandle {
     }
 
     /**
-     * Begins to connect; the relay hears of the outcome.
+     * Begins to connect; the relay hears of the outcome, and has to {@link #endHandshake} then.
      *
-     * @param speaksFirst see {@link Libc#connect}
      * @throws IOException if the process may have no more sockets
      */
-    static TcpSocket connecting(InetSocketAddress address, boolean speaksFirst, Libc libc, TcpRelay relay)
-            throws IOException {
-        return new TcpSocket(libc.connect(address, speaksFirst), libc, relay);
+    static TcpSocket connecting(InetSocketAddress address, Libc libc, TcpRelay relay) throws IOException {
+        return new TcpSocket(libc.connect(address), libc, relay);
     }
 
     /** Subscribes; from now on the relay is told what happens. */
@@ -149,9 +147,11 @@ final class TcpSocket implements EpollIoHandle {
         return readable;
     }
 
-    /** Whether something is there to be read now, announced or not. Asks the kernel. */
-    boolean hasSpoken() {
-        return libc.hasBytes(descriptor.intValue());
+    /** Lets the other side know that it is connected, unless something that was written has done so. */
+    void endHandshake() {
+        if (writes == 0) {
+            libc.endHandshake(descriptor.intValue());
+        }
     }
 
     /** Whether a write would have to wait. */

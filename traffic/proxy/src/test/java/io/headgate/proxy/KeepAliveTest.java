@@ -8,9 +8,10 @@ import io.netty.channel.unix.Socket;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,16 +24,17 @@ class KeepAliveTest {
     /** Seconds until the kernel asks, of all connections to a port. */
     private static List<Double> due(int port) throws IOException {
         String remotePort = String.format(Locale.ROOT, ":%04X", port);
-        List<Double> due = new ArrayList<>();
+        // By their own addresses: while other connections come and go, the kernel may list one twice.
+        Map<String, Double> due = new HashMap<>();
         for (String file : List.of("/proc/net/tcp", "/proc/net/tcp6")) {
             for (String line : Files.readAllLines(Path.of(file))) {
                 String[] columns = line.strip().split("\\s+", -1);
                 if (columns[2].endsWith(remotePort) && columns[5].startsWith(KEEP_ALIVE)) {
-                    due.add(Long.parseLong(columns[5].substring(KEEP_ALIVE.length()), 16) / 100.0);
+                    due.put(columns[1], Long.parseLong(columns[5].substring(KEEP_ALIVE.length()), 16) / 100.0);
                 }
             }
         }
-        return due;
+        return List.copyOf(due.values());
     }
 
     private static void assumeLinux() {
@@ -68,7 +70,7 @@ class KeepAliveTest {
     void aSocketWithoutAChannelIsLookedAfterAlike() throws Exception {
         assumeLinux();
         try (TcpEndpoint endpoint = new TcpEndpoint()) {
-            Socket socket = new Socket(new Libc().connect(endpoint.address(), /* speaksFirst= */ false));
+            Socket socket = new Socket(new Libc().connect(endpoint.address()));
             try (java.net.Socket _ = endpoint.take()) {
                 KeepAlive.set(socket);
                 assertThat(due(endpoint.address().getPort()))

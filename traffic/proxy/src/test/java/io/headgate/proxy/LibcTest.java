@@ -15,8 +15,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the calls give, and which packets they cause, as the kernel counts them. */
 @EnabledOnOs(OS.LINUX)
@@ -46,8 +44,9 @@ class LibcTest {
         new Socket(descriptor).close();
     }
 
-    private java.net.Socket connect(boolean speaksFirst) throws Exception {
-        descriptor = libc.connect(endpoint.address(), speaksFirst);
+    private java.net.Socket connect() throws Exception {
+        descriptor = libc.connect(endpoint.address());
+        libc.endHandshake(descriptor);
         return endpoint.take();
     }
 
@@ -59,24 +58,21 @@ class LibcTest {
 
     @Test
     void nothingYetSomethingAndTheEndAreToldApart() throws Exception {
-        try (var server = connect(/* speaksFirst= */ false)) {
-            assertThat(libc.hasBytes(descriptor)).isFalse();
+        try (var server = connect()) {
             assertThat(libc.receive(descriptor, bytes.address(), 3)).isZero();
 
             server.getOutputStream().write(new byte[] {7, 8});
-            RunningProxy.await("the bytes", () -> libc.hasBytes(descriptor));
-            assertThat(libc.receive(descriptor, bytes.address(), 3)).isEqualTo(2);
+            RunningProxy.await("the bytes", () -> libc.receive(descriptor, bytes.address(), 3) == 2);
             assertThat(bytes.toArray(ValueLayout.JAVA_BYTE)).startsWith(7, 8);
 
             server.shutdownOutput();
             RunningProxy.await("the end", () -> libc.receive(descriptor, bytes.address(), 3) == Libc.END);
-            assertThat(libc.hasBytes(descriptor)).isFalse();
         }
     }
 
     @Test
     void aConnectionThatWasResetIsBroken() throws Exception {
-        try (var server = connect(/* speaksFirst= */ false)) {
+        try (var server = connect()) {
             server.setSoLinger(true, 0);
         }
         RunningProxy.await("the reset", () -> libc.receive(descriptor, bytes.address(), 3) == Libc.BROKEN);
@@ -86,7 +82,7 @@ class LibcTest {
 
     @Test
     void lastWordsLeaveWithTheEnd() throws Exception {
-        try (var server = connect(/* speaksFirst= */ false)) {
+        try (var server = connect()) {
             assertThat(libc.send(descriptor, bytes.address(), 3, /* isMoreDue= */ true))
                     .isEqualTo(3);
             assertThat(notSent()).isEqualTo(3);
@@ -96,11 +92,14 @@ class LibcTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void theHandshakeWaitsForFirstWordsOnlyIfThereAreAny(boolean speaksFirst) throws Exception {
+    @Test
+    void theHandshakeWaitsForFirstWordsUntilItIsEnded() throws Exception {
         // A handshake that has ended leaves no trace of it.
-        descriptor = libc.connect(TcpEndpoint.nobody(), speaksFirst);
-        assertThat(new Socket(descriptor).getIntOpt(IPPROTO_TCP, TCP_QUICKACK)).isEqualTo(speaksFirst ? 0 : 1);
+        descriptor = libc.connect(TcpEndpoint.nobody());
+        var socket = new Socket(descriptor);
+        assertThat(socket.getIntOpt(IPPROTO_TCP, TCP_QUICKACK)).isZero();
+
+        libc.endHandshake(descriptor);
+        assertThat(socket.getIntOpt(IPPROTO_TCP, TCP_QUICKACK)).isOne();
     }
 }

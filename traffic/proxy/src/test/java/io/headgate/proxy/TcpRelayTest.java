@@ -24,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** What one client says arrives whole at one endpoint, and the other way round, however the two begin and end. */
 class TcpRelayTest {
@@ -110,6 +111,20 @@ class TcpRelayTest {
         TOGETHER,
         QUESTION_FIRST,
         ANSWER_FIRST
+    }
+
+    /** If the kernel's timer had to end each handshake, this would take a hundred times as long: 100 seconds. */
+    @Test
+    @Timeout(60)
+    void anEndpointThatSpeaksFirstHearsAtOnceOfASilentClient() throws Exception {
+        serve(Layer4Snapshot.to(endpoint.address()).tcp());
+        for (int i = 0; i < 500; i++) {
+            try (Socket client = connect();
+                    Socket server = endpoint.take()) {
+                server.getOutputStream().write('!');
+                assertThat(client.getInputStream().read()).isEqualTo('!');
+            }
+        }
     }
 
     /** A read stops at urgent data, which then is not passed on; as a proxy in between does. */
