@@ -25,7 +25,7 @@ record Row(String title, Backend.Body body, Transport transport, Load load) {
             new Row("h2-endpoints", Backend.Body.BY_HTTP2, Transport.PLAIN, new EagerRequests(64)),
             new Row("http1-128-limited", Backend.Body.LIMITED, Transport.PLAIN, new EagerRequests(64)),
             new Row("http1-128-serial", Backend.Body.SMALL, Transport.PLAIN, new EagerRequests(1)),
-            new Row("tls-handshake", Backend.Body.SMALL, Transport.TLS, new NewTlsConnections(500)));
+            new Row("tls-handshake", Backend.Body.SMALL, Transport.TLS, new NewTlsConnections(200)));
 
     /** For proxies that forward bytes. */
     static final List<Row> LAYER_4 = List.of(
