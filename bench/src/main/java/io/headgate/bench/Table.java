@@ -20,8 +20,8 @@ record Table(int labels, List<String> header, List<List<String>> rows) {
     }
 
     String plain() {
-        return lines().stream()
-                .map(line -> join(line, "  ").stripTrailing() + "\n")
+        return padded(lines()).stream()
+                .map(line -> String.join("  ", line).stripTrailing() + "\n")
                 .collect(Collectors.joining());
     }
 
@@ -31,7 +31,9 @@ record Table(int labels, List<String> header, List<List<String>> rows) {
                 .toList();
         var lines = new ArrayList<>(lines());
         lines.add(1, rule);
-        return lines.stream().map(line -> "| " + join(line, " | ") + " |\n").collect(Collectors.joining());
+        return padded(lines).stream()
+                .map(line -> "| " + String.join(" | ", line) + " |\n")
+                .collect(Collectors.joining());
     }
 
     private List<List<String>> lines() {
@@ -41,17 +43,16 @@ record Table(int labels, List<String> header, List<List<String>> rows) {
         return lines;
     }
 
-    private String join(List<String> line, String separator) {
-        return IntStream.range(0, line.size())
-                .mapToObj(column -> pad(line.get(column), width(column), column < labels))
-                .collect(Collectors.joining(separator));
+    private List<List<String>> padded(List<List<String>> lines) {
+        return lines.stream()
+                .map(line -> IntStream.range(0, line.size())
+                        .mapToObj(column -> pad(line.get(column), width(lines, column), column < labels))
+                        .toList())
+                .toList();
     }
 
-    private int width(int column) {
-        return lines().stream()
-                .mapToInt(line -> line.get(column).length())
-                .max()
-                .orElse(0);
+    private static int width(List<List<String>> lines, int column) {
+        return lines.stream().mapToInt(line -> line.get(column).length()).max().orElse(0);
     }
 
     private static String pad(String cell, int width, boolean left) {

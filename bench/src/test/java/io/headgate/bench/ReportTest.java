@@ -69,6 +69,11 @@ final class ReportTest {
                 """);
     }
 
+    @Test
+    void aColumnIsAsWideAsItsRuleAtLeast() {
+        assertThat(new Table(1, List.of("to"), List.of()).markdown()).isEqualTo("| to  |\n| --- |\n");
+    }
+
     private static Report report(Measurement... measurements) {
         return new Report("request", List.of(ROW.title()), List.of(HEADGATE, HAPROXY, NGINX), List.of(measurements));
     }
