@@ -244,8 +244,10 @@ final class RecordedRun implements ShareFleet.Witness {
                 RunHolders == {%s}
                 RunFloors == [h \\in RunHolders |-> [rate |-> %d, burst |-> %d]]
                 RunVersions == [h \\in RunHolders |-> 1000000]
-                RunHappened == <<
+                \\* TLC works out a constant once, but what the configuration puts in the place of one at every use.
+                Steps == <<
                 %s >>
+                RunHappened == Steps
                 ====
                 """.formatted(
                 IntStream.range(0, nodes).mapToObj(node -> "\"n" + node + "\"").collect(Collectors.joining(", ")),

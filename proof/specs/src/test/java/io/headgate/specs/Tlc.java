@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -31,6 +32,12 @@ public record Tlc(Path specFolder, int workers, Duration timeout) {
     /** Most of a short run is the start, so TLC's classes come from an archive that a first run leaves here. */
     private static final Path CLASSES = location(Tlc.class).resolveSibling("tlc-" + Runtime.version() + ".jsa");
 
+    /**
+     * A search begins, and its time with it, when there is a core for it. JUnit's pool does not see to that: for each
+     * thread that waits for a process it starts another one, with another test.
+     */
+    private static final Semaphore CORES = new Semaphore(Runtime.getRuntime().availableProcessors(), /* fair= */ true);
+
     public Tlc {
         if (workers < 1 || workers > 1024) {
             throw new IllegalArgumentException("workers: " + workers + " (expected: 1..1024)");
@@ -48,7 +55,12 @@ public record Tlc(Path specFolder, int workers, Duration timeout) {
     public Result run(Model model, Consumer<Progress> progress) throws IOException, InterruptedException {
         var scratch = Files.createTempDirectory("specs-");
         try {
-            return run(model, scratch, progress);
+            CORES.acquire();
+            try {
+                return run(model, scratch, progress);
+            } finally {
+                CORES.release();
+            }
         } finally {
             delete(scratch);
         }

@@ -6,6 +6,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +33,26 @@ class TlcTest {
         var result = new Tlc(folder, 1, Duration.ofSeconds(2)).run(counter("INIT Init NEXT Next"), _ -> {});
 
         assertThat(result.outcome()).isEqualTo(new Outcome.Undecided("no verdict after PT2S"));
+    }
+
+    @Test
+    void noMoreSearchAtOnceThanThereAreCores() throws Exception {
+        int cores = Runtime.getRuntime().availableProcessors();
+        var model = counter("INIT Init NEXT Next INVARIANT Init");
+        var most = new AtomicLong();
+        Callable<Result> search = () -> new Tlc(folder, 1, Duration.ofMinutes(1))
+                .run(
+                        model,
+                        _ -> most.accumulateAndGet(
+                                ProcessHandle.current().children().count(), Math::max));
+
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var result : threads.invokeAll(Collections.nCopies(cores + 2, search))) {
+                assertThat(result.get().outcome()).isInstanceOf(Outcome.Refuted.class);
+            }
+        }
+
+        assertThat(most.get()).isBetween(1L, (long) cores);
     }
 
     @Test
