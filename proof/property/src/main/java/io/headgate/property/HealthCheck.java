@@ -4,7 +4,7 @@ package io.headgate.property;
 public enum HealthCheck {
     /** More than nine of ten test cases were rejected by assumptions and filters. */
     FILTER_TOO_MUCH,
-    /** A test case takes more than a second on average. */
+    /** A test case takes more than a second on average. Not looked at in continuous integration. */
     TOO_SLOW,
     /** Test cases keep running over the budget. */
     TEST_CASES_TOO_LARGE,

@@ -211,8 +211,9 @@ public final class Settings {
         return phases.contains(phase);
     }
 
+    /** In continuous integration no clock is asked: how fast the machine is there says nothing of the commit. */
     boolean checks(HealthCheck check) {
-        return !suppressed.contains(check);
+        return !suppressed.contains(check) && !(check == HealthCheck.TOO_SLOW && isContinuousIntegration());
     }
 
     /** The database to use. A property without a name has none: it could not be told from others. */

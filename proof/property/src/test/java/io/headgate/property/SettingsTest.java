@@ -29,6 +29,13 @@ class SettingsTest {
         assertThat(settings.database()).isSameAs(Database.NONE);
     }
 
+    @Test
+    void aSlowMachineFailsNoPropertyInContinuousIntegration() {
+        assertThat(HealthCheck.values()).allMatch(AT_HOME::checks);
+        assertThat(Arrays.stream(HealthCheck.values()).filter(check -> !IN_CI.checks(check)))
+                .containsExactly(HealthCheck.TOO_SLOW);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", "false", "FALSE"})
     void aVariableThatSaysNoIsNotContinuousIntegration(String value) {
