@@ -27,12 +27,13 @@ import picocli.CommandLine;
 
 /**
  * The part of the training run that is about a shared configuration: a node that keeps the store and follows it, while
- * one route is changed again and again. Configurations change rarely: without a profile, a node would take each change
- * with code that is not compiled yet. Then it is asked by SQL, of which nothing is loaded before somebody asks: the
+ * one route is changed again and again. Then it is asked by SQL, of which nothing is loaded before somebody asks: the
  * first who does would wait for a thousand classes.
  */
 final class NodeTraining {
-    private static final int CHANGES = 400;
+    /** Every twentieth revision is tidied up after. */
+    private static final int CHANGES = 25;
+
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** What people begin with, and what psql and drivers ask for them. */

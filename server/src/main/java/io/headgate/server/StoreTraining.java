@@ -32,14 +32,13 @@ import picocli.CommandLine;
 
 /**
  * The store's part of the training run: three members in this process, one of them started by {@code headgate store
- * serve}, under the load of {@code headgate store bench}. It is long enough for a profile of what members do all the
- * time, because a member that is asked little compiles little: without one it would pay for it for minutes.
+ * serve}, under the load of {@code headgate store bench}. It is short: a cache keeps the classes that were needed, and
+ * not how often, see {@code release/aot-cache}.
  */
 final class StoreTraining {
-    private static final int REQUESTS = 20_000;
-    private static final int SCANS = 20;
-    private static final int WATCHES = 100;
-    private static final int WATCHED_PUTS = 300;
+    private static final int REQUESTS = 1_000;
+    private static final int WATCHES = 10;
+    private static final int WATCHED_PUTS = 30;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int POLL_MILLIS = 10;
 
@@ -135,9 +134,7 @@ final class StoreTraining {
         String total = Integer.toString(REQUESTS);
         require(ask(all, "bench", "--total", total, "--keys", total));
         require(ask(all, "bench", "--request", "get", "--total", total, "--keys", total));
-        for (int i = 0; i < SCANS; i++) {
-            require(ask(List.of(served), "get", "--prefix", "bench/", "--limit", "1000"));
-        }
+        require(ask(List.of(served), "get", "--prefix", "bench/", "--limit", "1000"));
         watch();
         require(ask(List.of(served), "defrag"));
         changeAfterCheckpoint();

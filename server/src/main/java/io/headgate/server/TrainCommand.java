@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
  * {@code headgate train}: the training run of an AOT cache. Does what a start does, {@code headgate run} itself in this
  * process: reads a file that uses much of the language, serves requests, reloads, drains; then a store, see
  * {@link StoreTraining}, and a node that follows one, see {@link NodeTraining}. The cache of a front door has only the
- * first of the three, that of a store only the second. What it loads, links and counts is what later starts find ready.
+ * first of the three, that of a store only the second. What it loads and links is what later starts find ready.
  */
 @Command(name = "train", description = "Run through the lives of a front door and of a store, and end.", hidden = true)
 final class TrainCommand implements Callable<Integer> {
