@@ -14,9 +14,11 @@ import java.util.regex.Pattern;
  * Who goes first on Linux when several threads of a node want the same processor: the event loops that serve clients.
  * Elsewhere nothing is done, and what fails stays as it was.
  *
- * <p>Java's compilers come last. For its first minutes a node compiles what it runs most, for tens of milliseconds at a
- * time; where cores are few, requests wait for that, and are the slowest one in a hundred. So do queries that compute
- * for long. A nice value is one of a thread on Linux, and threads that it starts later inherit it.
+ * <p>Java's optimizing compiler comes last. For its first minutes a node compiles what it runs most, for tens of
+ * milliseconds at a time; where cores are few, requests wait for that, and are the slowest one in a hundred. So do
+ * queries that compute for long. The quick compiler keeps its place: what waits for it is interpreted meanwhile, so a
+ * node that begins on a full core would stay slow for longer. A nice value is one of a thread on Linux, and threads
+ * that it starts later inherit it: {@code release/java-options} has all compilers begin with the process.
  *
  * <p>Not by java's own {@code -XX:ThreadPriorityPolicy=1 -XX:CompilerThreadPriority=10}: these also raise the
  * collector's threads above those that serve, and warn whoever is not root.
@@ -29,7 +31,7 @@ final class ThreadOrder {
     private static final boolean IS_LINUX = Files.isDirectory(THREADS);
 
     // Names are cut to the 15 characters that Linux keeps.
-    private static final Pattern COMPILERS = Pattern.compile("C[12] CompilerThre");
+    private static final Pattern COMPILERS = Pattern.compile("C2 CompilerThre");
     private static final Pattern LOOPS = Pattern.compile("headgate-(worker|dns-ud|dns-tc)");
 
     private ThreadOrder() {}
@@ -42,7 +44,7 @@ final class ThreadOrder {
         });
     }
 
-    /** Returns how many compilers come last now. */
+    /** Returns how many threads of the optimizing compiler come last now. */
     static int lowerCompilers() {
         return each(COMPILERS, Last::come);
     }

@@ -36,13 +36,14 @@ final class ThreadOrderTest {
     }
 
     @Test
-    void compilersComeAfterWhoeverServesAndNobodyElseDoes() throws IOException {
+    void theOptimizingCompilerComesAfterWhoeverServesAndNobodyElseDoes() throws IOException {
         int before = SystemThread.named("VM Thread").getFirst().nice();
 
         assertThat(ThreadOrder.lowerCompilers()).isPositive();
-        assertThat(SystemThread.named("CompilerThre"))
+        assertThat(SystemThread.named("C2 CompilerThre"))
                 .isNotEmpty()
                 .allMatch(thread -> thread.nice() == ThreadOrder.NICE);
+        assertThat(SystemThread.named("C1 CompilerThre")).anyMatch(thread -> thread.nice() == before);
         assertThat(SystemThread.named("VM Thread").getFirst().nice()).isEqualTo(before);
     }
 
