@@ -250,7 +250,9 @@ class SharedConfigurationRunTest {
         taken.command().await("ready:");
         Edge mine = edge("mine", "east");
         mine.command().await("ready:");
-        Patience.until(() -> run("nodes").out(), () -> run("wait", "1").err().contains("mine serves it"));
+        Patience.until(
+                () -> run("nodes").out(),
+                () -> run("wait", "1", "--for", "1s").err().contains("mine serves it"));
         assertThat(run("nodes", "-o", "json").out())
                 .containsSubsequence("\"mine\"", "\"revision\" : 1", "\"taken\"", "\"revision\" : 7");
     }
