@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
@@ -73,14 +72,8 @@ class DemoTest {
     /** Its nodes are not left behind by a demo that has no time to end them. */
     @Test
     void itsNodesEndWithItEvenIfItIsKilled() throws Exception {
-        Process demo = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Main.class.getName(),
-                        "demo",
-                        "--port",
-                        "0")
+        Process demo = new ProcessBuilder(QuickJava.headgate(
+                        List.of("-cp", System.getProperty("java.class.path")), "demo", "--port", "0"))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();

@@ -246,15 +246,8 @@ class DnsMapTest {
                 """.formatted(port));
         Path log = folder.resolve("log");
         Path report = folder.resolve("west-1.txt");
-        var command = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "io.headgate.server.Main",
-                        "run",
-                        front.toString(),
-                        "--site",
-                        "west",
-                        "--round-trips",
-                        report.toString())
+        var command = new ProcessBuilder(QuickJava.headgate(
+                        "run", front.toString(), "--site", "west", "--round-trips", report.toString()))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
         command.environment().put("CLASSPATH", System.getProperty("java.class.path"));

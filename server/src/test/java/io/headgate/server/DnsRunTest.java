@@ -66,9 +66,7 @@ class DnsRunTest {
         write("20s", "");
         node = new StoreMemberProcess(
                 "node",
-                List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "io.headgate.server.Main",
+                QuickJava.headgate(
                         "run",
                         folder.resolve("front.yaml").toString(),
                         "--data",

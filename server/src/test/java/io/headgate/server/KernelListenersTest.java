@@ -63,18 +63,8 @@ final class KernelListenersTest {
     }
 
     private StoreMemberProcess nodeBehind(List<String> starter, String name, Path served) {
-        List<String> command = new ArrayList<>(starter);
-        command.addAll(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "io.headgate.server.Main",
-                "run",
-                served.toString(),
-                "--workers",
-                "1",
-                "--data",
-                folder.toString()));
+        List<String> command =
+                QuickJava.behind(starter, "run", served.toString(), "--workers", "1", "--data", folder.toString());
         return new StoreMemberProcess(name, command, folder.resolve(name + ".log"));
     }
 

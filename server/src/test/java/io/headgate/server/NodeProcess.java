@@ -31,14 +31,7 @@ final class NodeProcess implements AutoCloseable {
      */
     NodeProcess(Path folder, Map<String, String> more, List<String> arguments) throws IOException {
         log = folder.resolve("log");
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "io.headgate.server.Main"));
-        command.addAll(arguments);
+        List<String> command = QuickJava.headgate(List.of("-XX:+UseSerialGC"), arguments.toArray(String[]::new));
         var builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));

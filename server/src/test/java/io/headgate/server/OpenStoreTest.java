@@ -49,15 +49,8 @@ class OpenStoreTest {
         makeNamespace();
         try (var store = new StoreMemberProcess(
                 "store",
-                List.of(
-                        "ip",
-                        "netns",
-                        "exec",
-                        namespace,
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--enable-native-access=ALL-UNNAMED",
-                        "--sun-misc-unsafe-memory-access=allow",
-                        "io.headgate.server.Main",
+                QuickJava.behind(
+                        List.of("ip", "netns", "exec", namespace),
                         "store",
                         "serve",
                         "--data",

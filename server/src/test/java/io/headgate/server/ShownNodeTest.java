@@ -126,15 +126,7 @@ final class ShownNodeTest {
     }
 
     private List<String> headgate(String... arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-cp",
-                PackedClassPath.get(),
-                "io.headgate.server.Main"));
-        command.addAll(List.of(arguments));
-        return command;
+        return QuickJava.headgate(List.of("-cp", PackedClassPath.get()), arguments);
     }
 
     private String get(String path) throws IOException {

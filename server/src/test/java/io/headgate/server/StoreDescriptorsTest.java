@@ -40,12 +40,8 @@ class StoreDescriptorsTest {
     void start() throws Exception {
         member = new StoreMemberProcess(
                 "member",
-                List.of(
-                        "sh",
-                        "-c",
-                        "ulimit -Sn " + ALLOWED + "; exec \"$0\" -XX:-MaxFDLimit \"$@\"",
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        Main.class.getName(),
+                QuickJava.behind(
+                        List.of("sh", "-c", "ulimit -Sn " + ALLOWED + "; exec \"$0\" -XX:-MaxFDLimit \"$@\""),
                         "store",
                         "serve",
                         "--data",

@@ -42,13 +42,8 @@ final class StoreHeapTest {
     private StoreMemberProcess member(int heapMebibytes) {
         return new StoreMemberProcess(
                 "member",
-                List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx" + heapMebibytes + "m",
-                        "-XX:+UseCompactObjectHeaders",
-                        "--enable-native-access=ALL-UNNAMED",
-                        "--sun-misc-unsafe-memory-access=allow",
-                        Main.class.getName(),
+                QuickJava.headgate(
+                        List.of("-Xmx" + heapMebibytes + "m", "-XX:+UseCompactObjectHeaders"),
                         "store",
                         "serve",
                         "--data",

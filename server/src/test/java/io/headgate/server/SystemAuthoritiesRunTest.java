@@ -42,15 +42,8 @@ class SystemAuthoritiesRunTest {
                     """.formatted(
                             port, endpoint.address("tls").getPort()));
             Path trusted = trust("other.pem");
-            var command = List.of(
-                    "env",
-                    "SSL_CERT_FILE=" + trusted,
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-XX:TieredStopAtLevel=1",
-                    "-XX:+UseSerialGC",
-                    "--enable-native-access=ALL-UNNAMED",
-                    "--sun-misc-unsafe-memory-access=allow",
-                    Main.class.getName(),
+            var command = QuickJava.behind(
+                    List.of("env", "SSL_CERT_FILE=" + trusted),
                     "run",
                     front.toString(),
                     "--workers",

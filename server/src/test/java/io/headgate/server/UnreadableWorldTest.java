@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -61,12 +60,14 @@ class UnreadableWorldTest {
     private Process start(String... options) throws Exception {
         port = FreePorts.next();
         write("one", "");
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-        command.addAll(List.of(options));
-        command.addAll(List.of(
-                "io.headgate.server.Main", "run", folder.resolve("front.yaml").toString()));
-        command.addAll(List.of("--data", folder.resolve("data").toString(), "--workers", "1"));
+        List<String> command = QuickJava.headgate(
+                List.of(options),
+                "run",
+                folder.resolve("front.yaml").toString(),
+                "--data",
+                folder.resolve("data").toString(),
+                "--workers",
+                "1");
         var builder =
                 new ProcessBuilder(command).redirectError(folder.resolve("log").toFile());
         builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
