@@ -110,6 +110,9 @@
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <!-- Classes of tests that run beside one another, each in a JVM of its own: 2 where tests mostly wait. -->
     <tests.at-a-time>1</tests.at-a-time>
+    <!-- Java's best compiler in tests: 1 is the quick one, 4 the optimizing one, which takes two fifths of the CPU of a module's
+         tests and is done when they are. 4 is for long searches, and where tests need it. -->
+    <tests.compiler>1</tests.compiler>
     <argLine/>
   </properties>
 
@@ -269,11 +272,8 @@
         <configuration>
           <!-- Netty and its natives ask for these; tests run as the product runs. -->
           <forkCount>${tests.at-a-time}</forkCount>
-          <argLine>@{argLine} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Xshare:auto</argLine>
+          <argLine>@{argLine} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Xshare:auto -XX:TieredStopAtLevel=${tests.compiler}</argLine>
           <trimStackTrace>false</trimStackTrace>
-          <systemPropertyVariables>
-            <tests.process>${surefire.forkNumber}</tests.process>
-          </systemPropertyVariables>
           <!-- A test that waits for ever fails, and shows where all threads are, instead of holding up the others. -->
           <properties>
             <configurationParameters>

@@ -14,6 +14,8 @@
 
   <properties>
     <tests.at-a-time>2</tests.at-a-time>
+    <!-- ThreadOrderTest looks for its thread. -->
+    <tests.compiler>4</tests.compiler>
   </properties>
 
   <dependencies>

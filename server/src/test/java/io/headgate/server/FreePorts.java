@@ -16,11 +16,14 @@ final class FreePorts {
     static final int FIRST = 10_000;
 
     /** Test processes run beside each other, so each has a part of its own. */
-    private static final int PARTS = 2;
+    private static final int PARTS = 4;
 
-    private static final int SIZE = 10_000;
+    private static final int SIZE = 5_000;
 
-    private static final int OWN = FIRST + Integer.getInteger("tests.process", 1) % PARTS * SIZE;
+    /** A part is of who listens at its first port. */
+    private static final ServerSocket CLAIM = claim();
+
+    private static final int OWN = CLAIM.getLocalPort();
 
     /** Not where the last run began: what it left behind may not have ended yet. */
     private static final AtomicInteger GIVEN =
@@ -37,6 +40,17 @@ final class FreePorts {
             }
         }
         throw new IllegalStateException("ports " + OWN + " to " + (OWN + SIZE - 1) + " are all taken");
+    }
+
+    private static ServerSocket claim() {
+        for (int part = 0; part < PARTS; part++) {
+            try {
+                return new ServerSocket(FIRST + part * SIZE, /* backlog= */ 1, InetAddress.getLoopbackAddress());
+            } catch (IOException _) {
+                // Another process has it.
+            }
+        }
+        throw new IllegalStateException("all " + PARTS + " parts of the ports from " + FIRST + " on are taken");
     }
 
     private static boolean isFree(InetSocketAddress address) {
