@@ -178,10 +178,16 @@ class SecretRotationTest {
         assertThat(run("secret", "status").out())
                 .contains("2  used next", "1  used", "edge-1  secret 1 is used, 2 accepted");
 
+        // Asked again before edge-3 is back: then the nodes go on by themselves, and it would draw a third one.
+        LiveCommand again =
+                started(LiveCommand.start("secret", "rotate", "--wait", "1h", "--endpoints", store.endpoint));
+        again.await("secret 1 is used, 2 accepted and used next");
         started(way(wayPort));
-        Run ended = run("secret", "rotate");
-        assertThat(ended.err()).contains("edge-1 uses secret 2", "edge-2 uses secret 2", "edge-3 uses secret 2");
-        assertThat(ended.out()).containsPattern("1  accepted until 20").doesNotContain("3  used");
+        assertThat(again.ended()).isZero();
+        assertThat(again.said())
+                .contains("edge-1 uses secret 2", "edge-2 uses secret 2", "edge-3 uses secret 2")
+                .containsPattern("1  accepted until 20")
+                .doesNotContain("3  used");
         for (Edge edge : edges) {
             edge.command().await("secret: secret 2 is used, 1 accepted until ");
         }
