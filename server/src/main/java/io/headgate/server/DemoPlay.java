@@ -25,8 +25,11 @@ final class DemoPlay {
     /** A site that is away for longer than 20 s is drained, and not back before it has been there for a minute. */
     private static final Duration MAX_SCRIPT = Duration.ofSeconds(60);
 
-    /** What steps may take longer, in all, than the script gives them: even a site that was drained is back by then. */
-    private static final Duration MAX_LATE = Duration.ofSeconds(90);
+    /**
+     * What steps may take longer, in all, than the script gives them: even a site that was drained is back by then,
+     * and its node may have taken a minute to start.
+     */
+    private static final Duration MAX_LATE = Duration.ofSeconds(150);
 
     private final DemoScreen screen;
     private final Runnable change;
