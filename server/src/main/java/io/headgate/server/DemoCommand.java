@@ -57,7 +57,7 @@ final class DemoCommand implements Callable<Integer> {
             names = "--duration",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "How long, 15s..1h; 30s unless given. Up to 90s longer where the machine is busy.")
+            description = "How long, 15s..1h; 30s unless given. Up to 150s longer where the machine is busy.")
     private Duration duration = Duration.ofSeconds(30);
 
     @Option(names = "--rate", paramLabel = "N", description = "Requests per second, 50..5000; 200 unless given.")
