@@ -120,7 +120,12 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     private @Nullable ByteBuf out;
     private boolean flushScheduled;
-    private long sendWindow = Http2.DEFAULT_WINDOW_BYTES;
+    /**
+     * Opened by the peer's first SETTINGS. Content may be sent before them (RFC 9113, section 3.4), but a server of
+     * Netty's that then announces a smaller window than the default never gives back what was sent beyond it.
+     */
+    private long sendWindow;
+
     private int peerInitialWindow = Http2.DEFAULT_WINDOW_BYTES;
     private int maxSentFrame = Http2.DEFAULT_MAX_FRAME_BYTES;
     private long peerMaxStreams = Long.MAX_VALUE;
@@ -631,7 +636,10 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         if (server && !goodwill.take(Http2Goodwill.IDLE_TALK * Math.max(1, length / 6))) {
             return fail(Http2.ENHANCE_YOUR_CALM);
         }
-        settingsSeen = true;
+        if (!settingsSeen) {
+            settingsSeen = true;
+            sendWindow = Http2.DEFAULT_WINDOW_BYTES;
+        }
         for (int i = at; i < at + length; i += 6) {
             int error = setting(in.getUnsignedShort(i), in.getUnsignedInt(i + 2));
             if (error != Http2.NO_ERROR) {

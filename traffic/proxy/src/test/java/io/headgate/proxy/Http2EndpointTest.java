@@ -21,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What endpoints that speak HTTP/2 may do to us, and what their clients see of it. */
 class Http2EndpointTest {
@@ -315,6 +317,31 @@ class Http2EndpointTest {
             }
             for (int stream = 1; stream < 61; stream += 2) {
                 assertStatus(wire, stream, 200);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1000, 16_384, 65_535})
+    void contentWaitsForTheSettingsAndKeepsToTheirWindow(int window) throws Exception {
+        byte[] body = Http2Endpoint.octets(30_000);
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            gate.serve((InetSocketAddress) server.getLocalSocketAddress());
+            try (Http2Wire client = gate.connect()) {
+                client.headers(1, false, Http2Wire.request("POST", "/upload"));
+                client.data(1, true, body);
+                client.roundTrip();
+                try (Http2Wire endpoint = Http2Wire.silentServer(server.accept())) {
+                    Http2Wire.Seen request = endpoint.stream(1);
+                    endpoint.until(() -> !request.blocks.isEmpty());
+                    endpoint.sendSettings(Http2.INITIAL_WINDOW_SIZE, window);
+                    endpoint.until(() -> endpoint.settings.getLast().flags() == Http2.ACK);
+                    assertThat(request.body.size()).isZero();
+                    endpoint.roundTrip();
+                    assertThat(request.body.size()).isEqualTo(Math.min(window, body.length));
+                    endpoint.window(1, body.length);
+                    assertThat(endpoint.over(1).body.toByteArray()).isEqualTo(body);
+                }
             }
         }
     }

@@ -91,9 +91,15 @@ final class Http2Wire implements AutoCloseable {
 
     /** A server that has read the preface and said its settings. */
     static Http2Wire server(Socket accepted, int... settings) throws IOException {
+        Http2Wire wire = silentServer(accepted);
+        wire.sendSettings(settings);
+        return wire;
+    }
+
+    /** A server that has read the preface and said nothing yet. */
+    static Http2Wire silentServer(Socket accepted) throws IOException {
         Http2Wire wire = new Http2Wire(accepted);
         wire.in.readFully(new byte[PREFACE.length]);
-        wire.sendSettings(settings);
         return wire;
     }
 
