@@ -12,6 +12,10 @@
   <artifactId>headgate-simulation</artifactId>
   <name>Proof: deterministic simulation of a cluster</name>
 
+  <properties>
+    <tests.compiler>4</tests.compiler>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-history</artifactId></dependency>

@@ -12,6 +12,10 @@
   <artifactId>headgate-log</artifactId>
   <name>State: the durable log and checkpoints</name>
 
+  <properties>
+    <tests.compiler>4</tests.compiler>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-disk</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>

@@ -12,6 +12,10 @@
   <artifactId>headgate-replica</artifactId>
   <name>State: members that keep one store</name>
 
+  <properties>
+    <tests.compiler>4</tests.compiler>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-consensus</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-identity</artifactId></dependency>
