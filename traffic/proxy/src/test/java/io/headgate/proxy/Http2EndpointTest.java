@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What endpoints that speak HTTP/2 may do to us, and what their clients see of it. */
@@ -374,6 +375,22 @@ class Http2EndpointTest {
             try (Http2Wire wire = gate.connect()) {
                 wire.get(1, "/a");
                 assertStatus(wire, 1, 504);
+            }
+        }
+    }
+
+    /** A whole request waits as long as for a response; a part of one until the connection counts as lost. */
+    @ParameterizedTest
+    @CsvSource({"true, 504", "false, 502"})
+    void contentDoesNotWaitForEverForTheSettings(boolean isWhole, int status) throws Exception {
+        gate.poolTimeouts = new Pool.Timeouts(Duration.ofSeconds(20), Duration.ofSeconds(60), Duration.ofMillis(300));
+        try (ServerSocket mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            gate.serve((InetSocketAddress) mute.getLocalSocketAddress());
+            try (Http2Wire wire = gate.connect()) {
+                wire.patience(60_000);
+                wire.headers(1, false, Http2Wire.request("POST", "/upload"));
+                wire.data(1, isWhole, Http2Endpoint.octets(1000));
+                assertStatus(wire, 1, status);
             }
         }
     }
