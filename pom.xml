@@ -22,6 +22,7 @@
     <module>proof/property</module>
     <module>proof/history</module>
     <module>proof/pages</module>
+    <module>proof/ports</module>
     <module>proof/disk</module>
     <module>proof/simulation</module>
     <module>proof/coordination</module>
@@ -121,6 +122,7 @@
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-history</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-coordination</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-ports</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-disk</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-simulation</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-identity</artifactId><version>${project.version}</version></dependency>

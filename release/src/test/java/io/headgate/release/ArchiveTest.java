@@ -2,9 +2,8 @@ package io.headgate.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.ports.FreePorts;
 import io.headgate.release.OtherMachine.Running;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,10 +60,7 @@ final class ArchiveTest {
     @Test
     void aCloneServesTheExample() throws Exception {
         MadePackages made = MadePackages.get();
-        int port;
-        try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = probe.getLocalPort();
-        }
+        int port = FreePorts.next();
         String example = Files.readString(made.clone.resolve("docs/examples/front.yaml"));
         Path file = Files.writeString(
                 folder.resolve("front.yaml"),

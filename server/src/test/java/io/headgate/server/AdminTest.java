@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.headgate.ports.FreePorts;
 import io.headgate.view.Cells;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -300,7 +301,7 @@ final class AdminTest {
         node.apply(HELLO, RunningNode.ANY_PORT);
         assertThat(node.adminAddress()).isEqualTo(first);
 
-        InetSocketAddress free = freeAddress();
+        InetSocketAddress free = FreePorts.nextAddress();
         node.apply(HELLO, free);
         assertThat(node.adminAddress()).isEqualTo(free);
         assertThat(node.revision()).isEqualTo(4);
@@ -330,7 +331,7 @@ final class AdminTest {
     void aConfigurationThatFailsElsewhereGivesTheNewAddressBack() throws Exception {
         node.apply(HELLO, RunningNode.ANY_PORT);
         InetSocketAddress before = node.adminAddress();
-        InetSocketAddress free = freeAddress();
+        InetSocketAddress free = FreePorts.nextAddress();
         String notHere = HELLO.replace(
                         "hosts:",
                         "  elsewhere: { bind: \"192.0.2.1:1\", protocol: tcp, data-plane: direct, pool: api }\nhosts:")
@@ -343,12 +344,6 @@ final class AdminTest {
 
     private List<String> names(String rows) throws IOException, InterruptedException {
         return node.status().rows(rows).stream().map(row -> row.text("name")).toList();
-    }
-
-    private static InetSocketAddress freeAddress() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return (InetSocketAddress) socket.getLocalSocketAddress();
-        }
     }
 
     private static String json(HttpResponse<String> answer, String pointer) {

@@ -9,6 +9,7 @@ import io.headgate.fleet.ConfigEditor;
 import io.headgate.fleet.ConfigEditor.Signature;
 import io.headgate.fleet.ConfigEditor.Wish;
 import io.headgate.fleet.SharedConfiguration;
+import io.headgate.ports.FreePorts;
 import io.headgate.store.Store;
 import java.io.IOException;
 import java.net.InetAddress;

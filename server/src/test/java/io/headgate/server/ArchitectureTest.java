@@ -23,6 +23,7 @@ class ArchitectureTest {
     private static final String PROPERTY = "io.headgate.property";
     private static final String HISTORY = "io.headgate.history";
     private static final String COORDINATION = "io.headgate.coordination";
+    private static final String PORTS = "io.headgate.ports";
     private static final String DISK = "io.headgate.disk";
     private static final String SIMULATION = "io.headgate.simulation";
     private static final String IDENTITY = "io.headgate.identity";
@@ -86,6 +87,7 @@ class ArchitectureTest {
                         entry(PROPERTY, 150),
                         entry(HISTORY, 90),
                         entry(COORDINATION, 20),
+                        entry(PORTS, 1),
                         entry(DISK, 4),
                         entry(SIMULATION, 80),
                         entry(IDENTITY, 6),
@@ -136,6 +138,7 @@ class ArchitectureTest {
                         PROPERTY,
                         HISTORY,
                         COORDINATION,
+                        PORTS,
                         DISK,
                         SIMULATION,
                         IDENTITY,
@@ -186,6 +189,7 @@ class ArchitectureTest {
         onlyDepends(PROPERTY, "javax.tools..", "org.junit..", "org.opentest4j..");
         onlyDepends(HISTORY);
         onlyDepends(COORDINATION);
+        onlyDepends(PORTS);
         onlyDepends(DISK);
         onlyDepends(SIMULATION, PROPERTY, HISTORY, DISK);
     }
@@ -246,10 +250,10 @@ class ArchitectureTest {
     void noProductionCodeStandsOnTheProofKit() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(PROPERTY, HISTORY, SIMULATION)
+                .resideOutsideOfPackages(PROPERTY, HISTORY, PORTS, SIMULATION)
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(PROPERTY, HISTORY, SIMULATION)
+                .resideInAnyPackage(PROPERTY, HISTORY, PORTS, SIMULATION)
                 .check(PRODUCT);
     }
 

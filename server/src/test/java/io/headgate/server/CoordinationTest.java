@@ -26,6 +26,7 @@ import io.headgate.fleet.StoreVisit;
 import io.headgate.gossip.Gossip;
 import io.headgate.limit.Claims;
 import io.headgate.limit.Share;
+import io.headgate.ports.FreePorts;
 import io.headgate.store.Bytes;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.IsolationLevel;

@@ -21,6 +21,7 @@ import io.headgate.dns.SiteMap;
 import io.headgate.dns.SitePolicy;
 import io.headgate.dns.SiteStates;
 import io.headgate.dns.WhenAllDown;
+import io.headgate.ports.FreePorts;
 import io.headgate.property.Generator;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;

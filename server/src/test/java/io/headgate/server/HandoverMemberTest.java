@@ -3,6 +3,7 @@ package io.headgate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.headgate.ports.FreePorts;
 import io.headgate.server.RunningStore.Run;
 import io.headgate.view.EventLog;
 import java.io.IOException;

@@ -13,6 +13,7 @@ import io.headgate.etcd.EtcdProto.RangeRequest;
 import io.headgate.etcd.EtcdProto.RangeResponse;
 import io.headgate.etcd.KvProto.KeyValue;
 import io.headgate.fleet.SharedCopy;
+import io.headgate.ports.FreePorts;
 import io.headgate.server.RunningStore.Run;
 import java.io.IOException;
 import java.net.URI;

@@ -11,6 +11,7 @@ import io.headgate.configuration.PersistenceSecret;
 import io.headgate.configuration.SnapshotCompiler;
 import io.headgate.fleet.SharedRow;
 import io.headgate.fleet.SharesRow;
+import io.headgate.ports.FreePorts;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.Transport;
 import io.headgate.view.Cells;

@@ -1,5 +1,6 @@
 package io.headgate.server;
 
+import io.headgate.ports.FreePorts;
 import io.headgate.replica.ReplicaSettings;
 import java.io.IOException;
 import java.io.PrintWriter;

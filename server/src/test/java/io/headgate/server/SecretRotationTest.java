@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.Json;
 import io.headgate.fleet.NodeSecrets;
+import io.headgate.ports.FreePorts;
 import io.headgate.server.RunningStore.Run;
 import java.io.IOException;
 import java.net.InetAddress;

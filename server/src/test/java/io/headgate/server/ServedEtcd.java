@@ -2,6 +2,7 @@ package io.headgate.server;
 
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.headgate.ports.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.headgate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.headgate.ports.FreePorts;
 import io.headgate.server.RunningStore.Run;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -3,6 +3,7 @@ package io.headgate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.AdminConfig.Token;
+import io.headgate.ports.FreePorts;
 import io.headgate.postgres.PostgresCatalog;
 import io.headgate.server.RunningStore.Run;
 import io.headgate.sql.SqlEngine;

@@ -7,12 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import com.sun.net.httpserver.HttpServer;
 import io.headgate.configuration.Address;
 import io.headgate.configuration.Json;
+import io.headgate.ports.FreePorts;
 import io.headgate.view.Cells;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -128,10 +127,7 @@ final class StatusCommandTest {
 
     @Test
     void whereNobodyAnswersThatIsSaidWithWhatWouldHelp() throws IOException {
-        int port;
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = socket.getLocalPort();
-        }
+        int port = FreePorts.next();
         String admin = "127.0.0.1:" + port;
         assertThat(Run.of("status", "--admin", admin))
                 .isEqualTo(new Run(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.configuration.AdminConfig;
 import io.headgate.configuration.Source;
 import io.headgate.fleet.NodeReport;
+import io.headgate.ports.FreePorts;
 import io.headgate.server.RunningStore.Run;
 import io.headgate.view.EventLog;
 import io.headgate.view.Metric;

@@ -1,5 +1,6 @@
 package io.headgate.server;
 
+import io.headgate.ports.FreePorts;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.headgate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.identity.CertifiedKey;
+import io.headgate.ports.FreePorts;
 import io.headgate.replica.ReplicaSettings;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.headgate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.ports.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

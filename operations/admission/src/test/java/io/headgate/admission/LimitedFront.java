@@ -8,12 +8,12 @@ import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.FrontDoor;
 import io.headgate.configuration.PersistenceSecret;
 import io.headgate.configuration.SnapshotCompiler;
+import io.headgate.ports.FreePorts;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.Transport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -89,9 +89,7 @@ final class LimitedFront implements AutoCloseable {
                 .version(version)
                 .sslContext(trustingAnybody())
                 .build();
-        try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = probe.getLocalPort();
-        }
+        port = FreePorts.next();
     }
 
     /**

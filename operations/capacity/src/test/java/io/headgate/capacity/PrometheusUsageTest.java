@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.headgate.configuration.ScalingConfig.Metrics;
+import io.headgate.ports.FreePorts;
 import io.headgate.usage.Reading;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -68,10 +67,7 @@ class PrometheusUsageTest {
         assumeFalse(missing != null && List.of(missing.split(" ")).contains("promtool"), "promtool is not here");
         Instant now = Instant.now();
         fill(now);
-        int port;
-        try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = probe.getLocalPort();
-        }
+        int port = FreePorts.next();
         Plan plan = Plans.of("max-replicas: 20, replica: { cpu: 2 }, behavior: { median: 1m }, metrics: { prometheus: "
                 + "\"http://127.0.0.1:" + port + "\", cpu: 'sum by (pod) (cores)', label: pod }, "
                 + "actuator: { exec: { command: [resize] } }");

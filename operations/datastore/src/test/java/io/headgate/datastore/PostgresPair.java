@@ -2,9 +2,8 @@ package io.headgate.datastore;
 
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.headgate.ports.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -172,14 +171,14 @@ public final class PostgresPair implements AutoCloseable {
         PostgresServer server = site.equals("west")
                 ? new PostgresServer(
                         "127.0.0.1",
-                        freePort(),
+                        FreePorts.next(),
                         data,
                         folder.resolve("west-etc"),
                         programs,
                         machine,
                         control("start", "-D", folder.resolve("west-etc").toString(), "-l", data + ".log"),
                         control("stop", "-D", data.toString(), "-m", "fast"))
-                : PostgresServer.of("127.0.0.1", freePort(), data, programs, machine);
+                : PostgresServer.of("127.0.0.1", FreePorts.next(), data, programs, machine);
         servers.put(site, server);
         return server;
     }
@@ -189,12 +188,6 @@ public final class PostgresPair implements AutoCloseable {
         command.add(programs.resolve("pg_ctl").toString());
         command.addAll(List.of(words));
         return command;
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     /** Where both archive their logs. */

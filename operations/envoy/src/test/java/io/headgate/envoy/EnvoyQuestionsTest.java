@@ -17,6 +17,7 @@ import io.headgate.envoy.EnvoyClient.Said;
 import io.headgate.handover.BoundSockets;
 import io.headgate.handover.HandoverLink;
 import io.headgate.handover.HandoverLink.Word;
+import io.headgate.ports.FreePorts;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -46,15 +47,7 @@ class EnvoyQuestionsTest {
     @AutoClose
     private final InquiryListeners listeners = new InquiryListeners(limits, 2);
 
-    private final int port = freePort();
-
-    private static int freePort() {
-        try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return probe.getLocalPort();
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
-    }
+    private final int port = FreePorts.next();
 
     /** Serves these limits and descriptors; {@code listener} has more keys of the listener. */
     private void serve(String its, String descriptors, String... listener) throws IOException {

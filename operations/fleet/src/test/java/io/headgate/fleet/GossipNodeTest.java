@@ -3,12 +3,10 @@ package io.headgate.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.TakenAddresses;
+import io.headgate.ports.FreePorts;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.Transport;
 import io.headgate.view.EventLog;
-import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.InstantSource;
 import java.util.List;
@@ -25,18 +23,12 @@ class GossipNodeTest {
         return secrets;
     }
 
-    private static InetSocketAddress freeAddress() throws IOException {
-        try (var socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-            return (InetSocketAddress) socket.getLocalSocketAddress();
-        }
-    }
-
     /** DNS, say, which is told of a site without nodes: it may wait for a thread that asks the node something. */
     @Test
     @Timeout(60)
     void whoeverIsCalledMayHaveTheNodeAskedMeanwhile() throws Exception {
-        InetSocketAddress east = freeAddress();
-        InetSocketAddress west = freeAddress();
+        InetSocketAddress east = FreePorts.nextAddress();
+        InetSocketAddress west = FreePorts.nextAddress();
         List<NodeReport> reports = List.of(
                 NodeReport.starting("a", "east", "", TakenAddresses.shown(east)),
                 NodeReport.starting("b", "west", "", TakenAddresses.shown(west)));

@@ -12,12 +12,12 @@ import io.headgate.identity.CertifiedKey;
 import io.headgate.identity.ClientTls;
 import io.headgate.identity.PemFile;
 import io.headgate.identity.Renewed;
+import io.headgate.ports.FreePorts;
 import io.headgate.usage.RemoteApi.Request;
 import io.headgate.usage.RemoteException.Outcome;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,10 +104,7 @@ final class RemoteApiTest {
 
     @Test
     void whoIsNotThereWasNotAsked() throws IOException {
-        int port;
-        try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = probe.getLocalPort();
-        }
+        int port = FreePorts.next();
         try (RemoteApi api = api("http://127.0.0.1:" + port, new Login.Nobody())) {
             RemoteException refusal = assertThatExceptionOfType(RemoteException.class)
                     .isThrownBy(() -> api.ask(Request.get("/", PATIENCE)))

@@ -3,10 +3,9 @@ package io.headgate.usage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.headgate.ports.FreePorts;
 import io.headgate.usage.RemoteApi.Request;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,10 +41,7 @@ final class RunningPrometheus implements AutoCloseable {
                 tls_server_config: { cert_file: "%1$s", key_file: "%1$s" }
                 basic_auth_users: { me: "$2b$04$Wze/4SfRyY8j6uJosWFNyOPyZO7laTvhd1dF2iZ3vMNtfejdNx/lS" }
                 """.formatted(LOCALHOST.toAbsolutePath()));
-        int port;
-        try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = probe.getLocalPort();
-        }
+        int port = FreePorts.next();
         process = start(
                 "prometheus",
                 "--config.file=" + config,

@@ -2,6 +2,7 @@ package io.headgate.etcd;
 
 import io.grpc.StatusRuntimeException;
 import io.headgate.etcd.EtcdProto.StatusRequest;
+import io.headgate.ports.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,8 +23,8 @@ final class RealEtcd implements AutoCloseable {
     /** Starts one and waits until it answers. */
     static RealEtcd start(Path folder) throws IOException {
         Programs.require("etcd");
-        int port = Programs.freePort();
-        int peerPort = Programs.freePort();
+        int port = FreePorts.next();
+        int peerPort = FreePorts.next();
         String client = "http://127.0.0.1:" + port;
         String peer = "http://127.0.0.1:" + peerPort;
         Path data = Files.createTempDirectory(folder, "etcd");

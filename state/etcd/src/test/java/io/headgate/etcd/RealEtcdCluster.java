@@ -2,6 +2,7 @@ package io.headgate.etcd;
 
 import io.grpc.netty.GrpcSslContexts;
 import io.headgate.etcd.EtcdProto.StatusRequest;
+import io.headgate.ports.FreePorts;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -33,7 +34,7 @@ final class RealEtcdCluster implements AutoCloseable {
         Programs.require("etcd");
         List<Ports> ports = new ArrayList<>();
         for (int member = 0; member < MEMBERS; member++) {
-            ports.add(new Ports(Programs.freePort(), Programs.freePort()));
+            ports.add(new Ports(FreePorts.next(), FreePorts.next()));
         }
         var cluster = new RealEtcdCluster(GrpcSslContexts.forClient()
                 .trustManager(tls.certificate().toFile())

@@ -7,6 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.headgate.etcd.EtcdProto.StatusRequest;
 import io.headgate.identity.Authorities;
+import io.headgate.ports.FreePorts;
 import io.headgate.store.Bytes;
 import io.headgate.store.Unavailable;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -156,7 +157,7 @@ class TlsTest {
         var next = Certificate.make(Files.createDirectory(folder.resolve("renewed")));
         var shown = new Certificate(folder.resolve("client.pem"), folder.resolve("client.key"));
         replace(shown, new Certificate(certificate, key));
-        var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), Programs.freePort());
+        var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
         EphemeralServer first = serve(address, new EtcdServerTls(certificate, key, certificate));
         try (EtcdStore store = EtcdStore.connect(
                 List.of(URI.create("https://127.0.0.1:" + address.getPort())),

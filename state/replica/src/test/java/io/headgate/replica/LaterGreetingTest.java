@@ -2,16 +2,15 @@ package io.headgate.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.ports.FreePorts;
 import io.headgate.store.MemberInfo;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,12 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class LaterGreetingTest {
     private static final long CLUSTER = 7;
 
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
-    }
-
     private static MemberInfo member(long id, int port) {
         return new MemberInfo(id, "n" + id, List.of("http://127.0.0.1:" + port), List.of(), /* learner= */ false);
     }
@@ -39,8 +32,8 @@ final class LaterGreetingTest {
         SocketKinds sockets = SocketKinds.best();
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(/* nThreads= */ 1, sockets.handler());
         EventLoop loop = group.next();
-        int port = freePort();
-        var identity = new MemberIdentity(CLUSTER, member(1, port), List.of(member(2, freePort())), false);
+        int port = FreePorts.next();
+        var identity = new MemberIdentity(CLUSTER, member(1, port), List.of(member(2, FreePorts.next())), false);
         CompletableFuture<String> end = new CompletableFuture<>();
         FileDisk disk = FileDisk.open(folder.resolve("n1"), loop);
         var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);

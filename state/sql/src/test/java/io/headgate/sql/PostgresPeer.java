@@ -2,9 +2,8 @@ package io.headgate.sql;
 
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.headgate.ports.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -40,10 +39,7 @@ final class PostgresPeer implements AutoCloseable {
                 "postgresql is not here");
         Path folder = Files.createTempDirectory("headgate-sql-peer");
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxrwxrwx"));
-        int port;
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePorts.next();
         var peer = new PostgresPeer(folder, port);
         peer.run("initdb", "-D", peer.data(), "-U", "postgres", "-A", "trust", "-N", "-E", "UTF8", "--locale=C");
         peer.run(

@@ -2,13 +2,13 @@ package io.headgate.dns;
 
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.headgate.ports.FreePorts;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
-import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,15 +25,13 @@ final class Knot implements AutoCloseable {
 
     private static final int RESEND_MILLIS = 200;
 
-    private static final int MAX_ATTEMPTS = 5;
-
     private final Process process;
     private final Path log;
     private final DatagramSocket socket =
             new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
 
     private Knot(Path folder, Path zone) throws IOException {
-        int port = freePort();
+        int port = FreePorts.next();
         Path configuration =
                 Files.writeString(folder.resolve("knot.conf"), """
                 server:
@@ -83,26 +81,12 @@ final class Knot implements AutoCloseable {
      */
     static Knot serve(Path folder, List<String> lines) throws IOException, InterruptedException {
         Path zone = Files.write(folder.resolve("zone"), lines);
-        for (int attempt = 1; ; attempt++) {
-            var knot = new Knot(folder, zone);
-            if (knot.awaitZone()) {
-                return knot;
-            }
-            knot.close();
-            String said = Files.readString(knot.log);
-            // Between our looking for a free port and knotd's binding it, somebody else may.
-            if (attempt == MAX_ATTEMPTS || !said.contains("address already in use")) {
-                throw new AssertionError("knotd serves nothing: " + said);
-            }
+        var knot = new Knot(folder, zone);
+        if (knot.awaitZone()) {
+            return knot;
         }
-    }
-
-    /** A port of loopback that was free a moment ago, for TCP and for UDP. */
-    private static int freePort() throws IOException {
-        try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                var _ = new DatagramSocket(probe.getLocalSocketAddress())) {
-            return probe.getLocalPort();
-        }
+        knot.close();
+        throw new AssertionError("knotd serves nothing: " + Files.readString(knot.log));
     }
 
     /** Whether it serves the zone; false if it has ended or takes too long. */

@@ -8,12 +8,11 @@ import io.headgate.balance.Outcome;
 import io.headgate.http.Method;
 import io.headgate.http.ResponseHead;
 import io.headgate.http.Trailers;
+import io.headgate.ports.FreePorts;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -65,10 +64,7 @@ class CallerTest {
     @EnumSource(Pool.Protocol.class)
     void aCallerIsToldThatThereIsNoConnection(Pool.Protocol protocol) throws Exception {
         settings.protocol = protocol;
-        InetSocketAddress nobody;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            nobody = (InetSocketAddress) socket.getLocalSocketAddress();
-        }
+        InetSocketAddress nobody = FreePorts.nextAddress();
         adopt(settings.pool(nobody));
         assertThatThrownBy(() -> send("event")).hasMessageContaining("CONNECT");
         assertThat(stats(nobody).inFlight()).isZero();

@@ -8,6 +8,7 @@ import io.headgate.balance.BalancerPlan;
 import io.headgate.balance.EndpointSpec;
 import io.headgate.balance.Health;
 import io.headgate.balance.NewWork;
+import io.headgate.ports.FreePorts;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -46,16 +47,12 @@ class EndpointNamesTest {
     private Path folder = Path.of("");
 
     private HostName api = new HostName("", () -> NameFinding.nothing(""));
-    private int port;
+    private final int port = FreePorts.next();
 
     EndpointNamesTest() throws IOException {}
 
     @BeforeEach
     void name() throws Exception {
-        // One that is free on every address of loopback.
-        try (ServerSocket any = new ServerSocket(0)) {
-            port = any.getLocalPort();
-        }
         Path hosts = Files.writeString(folder.resolve("hosts"), "");
         Path resolver = Files.writeString(folder.resolve("resolv.conf"), "nameserver 127.0.0.1\n");
         server.knows(API, "127.0.0.1");
@@ -241,7 +238,7 @@ class EndpointNamesTest {
     void newConnectionsAtLayer4FollowTheNameAndLivingOnesStay() throws Exception {
         serveAt("127.0.0.1");
         serveAt("127.0.0.2");
-        proxy.proxy().swap(named(Layer4Snapshot.to(TcpEndpoint.nobody()).tcp()));
+        proxy.proxy().swap(named(Layer4Snapshot.to(FreePorts.nextAddress()).tcp()));
         InetSocketAddress listener = proxy.proxy().localAddress(SnapshotBuilder.LISTENER);
         try (Wire living = Wire.to(listener)) {
             assertThat(living.send("GET / HTTP/1.1\r\n\r\n").read().body()).isEqualTo("127.0.0.1");
@@ -255,7 +252,7 @@ class EndpointNamesTest {
     void datagramsFollowTheNameWhileTheirClientGoesOn() throws Exception {
         echoAt("127.0.0.1");
         echoAt("127.0.0.2");
-        proxy.proxy().swap(named(Layer4Snapshot.to(TcpEndpoint.nobody()).udp()));
+        proxy.proxy().swap(named(Layer4Snapshot.to(FreePorts.nextAddress()).udp()));
         try (DatagramSocket client = new DatagramSocket()) {
             client.connect(proxy.proxy().localAddress(SnapshotBuilder.LISTENER));
             client.setSoTimeout(20_000);

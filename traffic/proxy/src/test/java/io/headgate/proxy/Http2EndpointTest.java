@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.http.Method;
+import io.headgate.ports.FreePorts;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -352,10 +353,7 @@ class Http2EndpointTest {
 
     @Test
     void anEndpointThatCannotBeConnectedIsPassedOver() throws Exception {
-        InetSocketAddress nobody;
-        try (ServerSocket closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            nobody = (InetSocketAddress) closed.getLocalSocketAddress();
-        }
+        InetSocketAddress nobody = FreePorts.nextAddress();
         Http2ScriptedEndpoint answers = endpoint((_, wire) -> Http2ScriptedEndpoint.answerAll(wire));
         gate.serve(nobody, answers.address());
         try (Http2Wire wire = gate.connect()) {

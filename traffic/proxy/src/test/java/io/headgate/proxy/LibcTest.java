@@ -2,6 +2,7 @@ package io.headgate.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.ports.FreePorts;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.Socket;
 import java.io.IOException;
@@ -95,7 +96,7 @@ class LibcTest {
     @Test
     void theHandshakeWaitsForFirstWordsUntilItIsEnded() throws Exception {
         // A handshake that has ended leaves no trace of it.
-        descriptor = libc.connect(TcpEndpoint.nobody());
+        descriptor = libc.connect(FreePorts.nextAddress());
         var socket = new Socket(descriptor);
         assertThat(socket.getIntOpt(IPPROTO_TCP, TCP_QUICKACK)).isZero();
 

@@ -1,5 +1,6 @@
 package io.headgate.proxy;
 
+import io.headgate.ports.FreePorts;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -40,7 +41,7 @@ final class NameServer implements AutoCloseable {
     private volatile Mood mood = Mood.ANSWERS;
 
     NameServer() throws IOException {
-        connections = new ServerSocket(0, 16, InetAddress.getLoopbackAddress());
+        connections = new ServerSocket(FreePorts.next(), 16, InetAddress.getLoopbackAddress());
         datagrams = new DatagramSocket(connections.getLocalPort(), InetAddress.getLoopbackAddress());
         Thread.ofVirtual().start(this::datagrams);
         Thread.ofVirtual().start(this::connections);

@@ -19,6 +19,7 @@ import io.headgate.http.HostTable;
 import io.headgate.http.PathMatch;
 import io.headgate.http.RouteMatch;
 import io.headgate.http.RouteTable;
+import io.headgate.ports.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -185,8 +186,8 @@ class ProxyTest {
     @Test
     void aListenerMovesWhileProgramsAreStarted() throws Exception {
         endpoint("one");
-        int first = StartedProgram.freePort();
-        int second = StartedProgram.freePort();
+        int first = FreePorts.next();
+        int second = FreePorts.next();
         var isOver = new AtomicBoolean();
         // Until it runs, a new process has all sockets of this one open.
         var starting = CompletableFuture.runAsync(() -> {

@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.balance.EndpointLimits;
 import io.headgate.balance.Policy;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import io.headgate.ports.FreePorts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -34,7 +31,7 @@ class RetryTest {
     @Test
     void aRefusedConnectIsTriedElsewhereWhateverTheMethod() throws Exception {
         try (ScriptedEndpoint alive = ScriptedEndpoint.answering(request -> ScriptedEndpoint.ok(request.body()))) {
-            proxy.serve(SnapshotBuilder.to(alive).endpoint(nobody(), /* draining= */ false));
+            proxy.serve(SnapshotBuilder.to(alive).endpoint(FreePorts.nextAddress(), /* draining= */ false));
             for (int i = 0; i < 6; i++) {
                 Wire.Message response = proxy.exchange("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\nhello");
                 assertThat(response.status()).isEqualTo(200);
@@ -215,12 +212,6 @@ class RetryTest {
                     .protocol(Pool.Protocol.HTTP2));
             assertThat(second.read().status()).isEqualTo(503);
             over.countDown();
-        }
-    }
-
-    private static InetSocketAddress nobody() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return (InetSocketAddress) socket.getLocalSocketAddress();
         }
     }
 }

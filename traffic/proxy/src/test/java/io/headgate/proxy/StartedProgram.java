@@ -2,11 +2,10 @@ package io.headgate.proxy;
 
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.headgate.ports.FreePorts;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,8 +17,6 @@ import java.util.concurrent.TimeUnit;
 final class StartedProgram implements RealEndpoint.Started {
     /** Long enough for a slow machine; nothing waits that long when all is well. */
     private static final long PATIENCE_SECONDS = 60;
-
-    private static final int MAX_ATTEMPTS = 5;
 
     /** What it is started with, for a port. */
     interface Arguments {
@@ -43,29 +40,20 @@ final class StartedProgram implements RealEndpoint.Started {
         // Servers live in a folder that not every user looks in.
         Path debian = Path.of("/usr/sbin", program);
         Path log = folder.resolve(program + ".log");
-        for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
-            var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());
-            List<String> command = new ArrayList<>(arguments.of(address.getPort()));
-            command.addFirst(Files.isExecutable(debian) ? debian.toString() : program);
-            Process process = new ProcessBuilder(command)
-                    .directory(folder.toFile())
-                    .redirectErrorStream(true)
-                    .redirectOutput(log.toFile())
-                    .start();
-            var started = new StartedProgram(process, address);
-            if (started.awaitsConnections()) {
-                return started;
-            }
-            // Between our looking for a free port and its binding it, somebody else may.
-            started.close();
+        InetSocketAddress address = FreePorts.nextAddress();
+        List<String> command = new ArrayList<>(arguments.of(address.getPort()));
+        command.addFirst(Files.isExecutable(debian) ? debian.toString() : program);
+        Process process = new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        var started = new StartedProgram(process, address);
+        if (started.awaitsConnections()) {
+            return started;
         }
+        started.close();
         throw new AssertionError(program + " serves nothing: " + Files.readString(log));
-    }
-
-    static int freePort() throws IOException {
-        try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return probe.getLocalPort();
-        }
     }
 
     /** False if it has ended or takes too long. */

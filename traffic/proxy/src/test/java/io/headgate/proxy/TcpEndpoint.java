@@ -46,13 +46,6 @@ final class TcpEndpoint implements AutoCloseable {
         return accepted.size();
     }
 
-    /** An address on which nobody listens. */
-    static InetSocketAddress nobody() throws IOException {
-        try (ServerSocket gone = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return (InetSocketAddress) gone.getLocalSocketAddress();
-        }
-    }
-
     @Override
     public void close() throws IOException {
         server.close();

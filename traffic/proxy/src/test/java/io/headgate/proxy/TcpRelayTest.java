@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.greeting.ProxyHeader;
+import io.headgate.ports.FreePorts;
 import io.headgate.property.Generators;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
@@ -206,7 +207,7 @@ class TcpRelayTest {
 
     @Test
     void anEndpointThatDoesNotAcceptIsReplacedAndNothingIsLost() throws Exception {
-        serve(Layer4Snapshot.to(TcpEndpoint.nobody(), endpoint.address(), TcpEndpoint.nobody())
+        serve(Layer4Snapshot.to(FreePorts.nextAddress(), endpoint.address(), FreePorts.nextAddress())
                 .tcp());
         for (int i = 0; i < 6; i++) {
             try (Socket client = connect()) {
@@ -221,7 +222,8 @@ class TcpRelayTest {
 
     @Test
     void whereNobodyAcceptsTheClientIsSentAway() throws Exception {
-        serve(Layer4Snapshot.to(TcpEndpoint.nobody(), TcpEndpoint.nobody()).tcp());
+        serve(Layer4Snapshot.to(FreePorts.nextAddress(), FreePorts.nextAddress())
+                .tcp());
         try (Socket client = connect()) {
             assertThat(client.getInputStream().read()).isEqualTo(-1);
         }

@@ -3,6 +3,7 @@ package io.headgate.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.headgate.ports.FreePorts;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.Inet4Address;
@@ -62,10 +63,7 @@ class UdpRelayTest {
 
     @Test
     void anEndpointOnWhichNobodyListensIsReplaced() throws Exception {
-        InetSocketAddress nobody;
-        try (DatagramSocket gone = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-            nobody = (InetSocketAddress) gone.getLocalSocketAddress();
-        }
+        InetSocketAddress nobody = FreePorts.nextAddress();
         proxy.proxy().swap(Layer4Snapshot.to(nobody, a.address()).udp());
         List<String> answers = new ArrayList<>();
         for (int i = 0; i < 4; i++) {

@@ -1,4 +1,4 @@
-package io.headgate.server;
+package io.headgate.ports;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -12,13 +12,14 @@ import java.util.concurrent.atomic.AtomicInteger;
  * as it is free until its server has begun, which may be after the next one was looked for. None is one of those that
  * the kernel gives to outgoing connections, which could take it while its server is down. Thread-safe.
  */
-final class FreePorts {
-    static final int FIRST = 10_000;
+public final class FreePorts {
+    /** None is lower. */
+    public static final int FIRST = 10_000;
 
     /** Test processes run beside each other, so each has a part of its own. */
-    private static final int PARTS = 4;
+    private static final int PARTS = 10;
 
-    private static final int SIZE = 5_000;
+    static final int SIZE = 2_000;
 
     /** A part is of who listens at its first port. */
     private static final ServerSocket CLAIM = claim();
@@ -32,7 +33,7 @@ final class FreePorts {
     private FreePorts() {}
 
     /** One where nobody listens, nor waits for datagrams. */
-    static int next() {
+    public static int next() {
         for (int tried = 0; tried < SIZE; tried++) {
             int port = OWN + GIVEN.getAndIncrement() % SIZE;
             if (isFree(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
@@ -40,6 +41,11 @@ final class FreePorts {
             }
         }
         throw new IllegalStateException("ports " + OWN + " to " + (OWN + SIZE - 1) + " are all taken");
+    }
+
+    /** The same, with the address of loopback. */
+    public static InetSocketAddress nextAddress() {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), next());
     }
 
     private static ServerSocket claim() {
