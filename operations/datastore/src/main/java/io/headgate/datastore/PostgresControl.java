@@ -10,8 +10,9 @@ import java.util.Map;
  * @param figures empty if there is no data folder
  */
 record PostgresControl(Map<String, String> figures) {
-    static final String RUNNING = "Headgate running";
-    static final String SIGNAL = "Headgate standby signal";
+    private static final String RUNNING = "Headgate running";
+    private static final String SIGNAL = "Headgate standby signal";
+    private static final String LABEL = "Headgate backup label";
 
     /** Of a server that cannot be looked at. */
     static final PostgresControl UNKNOWN = new PostgresControl(Map.of("Headgate", "unknown"));
@@ -44,8 +45,25 @@ record PostgresControl(Map<String, String> figures) {
         return figures.getOrDefault("Database cluster state", "unknown");
     }
 
-    /** Whether it has last run as a standby. */
+    /**
+     * Whether it runs as a standby, or has last run as one, or is a copy that will. The control file of one that begins
+     * is a primary's until all its files have been synchronized, which may take minutes. The signal alone says nothing:
+     * it may have come after a primary has started.
+     */
     boolean isStandby() {
+        return isInRecovery() || isUnstartedCopy() || (hasSignal() && runs("starting"));
+    }
+
+    /** Whether its files are another server's, and it has not begun to follow that. */
+    boolean isUnstartedCopy() {
+        return !isRunning() && hasSignal() && figures.containsKey(LABEL);
+    }
+
+    private boolean runs(String phase) {
+        return phase.equals(figures.get(RUNNING));
+    }
+
+    private boolean isInRecovery() {
         return state().contains("in recovery") || state().contains("archive recovery");
     }
 
@@ -58,7 +76,8 @@ record PostgresControl(Map<String, String> figures) {
         if (equals(UNKNOWN)) {
             return GuardDecision.Server.UNKNOWN;
         }
-        if (!isRunning()) {
+        // What recovers alone has no clients, and ends by itself.
+        if (!isRunning() || runs("alone")) {
             return hasSignal() ? GuardDecision.Server.FENCED : GuardDecision.Server.DOWN;
         }
         return isStandby() ? GuardDecision.Server.STANDBY : GuardDecision.Server.PRIMARY;
@@ -69,7 +88,7 @@ record PostgresControl(Map<String, String> figures) {
      * begins where this says less one: only who has replayed that record is beyond.
      */
     PostgresPosition end() {
-        boolean isStandby = isStandby();
+        boolean isStandby = isInRecovery();
         String place = figures.getOrDefault(
                 isStandby ? "Minimum recovery ending location" : "Latest checkpoint location", "0/0");
         String timeline = figures.getOrDefault(

@@ -26,7 +26,11 @@ record PostgresNode(String site, PostgresServer server) {
 
     private static final int NO_SETUP = 9;
 
-    /** What cannot be read is not the same as what is not there. */
+    /**
+     * What cannot be read is not the same as what is not there. The process is looked at before the control file, which
+     * a server brings up to date before it serves and before it ends. In {@code postmaster.pid} the first line is below
+     * zero for a server without clients, and the eighth, once it is there, says how far a server has come.
+     */
     private static final String LOOKING = """
             data=$1 bin=$2
             [ -x "$bin/pg_controldata" ] || { echo "$bin/pg_controldata cannot be run" >&2; exit 9; }
@@ -38,9 +42,14 @@ record PostgresNode(String site, PostgresServer server) {
             set -- $("$bin/postgres" -V)
             [ "${3%%[!0-9]*}" = "$version" ] || {
               echo "$data is of PostgreSQL $version, and $bin of ${3:-none} (expected: the same version)" >&2; exit 9; }
+            if "$bin/pg_ctl" status -D "$data" >/dev/null; then
+              set -- $(sed -n '1p;8p' "$data/postmaster.pid" 2>/dev/null)
+              case $1 in -*) phase=alone ;; '') phase=unknown ;; *) phase=${2:-starting} ;; esac
+              echo "Headgate running: $phase"
+            fi
             "$bin/pg_controldata" -D "$data" || exit 1
+            [ ! -e "$data/backup_label" ] || echo 'Headgate backup label: yes'
             [ ! -e "$data/standby.signal" ] || echo 'Headgate standby signal: yes'
-            ! "$bin/pg_ctl" status -D "$data" >/dev/null || echo 'Headgate running: yes'
             """;
 
     /** Its log goes beside the data folder, where copies of that do not take it along. */

@@ -141,7 +141,7 @@ final class PostgresRejoin {
             control = node.look();
         }
         PostgresPosition end = control.end();
-        if (history.contains(end.timeline(), end.lsn(), now)) {
+        if (control.isUnstartedCopy() || history.contains(end.timeline(), end.lsn(), now)) {
             follow();
             if (starts()) {
                 return done(false, "it follows " + primary + ", which has all that it had");

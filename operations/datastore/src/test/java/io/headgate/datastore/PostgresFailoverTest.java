@@ -8,6 +8,7 @@ import io.headgate.datastore.Standing.Role;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -117,6 +118,40 @@ class PostgresFailoverTest {
             store.unfence("east", 8);
             assertThat(service.loseEast(9)).contains("new copy");
             service.failOver("west", "east", 10);
+        }
+    }
+
+    /** Its control file is the primary's, and says that it has crashed. */
+    @Test
+    void aCopyThatWasNeverStartedFollowsWhenItIsAskedAgain() throws Exception {
+        try (PostgresPair pair = PostgresPair.start();
+                var member = new EphemeralMember();
+                var epochs = new MemberStore(member, PATIENCE);
+                DataStore store = DataStore.open("orders", pair.spec(), epochs)) {
+            PostgresServer west = pair.server("west");
+            pair.crash("west");
+            Files.delete(west.data().resolve("PG_VERSION"));
+            var unwilling = new PostgresServer(
+                    west.host(),
+                    west.port(),
+                    west.data(),
+                    west.configuration(),
+                    west.programs(),
+                    west.machine(),
+                    /* start= */ List.of("false"),
+                    west.stop());
+            var interrupted = new PostgresRejoin(new PostgresNode("west", unwilling), pair.spec(), "east");
+            assertThatThrownBy(interrupted::run).hasMessageContaining("after a new copy");
+            pair.run("east", WritingClient.TABLE, "INSERT INTO orders VALUES (1)");
+
+            assertThat(store.rejoin("west", "east").said()).contains("which has all that it had");
+
+            pair.run("east", "INSERT INTO orders VALUES (2)");
+            store.await("west", requireNonNull(store.standing("east").position()), PATIENCE);
+            try (Connection connection = pair.connect("west")) {
+                assertThat(PostgresPair.column(connection, "SELECT id FROM orders ORDER BY id"))
+                        .containsExactly("1", "2");
+            }
         }
     }
 }
