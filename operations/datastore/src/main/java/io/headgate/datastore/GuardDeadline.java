@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -153,7 +154,12 @@ final class GuardDeadline {
             long leftNanos = Math.min(hold.leftNanos(), health.leftNanos()) - reserveNanos;
             if (leftNanos > 0) {
                 Path next = Path.of(file + ".new");
-                Files.writeString(next, now + leftNanos / HUNDREDTH_NANOS + " " + epoch + " " + owner + "\n");
+                // Made anew: this process may be root's, and a link could lead to anybody's file.
+                Files.deleteIfExists(next);
+                Files.writeString(
+                        next,
+                        now + leftNanos / HUNDREDTH_NANOS + " " + epoch + " " + owner + "\n",
+                        StandardOpenOption.CREATE_NEW);
                 Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
                 if (ending == null || !ending.isAlive()) {
                     var script = new Script(ENDING, node.server().data().toString(), file.toString(), owner);

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -19,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * disk may hold it for ever. May be used from any thread.
  */
 final class ServerHealth implements AutoCloseable {
-    /** PostgreSQL, and whatever copies its folders, leaves files of this name out. */
+    /**
+     * PostgreSQL, and whatever copies its folders, leaves files of this name out; {@code pg_rewind} only below the top
+     * of the data folder. There it would write to the file, which may be root's.
+     */
     private static final String FILE = "pgsql_tmp.headgate";
 
     private final PostgresNode node;
@@ -65,9 +69,13 @@ final class ServerHealth implements AutoCloseable {
         if (!Files.exists(data.resolve("postmaster.pid"))) {
             return true;
         }
-        for (Path folder : List.of(data, data.resolve("pg_wal"))) {
-            try (var file =
-                    FileChannel.open(folder.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        for (Path folder : List.of(data.resolve("global"), data.resolve("pg_wal"))) {
+            // This process may be root's, and the folder is the server's: a link could lead to anybody's file.
+            try (var file = FileChannel.open(
+                    folder.resolve(FILE),
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.WRITE,
+                    LinkOption.NOFOLLOW_LINKS)) {
                 file.write(ByteBuffer.allocate(1), 0);
                 file.force(/* metaData= */ false);
             } catch (AccessDeniedException _) {

@@ -3,6 +3,8 @@ package io.headgate.datastore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.store.LeaseHold;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
@@ -55,5 +57,31 @@ class GuardDeadlineTest {
         ending().forEach(ProcessHandle::destroyForcibly);
         deadline.clear();
         health.close();
+    }
+
+    @Test
+    void linksInTheServersFoldersAreNotWrittenThrough() throws IOException {
+        Path others = Files.writeString(folder.resolve("others"), "somebody else's");
+        Path data = folder.resolve("data");
+        Files.createDirectories(data.resolve("pg_wal"));
+        Files.createFile(data.resolve("postmaster.pid"));
+        Files.createSymbolicLink(Files.createDirectory(data.resolve("global")).resolve("pgsql_tmp.headgate"), others);
+        Files.createSymbolicLink(folder.resolve("data.headgate-guard.new"), others);
+        var node = new PostgresNode("east", PostgresServer.of("127.0.0.1", 5432, data, folder, Machine.here()));
+
+        try (var health = new ServerHealth(node, LEASE, /* pauseNanos= */ 1_000_000)) {
+            var deadline = new GuardDeadline(node, health, LEASE.toNanos() / 10);
+            deadline.follow(1, new Held(1, 1, true));
+            assertThat(deadline.inherited()).isNotNull();
+            ending().forEach(ProcessHandle::destroyForcibly);
+            deadline.clear();
+            assertThat(Patience.until(
+                            LEASE,
+                            () -> health.leftNanos() < LEASE.minusMillis(200).toNanos()))
+                    .as("the disk is not proven")
+                    .isTrue();
+        }
+
+        assertThat(others).hasContent("somebody else's");
     }
 }

@@ -91,7 +91,7 @@ class PostgresGuardTest {
             assertThat(store.standing("east").role()).isEqualTo(Role.FENCED);
 
             wire.cut(false);
-            store.rejoin("east", "west");
+            assertThat(store.rejoin("east", "west").said()).contains("went back to where it parted");
             try (var client = new WritingClient(pair.connect("west"), 1_000_000).writesMany()) {
                 store.await("east", requireNonNull(store.fence("west", 2).position()), PATIENCE);
                 store.promote("east", 2);
