@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads an array of one dimension as PostgreSQL writes it: {@code {a,"b c",NULL}}. Confined to one reading. */
 final class ArrayText {
+    /** What may stand around a value. Unicode's other spaces are text, which PostgreSQL does not quote. */
+    private static final String SPACES = " \t\n\r\f\013";
+
     private final String text;
     private int at = 1;
 
@@ -23,20 +26,26 @@ final class ArrayText {
 
     private List<@Nullable String> values() {
         List<@Nullable String> values = new ArrayList<>();
-        if (text.substring(1, text.length() - 1).isBlank()) {
+        skipSpaces();
+        if (at == text.length() - 1) {
             return values;
         }
         while (true) {
-            while (text.charAt(at) == ' ') {
-                at++;
-            }
+            skipSpaces();
             values.add(text.charAt(at) == '"' ? quoted() : plain());
+            skipSpaces();
             if (at == text.length() - 1) {
                 return values;
             }
             if (text.charAt(at) != ',') {
                 throw new IllegalArgumentException(text);
             }
+            at++;
+        }
+    }
+
+    private void skipSpaces() {
+        while (SPACES.indexOf(text.charAt(at)) >= 0) {
             at++;
         }
     }
@@ -56,19 +65,27 @@ final class ArrayText {
         return value.toString();
     }
 
+    /** What follows a backslash is text: a space at the end too, and a letter of {@code null}. */
     private @Nullable String plain() {
         var value = new StringBuilder();
+        int end = 0;
+        boolean hasEscape = false;
         while (at < text.length() - 1 && text.charAt(at) != ',') {
             char each = text.charAt(at++);
             if (each == '{' || each == '}' || each == '"') {
                 throw new IllegalArgumentException(text);
             }
-            value.append(each == '\\' && at < text.length() - 1 ? text.charAt(at++) : each);
+            boolean isEscape = each == '\\' && at < text.length() - 1;
+            hasEscape |= isEscape;
+            value.append(isEscape ? text.charAt(at++) : each);
+            if (SPACES.indexOf(each) < 0) {
+                end = value.length();
+            }
         }
-        String its = value.toString().strip();
+        String its = value.substring(0, end);
         if (its.isEmpty()) {
             throw new IllegalArgumentException(text);
         }
-        return its.equalsIgnoreCase("null") ? null : its;
+        return !hasEscape && its.equalsIgnoreCase("null") ? null : its;
     }
 }

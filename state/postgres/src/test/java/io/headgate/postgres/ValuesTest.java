@@ -131,6 +131,10 @@ final class ValuesTest {
             TIMESTAMPTZ | 2026-07-03 04:05:06+02     | 2026-07-02 23:35:06-02:30
             TIMESTAMPTZ | 2026-07-03                 | 2026-07-03 00:00:00-02:30
             TEXT_ARRAY  | {a, "b,c", null, "null"}   | {a,"b,c",NULL,"null"}
+            TEXT_ARRAY  | {\u3000, a\u2003 }         | {\u3000,a\u2003}
+            TEXT_ARRAY  | {\u3000}                   | {\u3000}
+            TEXT_ARRAY  | {\t"a" , b\\ , \\null}      | {a,"b ","null"}
+            TEXT_ARRAY  | { \t}                      | {}
             """)
     void valuesLookAsPostgresHasThem(SqlType type, String written, String shown) {
         String read = written.replace("\\\\", "\\");

@@ -79,7 +79,7 @@ final class KeyCodec {
             case REAL, DOUBLE -> out.int64(ordered(value.getDouble()));
             case NUMERIC -> writeNumeric(out, value);
             case TEXT, VARCHAR, NAME, UNKNOWN -> writeText(out, value.getString());
-            case CHAR -> writeText(out, value.getString().stripTrailing());
+            case CHAR -> writeText(out, withoutPadding(value.getString()));
             case BYTEA -> {
                 for (byte each : value.getBytesNoCopy()) {
                     escaped(out, each);
@@ -113,6 +113,15 @@ final class KeyCodec {
     private static long ordered(double number) {
         long bits = Double.doubleToLongBits(number == 0 ? 0 : number);
         return bits ^ ((bits >> 63) | Long.MIN_VALUE);
+    }
+
+    /** Only spaces pad: a tab at the end makes another value. */
+    private static String withoutPadding(String text) {
+        int end = text.length();
+        while (end > 0 && text.charAt(end - 1) == ' ') {
+            end--;
+        }
+        return text.substring(0, end);
     }
 
     private static void writeText(ByteSink out, String text) {

@@ -52,6 +52,14 @@ class TablesTest {
     }
 
     @Test
+    void onlySpacesAtTheEndOfAPaddedKeyDoNotCount() {
+        client.run("create table t (code char(3) primary key, n int)");
+        client.run("insert into t values ('a', 1), ($1, 2), ($2, 3)", "a\t", "a\u3000");
+        assertRefused(SqlState.UNIQUE_VIOLATION, () -> client.run("insert into t values ('a ', 4)"));
+        assertThat(client.run("select n from t where code = $1", "a\t")).containsExactly("2");
+    }
+
+    @Test
     void aConflictWithAnotherKeyThanTheNamedOneIsAnError() {
         client.run("create table t (a int primary key, b int unique)");
         client.run("insert into t values (1, 1)");
