@@ -99,6 +99,8 @@ class NodeSecretsTest {
                 case ACTS -> {
                     if (node.hasStore) {
                         store = store.step(reports(), now);
+                        // A step of which nobody at all hears for longer than KEEP ends the old secret too early.
+                        node.hearTheStore();
                     }
                 }
                 case LOSES_THE_STORE -> node.hasStore = false;
