@@ -16,6 +16,7 @@ import io.headgate.etcd.EtcdProto.PutRequest;
 import io.headgate.etcd.EtcdProto.RangeRequest;
 import io.headgate.etcd.EtcdProto.WatchCreateRequest;
 import io.headgate.etcd.Requests.Step;
+import io.headgate.property.HealthCheck;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import java.nio.file.Files;
@@ -56,7 +57,7 @@ class EtcdSnapshotTest {
         }
     }
 
-    @HegelTest(testCases = 25)
+    @HegelTest(testCases = 25, suppressHealthCheck = HealthCheck.TOO_SLOW)
     void whatWasReadAnswersAsEtcdDoesAndGoesOnLikeIt(TestCase tc) throws Exception {
         long base = empty();
         grant(1).ask(theirs);
