@@ -1,7 +1,6 @@
 package io.headgate.server;
 
 import io.headgate.ports.FreePorts;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,9 +17,7 @@ record StoreLoopback(List<InetSocketAddress> clients, List<InetSocketAddress> pe
     }
 
     private static List<InetSocketAddress> addresses(int members) {
-        return Stream.generate(() -> new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next()))
-                .limit(members)
-                .toList();
+        return Stream.generate(FreePorts::nextAddress).limit(members).toList();
     }
 
     @Override

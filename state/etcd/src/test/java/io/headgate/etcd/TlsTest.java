@@ -157,7 +157,7 @@ class TlsTest {
         var next = Certificate.make(Files.createDirectory(folder.resolve("renewed")));
         var shown = new Certificate(folder.resolve("client.pem"), folder.resolve("client.key"));
         replace(shown, new Certificate(certificate, key));
-        var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
+        InetSocketAddress address = FreePorts.nextAddress();
         EphemeralServer first = serve(address, new EtcdServerTls(certificate, key, certificate));
         try (EtcdStore store = EtcdStore.connect(
                 List.of(URI.create("https://127.0.0.1:" + address.getPort())),
