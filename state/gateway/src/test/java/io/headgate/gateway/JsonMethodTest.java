@@ -180,7 +180,9 @@ class JsonMethodTest {
                 },
                 /* endsWithBody= */ true);
         post("");
-        assertThat(answer()).endsWith("{\"error\":\"a \\\"reason\\\"\",\"message\":\"a \\\"reason\\\"\",\"code\":9}");
+        assertThat(answer())
+                .startsWith("HTTP/1.1 400 ")
+                .endsWith("{\"error\":\"a \\\"reason\\\"\",\"message\":\"a \\\"reason\\\"\",\"code\":9}");
     }
 
     @Test
