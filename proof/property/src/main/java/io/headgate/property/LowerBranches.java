@@ -42,6 +42,9 @@ final class LowerBranches implements ShrinkPass {
                 return true;
             }
             Trial drawn = attempt.trial();
+            if (place >= drawn.spans().size()) {
+                continue; // A body that depends on more than its draws can end before it reaches the span.
+            }
             Span now = drawn.spans().get(place);
             if (shrinker.consider(
                     shrinker.with(span.start(), span.end(), drawn.choices().subList(now.start(), now.end())))) {

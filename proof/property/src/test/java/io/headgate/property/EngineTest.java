@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -145,6 +146,25 @@ class EngineTest {
         assertThat(result.failures())
                 .extracting(failure -> failure.transcript().getFirst())
                 .containsExactly("var draw_1 = 1;", "var draw_1 = 5000;");
+    }
+
+    /** As when the server under test crashes: from then on the body fails before its first draw. */
+    @Test
+    void aBodyThatStopsDrawingAfterItsFirstFailureIsStillReported() {
+        AtomicBoolean crashed = new AtomicBoolean();
+        RunReport result = run(
+                tc -> {
+                    if (crashed.get()) {
+                        throw new IllegalArgumentException("connection refused");
+                    }
+                    tc.draw(integers());
+                    if (tc.draw(Generators.oneOf(integers(0, 9), integers(10, 1_000))) >= 10) {
+                        crashed.set(true);
+                        throw new IllegalStateException("crash");
+                    }
+                },
+                SETTINGS);
+        assertThat(result.passed()).isFalse();
     }
 
     @Test
