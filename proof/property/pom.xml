@@ -17,4 +17,15 @@
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- These tests count the cases that a property runs. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration><excludedEnvironmentVariables>HEGEL_CASES_PERCENT</excludedEnvironmentVariables></configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -69,6 +69,7 @@ final class HegelExtension implements BeforeEachCallback, ParameterResolver, Inv
         Settings settings = new Settings()
                 .name(test.name().isEmpty() ? testClass.getName() + "#" + method.getName() : test.name())
                 .testCases(test.testCases())
+                .scaled()
                 .verbosity(test.verbosity())
                 .phases(test.phases())
                 .suppressHealthCheck(test.suppressHealthCheck())

@@ -25,7 +25,7 @@ public @interface HegelTest {
     /** Value of {@link #seed} for none. */
     long NO_SEED = Long.MIN_VALUE;
 
-    /** Test cases that have to pass, 1 or more. */
+    /** Test cases that have to pass, 1 or more. The environment variable {@code HEGEL_CASES_PERCENT} scales it. */
     int testCases() default 100;
 
     /** What all randomness comes from: the same seed runs the same test cases. None unless derandomized. */

@@ -28,6 +28,12 @@ public final class Settings {
     private static final List<String> CI_VARIABLES =
             List.of("CI", "GITHUB_ACTIONS", "GITLAB_CI", "BUILDKITE", "CIRCLECI");
 
+    private static final String SEED_VARIABLE = "HEGEL_SEED";
+    private static final String CASES_VARIABLE = "HEGEL_CASES_PERCENT";
+
+    /** Scaling leaves a property at least this many test cases, unless it has fewer anyway. */
+    private static final int MIN_SCALED_CASES = 3;
+
     private int testCases = 100;
     private @Nullable Long seed;
     private @Nullable Boolean derandomize;
@@ -87,7 +93,8 @@ public final class Settings {
 
     /**
      * These settings with the seed taken from the property's name, or not. By default it is in continuous integration,
-     * so that a build's result depends on the commit alone.
+     * so that a build's result depends on the commit alone, and where {@code HEGEL_SEED} is set. That variable's value
+     * is mixed into every seed that is taken from a name.
      */
     public Settings derandomize(boolean derandomize) {
         Settings changed = new Settings(this);
@@ -194,13 +201,23 @@ public final class Settings {
         return testCases;
     }
 
+    /** These settings with the percentage of their test cases that {@code HEGEL_CASES_PERCENT} asks for. */
+    Settings scaled() {
+        long percent = number(CASES_VARIABLE).orElse(100);
+        if (percent < 1 || percent > 1_000_000) {
+            throw new IllegalArgumentException(CASES_VARIABLE + ": " + percent + " (expected: 1..1000000)");
+        }
+        return testCases(
+                Math.clamp(testCases * percent / 100, Math.min(testCases, MIN_SCALED_CASES), Integer.MAX_VALUE));
+    }
+
     /** The seed to use, if these settings fix one. */
     OptionalLong seed() {
         if (seed != null) {
             return OptionalLong.of(seed);
         }
-        boolean derandomized = derandomize == null ? isContinuousIntegration() : derandomize;
-        return derandomized ? OptionalLong.of(seedOf(name)) : OptionalLong.empty();
+        boolean derandomized = derandomize == null ? isReproducible() : derandomize;
+        return derandomized ? OptionalLong.of(seedOf(name, number(SEED_VARIABLE).orElse(0))) : OptionalLong.empty();
     }
 
     Verbosity verbosity() {
@@ -211,14 +228,14 @@ public final class Settings {
         return phases.contains(phase);
     }
 
-    /** In continuous integration no clock is asked: how fast the machine is there says nothing of the commit. */
+    /** A reproducible run has no time limit: the speed of the machine says nothing about the commit. */
     boolean checks(HealthCheck check) {
-        return !suppressed.contains(check) && !(check == HealthCheck.TOO_SLOW && isContinuousIntegration());
+        return !suppressed.contains(check) && !(check == HealthCheck.TOO_SLOW && isReproducible());
     }
 
     /** The database to use. A property without a name has none: it could not be told from others. */
     Database database() {
-        if (name.isEmpty() || database.equals(DISABLED) || (database.isEmpty() && isContinuousIntegration())) {
+        if (name.isEmpty() || database.equals(DISABLED) || (database.isEmpty() && isReproducible())) {
             return Database.NONE;
         }
         return new FolderDatabase(Path.of(database.isEmpty() ? DEFAULT_FOLDER : database));
@@ -248,6 +265,20 @@ public final class Settings {
         return reproductions;
     }
 
+    /** Whether the result must depend on nothing but the code and the environment's seed. */
+    private boolean isReproducible() {
+        return number(SEED_VARIABLE).isPresent() || isContinuousIntegration();
+    }
+
+    private OptionalLong number(String variable) {
+        String value = environment.getOrDefault(variable, "");
+        try {
+            return value.isEmpty() ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(value));
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException(variable + ": " + value + " (expected: an integer)", e);
+        }
+    }
+
     private boolean isContinuousIntegration() {
         return CI_VARIABLES.stream()
                 .map(variable -> environment.getOrDefault(variable, ""))
@@ -255,8 +286,8 @@ public final class Settings {
     }
 
     /** The same number for the same name on every machine. */
-    private static long seedOf(String name) {
-        long hash = 0;
+    private static long seedOf(String name, long runSeed) {
+        long hash = runSeed;
         for (int i = 0; i < name.length(); i++) {
             hash = new Random64(hash ^ name.charAt(i)).next();
         }

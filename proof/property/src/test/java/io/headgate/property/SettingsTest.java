@@ -1,6 +1,7 @@
 package io.headgate.property;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingsTest {
@@ -49,6 +51,38 @@ class SettingsTest {
         assertThat(AT_HOME.seed(7).derandomize(true).seed()).hasValue(7);
         assertThat(AT_HOME.derandomize(true).seed()).isPresent();
         assertThat(IN_CI.derandomize(false).seed()).isEmpty();
+    }
+
+    @Test
+    void aSeedInTheEnvironmentMakesTheRunReproducible() {
+        Settings zero = new Settings(Map.of("HEGEL_SEED", "0")).name("p");
+        assertThat(zero.seed()).hasValue(SEED_OF_P);
+        assertThat(zero.database()).isSameAs(Database.NONE);
+        assertThat(zero.checks(HealthCheck.TOO_SLOW)).isFalse();
+
+        Settings other = new Settings(Map.of("HEGEL_SEED", "7", "CI", "true")).name("p");
+        assertThat(other.seed())
+                .isPresent()
+                .isNotEqualTo(zero.seed())
+                .isNotEqualTo(other.name("q").seed());
+        assertThat(other.seed(3).seed()).hasValue(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, 100, 20", "20, 10, 3", "20, 2, 2", "300, 10, 30", "'', 10, 10"})
+    void theEnvironmentScalesTestCasesToAtLeastThree(String percent, int full, int expected) {
+        Settings settings = new Settings(Map.of("HEGEL_CASES_PERCENT", percent)).testCases(full);
+        assertThat(settings.scaled().testCases()).isEqualTo(expected);
+    }
+
+    @Test
+    void invalidValuesInTheEnvironmentAreRejected() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(new Settings(Map.of("HEGEL_SEED", "new"))::seed)
+                .withMessage("HEGEL_SEED: new (expected: an integer)");
+        assertThatIllegalArgumentException()
+                .isThrownBy(new Settings(Map.of("HEGEL_CASES_PERCENT", "0"))::scaled)
+                .withMessage("HEGEL_CASES_PERCENT: 0 (expected: 1..1000000)");
     }
 
     /** The number is one on every machine, so a build that failed elsewhere fails here. */
