@@ -244,6 +244,11 @@ final class DemoPlay {
             return List.of();
         }
         List<String> broken = script.get(step).broken(settled);
+        // The failover is complete when the losses stop. Otherwise they would count against the next step.
+        String cutOff = script.get(step).cutOff();
+        if (!cutOff.isEmpty() && lately().lostCount(cutOff) > 0) {
+            broken.add("clients of " + cutOff + " still lose requests");
+        }
         for (DemoNode node : nodes) {
             if (node.revision() > 0 && node.revision() <= changes) {
                 broken.add(node.name() + " serves revision " + node.revision() + " (expected: " + (changes + 1) + ")");
