@@ -22,7 +22,7 @@
     <module>proof/property</module>
     <module>proof/history</module>
     <module>proof/pages</module>
-    <module>proof/ports</module>
+    <module>proof/testkit</module>
     <module>proof/disk</module>
     <module>proof/simulation</module>
     <module>proof/coordination</module>
@@ -64,13 +64,15 @@
     <module>server/simulation</module>
     <module>release</module>
     <module>bench</module>
+    <module>tools</module>
   </modules>
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
-    <maven.compiler.proc>full</maven.compiler.proc>
+    <maven.compiler.proc>none</maven.compiler.proc>
+    <maven.compiler.parameters>true</maven.compiler.parameters>
 
     <netty.version>4.2.18.Final</netty.version>
     <jackson.version>3.2.3</jackson.version>
@@ -108,6 +110,7 @@
 
     <error-prone.version>2.51.0</error-prone.version>
     <nullaway.version>0.14.2</nullaway.version>
+    <jacoco.version>0.8.14</jacoco.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <!-- Classes of tests that run beside one another, each in a JVM of its own: 2 where tests mostly wait. -->
     <tests.at-a-time>1</tests.at-a-time>
@@ -122,7 +125,7 @@
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-history</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-coordination</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.headgate</groupId><artifactId>headgate-ports</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-disk</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-simulation</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-identity</artifactId><version>${project.version}</version></dependency>
@@ -211,62 +214,27 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-site-plugin</artifactId><version>3.21.0</version></plugin>
         <plugin><groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>5.1.7</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.14.1</version></plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.10.4</version>
+          <configuration>
+            <java>
+              <palantirJavaFormat>
+                <version>${palantir-java-format.version}</version>
+                <style>PALANTIR</style>
+                <formatJavadoc>false</formatJavadoc>
+              </palantirJavaFormat>
+              <removeUnusedImports/>
+              <trimTrailingWhitespace/>
+              <endWithNewline/>
+            </java>
+          </configuration>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- Maven may run on any JDK from 17; code is compiled and tested by the newest JDK from 25 on this machine. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
-        <executions>
-          <execution>
-            <goals><goal>select-jdk-toolchain</goal></goals>
-            <configuration><version>[25,)</version></configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
-        <executions>
-          <execution>
-            <goals><goal>enforce</goal></goals>
-            <configuration>
-              <rules>
-                <requireMavenVersion><version>[3.9,)</version></requireMavenVersion>
-                <requireJavaVersion><version>[17,)</version></requireJavaVersion>
-                <dependencyConvergence/>
-                <banDuplicatePomDependencyVersions/>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
-        <configuration>
-          <parameters>true</parameters>
-          <showWarnings>true</showWarnings>
-          <!-- StringConcatToTextBlock is off: what is on a wire has its own line ends.
-               FutureReturnValueIgnored is off: a failed write or close of a Netty channel shows as the channel's end, which is handled. -->
-          <compilerArgs>
-            <arg>-Werror</arg>
-            <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-requires-transitive-automatic</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:FutureReturnValueIgnored:OFF -Xep:StringConcatToTextBlock:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
-          </compilerArgs>
-          <annotationProcessorPaths>
-            <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
-            <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-          </annotationProcessorPaths>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
@@ -295,7 +263,6 @@
       <id>libraries</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
       <build>
         <plugins>
@@ -345,8 +312,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Maven on a JDK 25 compiles in its own process, which saves a third of the time; .mvn/jvm.config has what Error Prone needs there.
-         On an older one it starts the compiler of another JDK, with the same options. -->
+    <!-- Maven itself runs on JDK 17 or newer. Below 25, the newest JDK on the machine compiles and runs the tests. -->
     <profile>
       <id>older-jdk</id>
       <activation><jdk>(,25)</jdk></activation>
@@ -354,53 +320,125 @@
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-toolchains-plugin</artifactId>
+            <version>3.2.0</version>
+            <executions>
+              <execution>
+                <goals><goal>select-jdk-toolchain</goal></goals>
+                <configuration><version>[25,)</version></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- The build of ./verify: formatter, compiler warnings, Error Prone, NullAway and dependency rules. Its own build
+         directory keeps it from reusing unchecked classes, and from invalidating the build of ./headgate.
+         Error Prone and the formatter run inside Maven's JVM; .mvn/jvm.config opens the compiler to them. -->
+    <profile>
+      <id>checks</id>
+      <properties>
+        <maven.compiler.proc>full</maven.compiler.proc>
+      </properties>
+      <build>
+        <directory>${project.basedir}/target/checked</directory>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>3.6.2</version>
+            <executions>
+              <execution>
+                <goals><goal>enforce</goal></goals>
+                <configuration>
+                  <rules>
+                    <requireMavenVersion><version>[3.9,)</version></requireMavenVersion>
+                    <requireJavaVersion><version>[25,)</version></requireJavaVersion>
+                    <dependencyConvergence/>
+                    <banDuplicatePomDependencyVersions/>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>process-sources</phase>
+                <goals><goal>check</goal></goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <fork>true</fork>
-              <compilerArgs combine.children="append">
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+              <showWarnings>true</showWarnings>
+              <!-- javac honours -XDprocloader only when it is called through its command line interface. -->
+              <forceLegacyJavacApi>true</forceLegacyJavacApi>
+              <!-- StringConcatToTextBlock is off: what is on a wire has its own line ends.
+                   FutureReturnValueIgnored is off: a failed write or close of a Netty channel shows as the channel's end, which is handled. -->
+              <compilerArgs>
+                <arg>-Werror</arg>
+                <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-requires-transitive-automatic</arg>
+                <arg>-XDprocloader=io.headgate.tools.ReusedPluginLoader</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:FutureReturnValueIgnored:OFF -Xep:StringConcatToTextBlock:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
               </compilerArgs>
+              <annotationProcessorPaths>
+                <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
+                <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+              </annotationProcessorPaths>
             </configuration>
           </plugin>
         </plugins>
       </build>
     </profile>
-    <!-- palantir-java-format parses with the compiler of the JDK that runs Maven, so the format is checked where
-         that JDK knows the language we write. ./verify always runs Maven on such a JDK. -->
+    <!-- Without JAZZER_FUZZ a fuzz test only replays its inputs. Jazzer would still instrument every class in the JVM,
+         which takes seconds and slows down the module's other tests. -->
     <profile>
-      <id>format</id>
-      <activation><jdk>[25,)</jdk></activation>
+      <id>replay-fuzz-tests</id>
+      <activation><property><name>!env.JAZZER_FUZZ</name></property></activation>
       <build>
         <plugins>
           <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.10.4</version>
-            <configuration>
-              <java>
-                <palantirJavaFormat>
-                  <version>${palantir-java-format.version}</version>
-                  <style>PALANTIR</style>
-                  <formatJavadoc>false</formatJavadoc>
-                </palantirJavaFormat>
-                <removeUnusedImports/>
-                <trimTrailingWhitespace/>
-                <endWithNewline/>
-              </java>
-            </configuration>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration><systemPropertyVariables><jazzer.hooks>false</jazzer.hooks></systemPropertyVariables></configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Records which code the tests run. The exhaustive level of ./verify turns that into one report. -->
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <configuration><includes><include>io.headgate.*</include></includes></configuration>
+            <executions><execution><goals><goal>prepare-agent</goal></goals></execution></executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
             <executions>
               <execution>
-                <phase>process-sources</phase>
-                <goals><goal>check</goal></goals>
+                <id>jacoco-cli</id>
+                <inherited>false</inherited>
+                <phase>initialize</phase>
+                <goals><goal>copy</goal></goals>
+                <configuration>
+                  <artifact>org.jacoco:org.jacoco.cli:${jacoco.version}:jar:nodeps</artifact>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                  <stripVersion>true</stripVersion>
+                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -13,9 +13,7 @@
   <name>Headgate: command line, admin, wiring</name>
 
   <properties>
-    <tests.at-a-time>2</tests.at-a-time>
-    <!-- ThreadOrderTest looks for its thread. -->
-    <tests.compiler>4</tests.compiler>
+    <tests.at-a-time>3</tests.at-a-time>
   </properties>
 
   <dependencies>
@@ -51,7 +49,7 @@
     <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-ports</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><scope>test</scope></dependency>
     <!-- Here only so that ArchitectureTest sees all there is. -->
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-history</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-simulation</artifactId><scope>test</scope></dependency>

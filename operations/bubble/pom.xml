@@ -18,6 +18,7 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-http</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-greeting</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <profiles>

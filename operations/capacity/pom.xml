@@ -25,6 +25,6 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-usage</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-view</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-ports</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -17,6 +17,6 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-scale</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-ports</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -18,6 +18,7 @@
 
   <dependencies>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-history</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-disk</artifactId></dependency>
   </dependencies>

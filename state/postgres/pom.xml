@@ -16,6 +16,7 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-sql</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-identity</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -15,6 +15,7 @@
   <dependencies>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-balance</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>

@@ -3,7 +3,6 @@ package io.headgate.bench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 
@@ -90,15 +89,5 @@ final class Kernel {
                 .orElse(System.getProperty("os.arch"));
         return model + ", " + cores + " cores, " + System.getProperty("os.name") + " "
                 + System.getProperty("os.version");
-    }
-
-    /** Whether {@code program} is a file that can be run in one of PATH's folders; a whole path need only exist. */
-    static boolean hasProgram(String program) {
-        if (program.startsWith("/")) {
-            return Files.exists(Path.of(program));
-        }
-        var path = System.getenv().getOrDefault("PATH", "");
-        return Arrays.stream(path.split(":", -1))
-                .anyMatch(folder -> Files.isExecutable(Path.of(folder.isEmpty() ? "." : folder, program)));
     }
 }

@@ -1,11 +1,13 @@
 package io.headgate.bench;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
 
 /** nginx forwarding TCP and UDP, one worker. */
 record NginxStream() implements Subject {
-    /** Debian has it in a package of its own. */
-    static final String MODULE = "/usr/lib/nginx/modules/ngx_stream_module.so";
+    private static final Pattern PREFIX = Pattern.compile("--prefix=(\\S+)");
+    private static final Pattern MODULES_PATH = Pattern.compile("--modules-path=(\\S+)");
 
     @Override
     public String name() {
@@ -33,9 +35,8 @@ record NginxStream() implements Subject {
     }
 
     @Override
-    public Launch configure(Site site) throws IOException {
-        return Nginx.foreground(
-                site.folder(), 2 * site.connections() + 1024, "load_module " + MODULE + ";", """
+    public Launch configure(Site site) throws IOException, InterruptedException {
+        return Nginx.foreground(site.folder(), 2 * site.connections() + 1024, loadStreamModule(), """
                 stream {
                   proxy_timeout 10m;
                   upstream back { %2$s }
@@ -50,5 +51,24 @@ record NginxStream() implements Subject {
                 }
                 """.formatted(
                         site.httpPort(), Loopback.list(site.connections(), site.backendPort(), "server %s;", " ")));
+    }
+
+    /** Returns the directive that loads the stream module; empty if this nginx has it built in. */
+    private static String loadStreamModule() throws IOException, InterruptedException {
+        String build = Command.output("nginx", "-V");
+        if (!build.contains("--with-stream=dynamic")) {
+            return "";
+        }
+        Path modules =
+                Path.of(option(PREFIX, build, "/usr/local/nginx")).resolve(option(MODULES_PATH, build, "modules"));
+        return "load_module " + modules.resolve("ngx_stream_module.so") + ";";
+    }
+
+    private static String option(Pattern option, String build, String otherwise) {
+        return option.matcher(build)
+                .results()
+                .map(match -> match.group(1))
+                .findFirst()
+                .orElse(otherwise);
     }
 }

@@ -2,41 +2,32 @@ package io.headgate.bench;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
-/** The programs that benchmarks run, and the Debian packages that bring them. */
+/** The programs that benchmarks run. {@code bench/run} puts the cache of {@code tools/counterparts} on the PATH. */
 final class Prerequisites {
-    private static final Map<String, String> PACKAGES = packages();
-
     private Prerequisites() {}
 
     /**
-     * Installs what is missing with {@code apt-get} where we may.
+     * Installs the current versions of the programs.
      *
-     * @throws BenchFailure naming the packages, where we may not
+     * @throws BenchFailure if one cannot be installed
      */
     static void require(Set<String> programs) throws IOException, InterruptedException {
-        var missing = missing(programs);
-        if (missing.isEmpty()) {
+        if (programs.isEmpty()) {
             return;
         }
-        if (!Kernel.hasProgram("apt-get") || !System.getProperty("user.name").equals("root")) {
-            throw new BenchFailure("missing programs (expected: the Debian packages " + String.join(" ", missing)
-                    + "; root installs them by itself)");
-        }
-        Progress.say("installing " + String.join(" ", missing));
-        Command.output(List.of("apt-get", "update", "-qq"), Map.of(), /* limitSeconds= */ 300);
-        var install = new ArrayList<>(List.of("apt-get", "install", "-y", "--no-install-recommends"));
-        install.addAll(missing);
-        Command.output(install, Map.of("DEBIAN_FRONTEND", "noninteractive"), /* limitSeconds= */ 600);
-        var still = missing(programs);
-        if (!still.isEmpty()) {
-            throw new BenchFailure("still missing after apt-get install: " + still);
+        var command = new ArrayList<>(
+                List.of(Output.root().resolve("tools/counterparts").toString(), "install", "--unstable"));
+        command.addAll(programs);
+        Process install = new ProcessBuilder(command)
+                .inheritIO()
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        if (install.waitFor() != 0) {
+            throw new BenchFailure("a program that this benchmark needs is missing");
         }
     }
 
@@ -53,9 +44,8 @@ final class Prerequisites {
         for (var subject : subjects) {
             switch (subject) {
                 case Haproxy _, HaproxyTcp _ -> programs.add("haproxy");
-                case NginxStream _ -> programs.add(NginxStream.MODULE);
                 case KernelNat _ -> programs.add("nft");
-                case Nginx _, Headgate _, HeadgateTcp _, Direct _ -> {}
+                case Nginx _, NginxStream _, Headgate _, HeadgateTcp _, Direct _ -> {}
             }
         }
         return programs;
@@ -97,31 +87,5 @@ final class Prerequisites {
             }
         }
         return programs;
-    }
-
-    private static Set<String> missing(Set<String> programs) {
-        return programs.stream()
-                .filter(program -> !Kernel.hasProgram(program))
-                .map(program -> PACKAGES.getOrDefault(program, program))
-                .collect(Collectors.toCollection(LinkedHashSet::new));
-    }
-
-    private static Map<String, String> packages() {
-        var packages = new LinkedHashMap<String, String>();
-        packages.put("nginx", "nginx");
-        packages.put(NginxStream.MODULE, "libnginx-mod-stream");
-        packages.put("haproxy", "haproxy");
-        packages.put("wrk", "wrk");
-        packages.put("h2load", "nghttp2-client");
-        packages.put("openssl", "openssl");
-        packages.put("nft", "nftables");
-        packages.put("etcd", "etcd-server");
-        packages.put("etcdctl", "etcd-client");
-        packages.put("gdnsd", "gdnsd");
-        packages.put("knotd", "knot");
-        packages.put("nsd", "nsd");
-        packages.put("taskset", "util-linux");
-        packages.put("pg_ctlcluster", "postgresql");
-        return Map.copyOf(packages);
     }
 }

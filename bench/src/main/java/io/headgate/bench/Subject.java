@@ -35,7 +35,7 @@ sealed interface Subject extends Contender
     }
 
     /** Writes the configuration into the site's folder and says how to start it in the foreground. */
-    Launch configure(Site site) throws IOException;
+    Launch configure(Site site) throws IOException, InterruptedException;
 
     /** Those that forward bytes and that the command line names; see {@link Contender#select}. */
     static List<Subject> selectLayer4(Arguments arguments, Path root) {

@@ -1,8 +1,8 @@
 package io.headgate.identity;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.headgate.testkit.Counterparts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,8 +17,7 @@ record OpenSsl(Path folder) {
 
     /** Runs a command whose words have no blanks in them, and gives what it printed. */
     String run(String command) throws IOException, InterruptedException {
-        String missing = System.getenv("HEADGATE_SKIP_MISSING");
-        assumeFalse(missing != null && Arrays.asList(missing.split(" ")).contains("openssl"), "openssl is not here");
+        Counterparts.require("openssl");
         List<String> words = new ArrayList<>(List.of("openssl"));
         words.addAll(Arrays.asList(command.split(" ")));
         Path said = Files.createTempFile(folder, "said", ".txt");

@@ -5,10 +5,8 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.jar.JarFile;
@@ -28,18 +26,9 @@ final class Installation {
     Installation(Release release) throws IOException {
         this.release = release;
         Path lib = release.source("server/target/headgate/lib");
-        List<Path> quick = new ArrayList<>();
         try (DirectoryStream<Path> built = Files.newDirectoryStream(lib, "*.jar")) {
-            for (Path jar : built) {
-                String name = jar.getFileName().toString();
-                if (name.startsWith("picocli-") || name.startsWith("headgate-")) {
-                    jar = Files.copy(jar, release.scratch().resolve(name));
-                    quick.add(jar);
-                }
-                jars.put(name, jar);
-            }
+            built.forEach(jar -> jars.put(jar.getFileName().toString(), jar));
         }
-        QuickClassFiles.rewrite(quick);
     }
 
     /** The class path, by the names that its jars have in packages. */
@@ -93,7 +82,6 @@ final class Installation {
         Tree home = new Tree()
                 .file("bin/headgate", release.source("release/launcher"))
                 .file("lib/find-java", release.source("release/find-java"))
-                .file("lib/aot-cache", release.source("release/aot-cache"))
                 .file("lib/java-options", options);
         Path jar = Files.createTempFile(release.scratch(), "headgate", ".jar");
         OneJar.write(jar, classPath, release.version());

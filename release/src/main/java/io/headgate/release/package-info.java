@@ -4,8 +4,8 @@
  * needs no other.
  *
  * <p>Whatever is written depends on the jars, the JDK and the sources alone, not on when, where or by whom: see {@link
- * io.headgate.release.Tree}. The AOT caches are the exception. Java writes other bytes each time, so packages make
- * theirs when they are installed, and the image has its cache in a layer of its own.
+ * io.headgate.release.Tree}. The AOT cache is the exception. Java writes different bytes each time, so packages create
+ * it when they are installed, and the image keeps it in a layer of its own.
  */
 @NullMarked
 package io.headgate.release;

@@ -2,16 +2,19 @@ package io.headgate.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.ports.FreePorts;
 import io.headgate.release.OtherMachine.Running;
+import io.headgate.testkit.Counterparts;
+import io.headgate.testkit.FreePorts;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("system-package")
 final class ArchiveTest {
     @TempDir
     private Path folder = Path.of("");
@@ -40,7 +43,7 @@ final class ArchiveTest {
 
     @Test
     void archivesServeWithAndWithoutAJavaOfTheirOwn() throws Exception {
-        Shell.needs("curl");
+        Counterparts.require("curl");
         MadePackages made = MadePackages.get();
         try (var machine = OtherMachine.start(folder)) {
             String complete = unpack(machine, made.find("*-linux-*.tar.gz"));
@@ -87,6 +90,7 @@ final class ArchiveTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aSecondRunElsewhereWritesTheSameBytes() throws Exception {
         MadePackages made = MadePackages.get();
         Path again = folder.resolve("again");

@@ -3,20 +3,23 @@ package io.headgate.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.release.OtherMachine.Running;
+import io.headgate.testkit.Counterparts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("system-package")
 final class DebianPackageTest {
     private static final String UNIT = "/usr/lib/systemd/system/headgate.service";
 
     /**
      * Stand-ins for what a test's machine lacks: systemd, which only writes down what it is asked for, and the time for
-     * an AOT cache.
+     * the AOT cache.
      */
     private static final String PREPARE = """
             set -e
@@ -84,7 +87,7 @@ final class DebianPackageTest {
 
     @Test
     void itIsInstalledServesOnPort80IsUpgradedUnderAClientAndRemoved() throws Exception {
-        Shell.needs("curl", "systemd-analyze");
+        Counterparts.require("curl", "systemd-analyze");
         MadePackages made = MadePackages.get();
         try (var machine = OtherMachine.start(folder)) {
             machine.run(PREPARE).ok();

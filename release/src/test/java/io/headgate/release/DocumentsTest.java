@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.server.Main;
+import io.headgate.testkit.Counterparts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -18,7 +19,7 @@ final class DocumentsTest {
 
     @Test
     void everyCommandHasAManualPageThatTheFormatterTakesWithoutAWarning() throws Exception {
-        Shell.needs("groff");
+        Counterparts.require("groff");
         var headgate = Main.commandLine();
         ManualPages.of(headgate, "1.0", Instant.EPOCH).writeTo(folder, Instant.EPOCH);
         for (var command : headgate.getSubcommands().values()) {

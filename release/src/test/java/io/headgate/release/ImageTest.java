@@ -3,15 +3,18 @@ package io.headgate.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.release.OtherMachine.Running;
+import io.headgate.testkit.Counterparts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+@Tag("exhaustive")
 final class ImageTest {
     @TempDir
     private Path folder = Path.of("");
@@ -24,7 +27,7 @@ final class ImageTest {
 
     @Test
     void itsLayersAreWhatAContainerServesWith() throws Exception {
-        Shell.needs("skopeo", "curl");
+        Counterparts.require("skopeo", "curl");
         Path image = MadePackages.get().image();
         Path copy = folder.resolve("copy");
         // Checks every digest. Names no registry, and asks none.
@@ -57,6 +60,8 @@ final class ImageTest {
                     .lines()
                     .takeWhile(line -> !line.contains("ready:"))
                     .filter(line -> line.contains("io.headgate.") && line.contains(" source: "))
+                    // The JVM caches neither the classes of type switches nor those that extend picocli's old ones.
+                    .filter(line -> !line.matches(".*([$][$]TypeSwitch|server[.].*[$][$]Lambda|UsageError).*"))
                     .toList();
             assertThat(ours)
                     .as("a start takes all that it needs from the AOT cache")

@@ -12,8 +12,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("system-package")
 final class LinkedRuntimeTest {
     /** Named by classes that nobody loads here. */
     private static final Set<String> NOT_NEEDED = Set.of(
@@ -24,7 +26,7 @@ final class LinkedRuntimeTest {
     @Test
     void whateverTheClassPathNamesOfTheJdkIsLinked() throws IOException {
         List<String> command = new ArrayList<>(List.of("--multi-release", "25", "--ignore-missing-deps", "-summary"));
-        try (var jars = Files.newDirectoryStream(MadePackages.ROOT.resolve("server/target/headgate/lib"), "*.jar")) {
+        try (var jars = Files.newDirectoryStream(MadePackages.LIB, "*.jar")) {
             jars.forEach(jar -> command.add(jar.toString()));
         }
         var said = new StringWriter();

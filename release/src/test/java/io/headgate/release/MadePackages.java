@@ -2,6 +2,7 @@ package io.headgate.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.testkit.Counterparts;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -22,6 +23,15 @@ final class MadePackages {
     /** The checkout that the tests are run in. */
     static final Path ROOT = root();
 
+    /** This module's build directory, which differs between {@code ./verify} and plain Maven. */
+    static final Path BUILD =
+            Path.of(System.getProperty("headgate.buildDirectory", "target")).toAbsolutePath();
+
+    /** The program's jars from the same build. */
+    static final Path LIB = ROOT.resolve("server")
+            .resolve(ROOT.resolve("release").relativize(BUILD))
+            .resolve("headgate/lib");
+
     final Path clone;
     final Path dist;
 
@@ -39,29 +49,35 @@ final class MadePackages {
     static synchronized MadePackages get() throws IOException, InterruptedException {
         MadePackages made = all;
         if (made == null) {
-            Shell.needs("git", "ldd");
+            Counterparts.require("git", "ldd");
             // Of the run before, too: one is left for whoever wants to look.
-            Path clone = ROOT.resolve("release/target/clone");
+            Path clone = BUILD.resolve("clone");
             Shell.run("rm", "-rf", clone.toString()).ok();
             made = new MadePackages(clone);
-            made.cloneCheckout();
+            cloneCheckout(clone);
+            made.linkBuild();
             made.headgate(Map.of(), "package", "archive", "portable", "deb").ok();
             all = made;
         }
         return made;
     }
 
-    private void cloneCheckout() throws IOException, InterruptedException {
+    /** Clones this checkout, with its uncommitted changes and untracked files. */
+    static void cloneCheckout(Path clone) throws IOException, InterruptedException {
         Shell.run("git", "clone", "--quiet", "file://" + ROOT, clone.toString()).ok();
-        String bringChanges = "git -C \"$1\" diff --binary HEAD | git -C \"$2\" apply --allow-empty";
-        Shell.run("sh", "-c", bringChanges, "sh", ROOT.toString(), clone.toString())
+        String copyChanges = """
+                set -e -o pipefail
+                git -C "$1" diff --binary HEAD | git -C "$2" apply --allow-empty
+                git -C "$1" ls-files -z --others --exclude-standard | tar -c -C "$1" --null -T - -f - | tar -x -C "$2" -f -
+                """;
+        Shell.run("bash", "-c", copyChanges, "bash", ROOT.toString(), clone.toString())
                 .ok();
-        Path built = ROOT.resolve("server/target/headgate/lib");
-        assertThat(built)
-                .as("what `./mvnw package` and `./headgate` leave behind")
-                .isDirectory();
+    }
+
+    private void linkBuild() throws IOException {
+        assertThat(LIB).as("the output of `./mvnw package`").isDirectory();
         Path there = Files.createDirectories(clone.resolve("server/target/headgate"));
-        Files.createSymbolicLink(there.resolve("lib"), built);
+        Files.createSymbolicLink(there.resolve("lib"), LIB);
         // Neither built again nor trained: both would take a minute, and CI has just done the one.
         Files.writeString(there.resolve("built"), "");
         Files.writeString(

@@ -2,6 +2,7 @@ package io.headgate.release;
 
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.headgate.testkit.Counterparts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -64,7 +65,7 @@ final class OtherMachine implements AutoCloseable {
 
     /** @param folder of this machine, empty, and not below a folder that is hidden */
     static OtherMachine start(Path folder) throws IOException, InterruptedException {
-        Shell.needs("ip");
+        Counterparts.require("ip");
         List<String> command = new ArrayList<>(List.of("unshare", "--mount", "--net"));
         command.addAll(List.of("sh", "-c", SET_UP, "sh", folder.toString()));
         command.addAll(List.of(MadePackages.ROOT.toString(), "/usr/lib/jvm", System.getProperty("java.home")));

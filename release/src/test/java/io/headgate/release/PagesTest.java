@@ -3,6 +3,7 @@ package io.headgate.release;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.headgate.testkit.Counterparts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,9 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The program gives what the pages show. {@code docs/try} without arguments types the slower pages, too. */
+@Tag("system-package")
 final class PagesTest {
     private static final String JAVA_HOME = System.getProperty("java.home");
 
@@ -41,7 +44,7 @@ final class PagesTest {
     /** Two pages that take seconds. */
     @Test
     void commandsGiveWhatThePagesShow() throws Exception {
-        Shell.needs("ip", "openssl", "dig", "curl");
+        Counterparts.require("ip", "openssl", "dig", "curl");
         assumeTrue(Shell.run("unshare", "--mount", "--net", "true").exitCode() == 0, "no machine of its own");
         Path clone = MadePackages.get().clone;
         List<String> pages = List.of("docs/configuration.md", "docs/dns.md");

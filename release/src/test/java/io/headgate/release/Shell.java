@@ -1,7 +1,5 @@
 package io.headgate.release;
 
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -22,15 +20,6 @@ final class Shell {
     }
 
     private Shell() {}
-
-    /** A test that needs these is skipped where {@code ./verify} could not install them. */
-    static void needs(String... programs) {
-        List<String> missing =
-                List.of(String.valueOf(System.getenv("HEADGATE_SKIP_MISSING")).split(" "));
-        for (String program : programs) {
-            assumeFalse(missing.contains(program), program + " is not here");
-        }
-    }
 
     static Said run(Path folder, Map<String, String> environment, List<String> command)
             throws IOException, InterruptedException {

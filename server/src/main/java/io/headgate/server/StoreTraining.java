@@ -32,8 +32,8 @@ import picocli.CommandLine;
 
 /**
  * The store's part of the training run: three members in this process, one of them started by {@code headgate store
- * serve}, under the load of {@code headgate store bench}. It is short: a cache keeps the classes that were needed, and
- * not how often, see {@code release/aot-cache}.
+ * serve}, under the load of {@code headgate store bench}. It is short, because the cache records which classes were
+ * loaded and no method profiles.
  */
 final class StoreTraining {
     private static final int REQUESTS = 1_000;

@@ -22,45 +22,25 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Parameters;
 
 /**
- * {@code headgate train}: the training run of an AOT cache. Does what a start does, {@code headgate run} itself in this
- * process: reads a file that uses much of the language, serves requests, reloads, drains; then a store, see
- * {@link StoreTraining}, and a node that follows one, see {@link NodeTraining}. The cache of a front door has only the
- * first of the three, that of a store only the second. What it loads and links is what later starts find ready.
+ * {@code headgate train}: the training run of the AOT cache. Runs {@code headgate run} in this process on a file that
+ * uses most keys, serves requests, reloads and drains. Then runs a store ({@link StoreTraining}) and a node that uses
+ * one ({@link NodeTraining}). The cache holds the classes that this loads and links.
  */
-@Command(name = "train", description = "Run through the lives of a front door and of a store, and end.", hidden = true)
+@Command(name = "train", description = "Run a proxy and a store briefly, to train the AOT cache.", hidden = true)
 final class TrainCommand implements Callable<Integer> {
-    /** What a cache is for, as {@code release/aot-cache} chooses them. */
-    private enum Cache {
-        ALL,
-        FRONT,
-        STORE
-    }
-
     private static final int REQUESTS = 300;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final int POLL_MILLIS = 10;
-
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "CACHE",
-            description = "Which cache this is for: ${COMPLETION-CANDIDATES}.")
-    private Cache cache = Cache.ALL;
 
     @Override
     public Integer call() throws Exception {
         try (var scratch = ScratchFolder.create("headgate-train-")) {
             Path folder = scratch.path();
-            int exitCode = cache == Cache.STORE ? ExitCode.OK : trainFront(folder);
-            if (cache != Cache.FRONT) {
-                StoreTraining.run(folder);
-            }
-            if (cache == Cache.ALL) {
-                NodeTraining.run(folder);
-            }
+            int exitCode = trainFront(folder);
+            StoreTraining.run(folder);
+            NodeTraining.run(folder);
             return exitCode;
         }
     }
@@ -90,11 +70,9 @@ final class TrainCommand implements Callable<Integer> {
                 }
             }
             ask(new Socket(InetAddress.getLoopbackAddress(), clear), "/again");
-            if (cache == Cache.ALL) {
-                ask(trusting(certificate).getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), tls), "/");
-                ask(new Socket(InetAddress.getLoopbackAddress(), admin), "/status");
-                ask(new Socket(InetAddress.getLoopbackAddress(), admin), "/metrics");
-            }
+            ask(trusting(certificate).getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), tls), "/");
+            ask(new Socket(InetAddress.getLoopbackAddress(), admin), "/status");
+            ask(new Socket(InetAddress.getLoopbackAddress(), admin), "/metrics");
             // Many begin with as little as this: what only they come by is not to be missing.
             Files.writeString(file, """
                     drain: 1s

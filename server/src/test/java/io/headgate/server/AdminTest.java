@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.FreePorts;
 import io.headgate.view.Cells;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,8 +1,8 @@
 package io.headgate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.headgate.testkit.Counterparts;
 import io.headgate.view.Metric;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +17,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -24,6 +25,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** The alerts and the dashboard of docs/examples, as the real Prometheus takes them. */
+@Tag("system-node")
 class AlertsTest {
     private static final Path RULES = Path.of("../docs/examples/prometheus.rules.yaml");
     private static final Path DASHBOARD = Path.of("../docs/examples/grafana.json");
@@ -34,8 +36,7 @@ class AlertsTest {
     Path folder;
 
     private static String promtool(String... arguments) throws IOException, InterruptedException {
-        String missing = System.getenv("HEADGATE_SKIP_MISSING");
-        assumeFalse(missing != null && List.of(missing.split(" ")).contains("promtool"), "promtool is not here");
+        Counterparts.require("promtool");
         List<String> command = new ArrayList<>(List.of("promtool"));
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

@@ -11,7 +11,6 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +22,7 @@ class ArchitectureTest {
     private static final String PROPERTY = "io.headgate.property";
     private static final String HISTORY = "io.headgate.history";
     private static final String COORDINATION = "io.headgate.coordination";
-    private static final String PORTS = "io.headgate.ports";
+    private static final String TESTKIT = "io.headgate.testkit";
     private static final String DISK = "io.headgate.disk";
     private static final String SIMULATION = "io.headgate.simulation";
     private static final String IDENTITY = "io.headgate.identity";
@@ -76,8 +75,7 @@ class ArchitectureTest {
 
     /** From jars or folders: how Maven was called decides. */
     private static final JavaClasses PRODUCT = new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .withImportOption(location -> !location.contains("-tests.jar"))
+            .withImportOption(location -> !location.contains("-tests.jar") && !location.contains("/test-classes/"))
             .importPackages("io.headgate");
 
     /** A rule about nothing holds. The least is a little below what was there when this was written. */
@@ -87,7 +85,7 @@ class ArchitectureTest {
                         entry(PROPERTY, 150),
                         entry(HISTORY, 90),
                         entry(COORDINATION, 20),
-                        entry(PORTS, 1),
+                        entry(TESTKIT, 1),
                         entry(DISK, 4),
                         entry(SIMULATION, 80),
                         entry(IDENTITY, 6),
@@ -138,7 +136,7 @@ class ArchitectureTest {
                         PROPERTY,
                         HISTORY,
                         COORDINATION,
-                        PORTS,
+                        TESTKIT,
                         DISK,
                         SIMULATION,
                         IDENTITY,
@@ -189,7 +187,7 @@ class ArchitectureTest {
         onlyDepends(PROPERTY, "javax.tools..", "org.junit..", "org.opentest4j..");
         onlyDepends(HISTORY);
         onlyDepends(COORDINATION);
-        onlyDepends(PORTS);
+        onlyDepends(TESTKIT, "org.junit..");
         onlyDepends(DISK);
         onlyDepends(SIMULATION, PROPERTY, HISTORY, DISK);
     }
@@ -250,10 +248,10 @@ class ArchitectureTest {
     void noProductionCodeStandsOnTheProofKit() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(PROPERTY, HISTORY, PORTS, SIMULATION)
+                .resideOutsideOfPackages(PROPERTY, HISTORY, TESTKIT, SIMULATION)
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(PROPERTY, HISTORY, PORTS, SIMULATION)
+                .resideInAnyPackage(PROPERTY, HISTORY, TESTKIT, SIMULATION)
                 .check(PRODUCT);
     }
 

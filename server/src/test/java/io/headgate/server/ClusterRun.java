@@ -1,6 +1,6 @@
 package io.headgate.server;
 
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;

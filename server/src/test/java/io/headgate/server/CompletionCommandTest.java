@@ -1,26 +1,27 @@
 package io.headgate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.headgate.testkit.Counterparts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real shells complete what the command prints for them. */
+@Tag("system-node")
 class CompletionCommandTest {
     @TempDir
     Path folder;
 
     /** What a shell prints that is given the script for it as its first argument. */
     private String ask(String shell, String... command) throws IOException, InterruptedException {
-        String missing = System.getenv("HEADGATE_SKIP_MISSING");
-        assumeFalse(missing != null && List.of(missing.split(" ")).contains(shell), shell + " is not here");
+        Counterparts.require(shell);
         Path script = Files.writeString(
                 folder.resolve(shell),
                 RunningStore.headgate("completion", shell).out());

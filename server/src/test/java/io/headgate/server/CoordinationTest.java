@@ -26,12 +26,12 @@ import io.headgate.fleet.StoreVisit;
 import io.headgate.gossip.Gossip;
 import io.headgate.limit.Claims;
 import io.headgate.limit.Share;
-import io.headgate.ports.FreePorts;
 import io.headgate.store.Bytes;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.MemberStore;
 import io.headgate.store.Unavailable;
+import io.headgate.testkit.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,12 +41,14 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each row of the table, with every other process out of reach. */
+@Tag("system-node")
 class CoordinationTest {
     private static final Bytes KEY = Bytes.of("key");
 

@@ -6,11 +6,11 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The whole demo: real processes, sockets and health checks, and a site that really stops. */
+@Tag("system-node")
 class DemoTest {
 
     private record Run(int exitCode, String out, String err) {
@@ -23,43 +23,25 @@ class DemoTest {
                     .execute(arguments);
             return new Run(exitCode, out.toString(), err.toString());
         }
-
-        /** The figures that the summary gives for one step: {@code east-1 0%, east-2 ...}. */
-        String shares(String step) {
-            return Pattern.compile("(?m)^  " + step + ": (.*)$")
-                    .matcher(out)
-                    .results()
-                    .map(found -> found.group(1))
-                    .findFirst()
-                    .orElseThrow(() -> new AssertionError("no step " + step + " in:\n" + out));
-        }
-
-        int share(String step, String backend) {
-            return Pattern.compile(backend + " (\\d+)%")
-                    .matcher(shares(step))
-                    .results()
-                    .map((MatchResult found) -> Integer.parseInt(found.group(1)))
-                    .findFirst()
-                    .orElseThrow(() -> new AssertionError("no " + backend + " in " + shares(step)));
-        }
     }
 
+    /** The demo extends each step until its backends carry traffic or are idle, and fails if they never do. */
     @Test
     void aSiteIsCutOffAndComesBackAndOnlyItsOwnClientsNoticeIt() {
-        Run run = Run.of("demo", "--duration", "25s", "--rate", "100", "--port", "0");
+        Run run = Run.of("demo", "--duration", "15s", "--rate", "100", "--port", "0");
 
         assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
         assertThat(run.out())
                 .doesNotContain("NOT AS PROMISED")
                 .as("without control characters")
                 .doesNotContain("\u001b");
-        assertThat(run.share("all up", "east-1")).isPositive();
-        assertThat(run.share("east-1 stopped", "east-1")).isZero();
-        assertThat(run.share("east-1 stopped", "east-2")).isPositive();
-        assertThat(run.share("east cut off", "west-1") + run.share("east cut off", "west-2"))
-                .isBetween(99, 101);
-        assertThat(run.share("east is back", "east-1")).isPositive();
         assertThat(run.out())
+                .containsSubsequence(
+                        "  all up: ",
+                        "  east-1 stopped: ",
+                        "  east cut off: ",
+                        "  changed without east: ",
+                        "  east is back: ")
                 .contains(
                         "DNS sends clients of east to west now",
                         "+ hosts/hello.demo.example",

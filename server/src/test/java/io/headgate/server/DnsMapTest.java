@@ -21,11 +21,11 @@ import io.headgate.dns.SiteMap;
 import io.headgate.dns.SitePolicy;
 import io.headgate.dns.SiteStates;
 import io.headgate.dns.WhenAllDown;
-import io.headgate.ports.FreePorts;
 import io.headgate.property.Generator;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import io.headgate.proxy.Transport;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -39,9 +39,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("system-dns")
 class DnsMapTest {
     private static final List<String> SITES = List.of("east", "north", "west");
 

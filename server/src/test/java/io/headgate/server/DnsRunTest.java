@@ -2,10 +2,10 @@ package io.headgate.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.sun.net.httpserver.HttpServer;
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.Counterparts;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,10 +17,12 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node in a process of its own, asked by dig and curl. Its two sites are two addresses of this machine. */
+@Tag("system-dns")
 class DnsRunTest {
     private static final String EAST = "127.0.1.1";
     private static final String WEST = "127.0.2.1";
@@ -56,10 +58,7 @@ class DnsRunTest {
 
     @BeforeEach
     void start() throws Exception {
-        String missing = System.getenv("HEADGATE_SKIP_MISSING");
-        for (String program : List.of("dig", "curl")) {
-            assumeFalse(missing != null && List.of(missing.split(" ")).contains(program), program + " is not here");
-        }
+        Counterparts.require("dig", "curl");
         web = FreePorts.next();
         dns = FreePorts.next();
         east = backend("east", 0);

@@ -8,12 +8,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A rehearsal by somebody whom the kernel lets make no namespaces. */
+@Tag("system-drill")
 class DoorRehearsalTest {
     /** Root of a namespace that may have no others in it, and without the rights of root. */
     private static final List<String> WITHOUT_RIGHTS = List.of(

@@ -1,8 +1,7 @@
 package io.headgate.server;
 
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
-
 import io.headgate.server.RunningStore.Run;
+import io.headgate.testkit.Counterparts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,15 +14,9 @@ import java.util.concurrent.TimeUnit;
  * @param folder where its outputs go, so that it never waits for a reader
  */
 record Etcdctl(Path folder) {
-    /** Skips the test if {@code verify} could not install it. */
-    static void require() {
-        String missing = System.getenv("HEADGATE_SKIP_MISSING");
-        assumeFalse(missing != null && List.of(missing.split(" ")).contains("etcdctl"), "etcdctl is not here");
-    }
-
     /** Starts it; it may go on until it is destroyed. */
     Process start(Path out, Path err, String... arguments) throws Exception {
-        require();
+        Counterparts.require("etcdctl");
         List<String> command = new ArrayList<>(List.of("etcdctl"));
         command.addAll(List.of(arguments));
         var builder = new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile());

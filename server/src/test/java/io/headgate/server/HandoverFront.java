@@ -1,7 +1,7 @@
 package io.headgate.server;
 
 import com.sun.net.httpserver.HttpServer;
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

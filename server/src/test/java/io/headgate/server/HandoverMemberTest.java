@@ -3,8 +3,8 @@ package io.headgate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.headgate.ports.FreePorts;
 import io.headgate.server.RunningStore.Run;
+import io.headgate.testkit.FreePorts;
 import io.headgate.view.EventLog;
 import java.io.IOException;
 import java.net.URI;
@@ -21,10 +21,12 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that keeps the store, its configuration in it, is taken over with all that it has. */
+@Tag("system-store")
 class HandoverMemberTest {
     @TempDir
     Path folder;

@@ -13,10 +13,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Processes take over from one another while clients ask. */
+@Tag("system-node")
 class HandoverTest {
     @AutoClose
     private final HttpClient client = HttpClient.newHttpClient();

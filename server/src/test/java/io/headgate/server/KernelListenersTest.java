@@ -2,17 +2,17 @@ package io.headgate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.headgate.testkit.Counterparts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code headgate run} with a listener that the kernel forwards, in a network namespace of its own, where it is its own
  * endpoint. Needs root: who may not make a namespace skips the test.
  */
+@Tag("system-kernel")
 final class KernelListenersTest {
     private static final String FRONT = """
         admin: { bind: "127.0.0.1:9901" }
@@ -42,11 +43,7 @@ final class KernelListenersTest {
 
     @BeforeEach
     void prepare() throws IOException {
-        String missing = System.getenv("HEADGATE_SKIP_MISSING");
-        assumeFalse(
-                missing != null
-                        && Stream.of("ip", "nft", "curl", "dig").anyMatch(List.of(missing.split(" "))::contains),
-                "ip, nft, curl or dig is not here");
+        Counterparts.require("ip", "nft", "curl", "dig");
         try {
             StorePrograms.run("ip", "netns", "add", namespace);
         } catch (IOException refused) {

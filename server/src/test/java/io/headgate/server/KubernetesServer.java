@@ -2,7 +2,7 @@ package io.headgate.server;
 
 import io.headgate.identity.CertifiedKey;
 import io.headgate.identity.Issuer;
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.FreePorts;
 import io.headgate.usage.Login;
 import io.headgate.usage.RemoteApi;
 import io.headgate.usage.RemoteApi.Request;

@@ -13,6 +13,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What others build on, and what that needs: {@code ./mvnw -Plibraries} installs it with its Javadoc. {@code
  * docs/examples/library/try} does so, and builds a project with it.
  */
+@Tag("system-node")
 class LibrariesTest {
     private static final List<String> MODULES = List.of(
             "proof/property",

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Two nodes that serve and keep the store, and a witness that only keeps it; each knows the others by their
  * certificates.
  */
+@Tag("system-fleet")
 class NodeRolesTest {
     private static final List<String> NAMES = List.of("east-1", "west-1", "witness");
     private static final int WITNESS = 2;

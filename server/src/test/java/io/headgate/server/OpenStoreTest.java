@@ -2,7 +2,6 @@ package io.headgate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.grpc.Server;
 import io.grpc.ServerCallHandler;
@@ -13,15 +12,18 @@ import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.AlarmResponse;
 import io.headgate.etcd.EtcdProto.StatusResponse;
 import io.headgate.server.RunningStore.Run;
+import io.headgate.testkit.Counterparts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A store that other machines reach and that asks nobody for a certificate, in a network that no other machine is in.
  */
+@Tag("system-store")
 class OpenStoreTest {
     private final String namespace = "hgo" + ProcessHandle.current().pid() + "-store";
 
@@ -29,8 +31,7 @@ class OpenStoreTest {
     Path folder;
 
     private void makeNamespace() throws IOException {
-        String missing = System.getenv("HEADGATE_SKIP_MISSING");
-        assumeFalse(missing != null && List.of(missing.split(" ", -1)).contains("ip"), "ip is not here");
+        Counterparts.require("ip");
         try {
             StorePrograms.run("ip", "netns", "add", namespace);
         } catch (IOException refused) {

@@ -16,10 +16,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What somebody edits in a node's own file while it runs. Each token is the name of its owner. */
+@Tag("system-fleet")
 class OwnFileTest {
     @TempDir
     Path folder;

@@ -2,10 +2,10 @@ package io.headgate.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.headgate.testkit.Counterparts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,10 +24,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The clients that users have, in front of a whole front door made from a file. */
+@Tag("system-proxy")
 class RealClientsTest {
     private static final int UPLOAD_BYTES = 5_000_000;
     private static final long PATIENCE_SECONDS = 60;
@@ -237,8 +239,7 @@ class RealClientsTest {
 
     /** What a program that ended well printed; skipped when {@code verify} could not install it. */
     private String run(String... command) throws Exception {
-        String missing = System.getenv("HEADGATE_SKIP_MISSING");
-        assumeFalse(missing != null && List.of(missing.split(" ")).contains(command[0]), command[0] + " is not here");
+        Counterparts.require(command[0]);
         Path output = folder.resolve("output");
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)

@@ -13,8 +13,8 @@ import io.headgate.etcd.EtcdProto.RangeRequest;
 import io.headgate.etcd.EtcdProto.RangeResponse;
 import io.headgate.etcd.KvProto.KeyValue;
 import io.headgate.fleet.SharedCopy;
-import io.headgate.ports.FreePorts;
 import io.headgate.server.RunningStore.Run;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -29,6 +29,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -41,6 +42,7 @@ import tools.jackson.databind.node.ObjectNode;
  * What every release has left on disks and in stores opens whole. {@code released/make} has written the archives, and
  * with them what the release itself said of their content.
  */
+@Tag("system-node")
 class ReleasedDataTest {
     private static final Path RELEASED = Path.of("src/test/resources/io/headgate/server/released");
     private static final JsonMapper JSON = new JsonMapper();

@@ -1,7 +1,7 @@
 package io.headgate.server;
 
-import io.headgate.ports.FreePorts;
 import io.headgate.replica.ReplicaSettings;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

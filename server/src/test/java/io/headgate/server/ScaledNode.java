@@ -1,7 +1,7 @@
 package io.headgate.server;
 
 import io.headgate.configuration.Json;
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -3,7 +3,7 @@ package io.headgate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.Json;
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -23,10 +23,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that starts and stops the processes that serve its clients. */
+@Tag("system-scale")
 class ScalingRunTest {
     private static final int CLIENTS = 60;
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.Json;
 import io.headgate.fleet.NodeSecrets;
-import io.headgate.ports.FreePorts;
 import io.headgate.server.RunningStore.Run;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -22,10 +22,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes under clients that hold cookies, while somebody has their secret changed. */
+@Tag("system-fleet")
 class SecretRotationTest {
     private static final Pattern COOKIE = Pattern.compile("(?i)set-cookie: (hg=[^;]+)");
     private static final int CLIENTS = 6;

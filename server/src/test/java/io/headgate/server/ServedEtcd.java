@@ -1,8 +1,7 @@
 package io.headgate.server;
 
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
-
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.Counterparts;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,8 +14,7 @@ import java.util.List;
 record ServedEtcd(StoreMemberProcess process, String endpoint) implements AutoCloseable {
     /** Starts one whose folder is {@code etcd} in this one; skips the test if {@code verify} could not install it. */
     static ServedEtcd in(Path folder) throws IOException {
-        String missing = System.getenv("HEADGATE_SKIP_MISSING");
-        assumeFalse(missing != null && List.of(missing.split(" ", -1)).contains("etcd"), "etcd is not here");
+        Counterparts.require("etcd");
         return start(folder);
     }
 

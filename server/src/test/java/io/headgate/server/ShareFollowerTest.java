@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that keep a limit together by a real etcd, in real time. */
+@Tag("system-limits")
 class ShareFollowerTest {
     private static final Share LIMIT = new Share(1_000, 1_000);
     private static final long CLIENT = 42;

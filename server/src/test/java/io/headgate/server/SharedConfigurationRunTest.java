@@ -2,8 +2,8 @@ package io.headgate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.ports.FreePorts;
 import io.headgate.server.RunningStore.Run;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -14,12 +14,14 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Two nodes that share a configuration by a store, as operators have them: {@code run}, {@code apply} and the others.
  */
+@Tag("system-fleet")
 class SharedConfigurationRunTest {
     private static final String FRONT = """
             sites: { east: {}, west: {} }

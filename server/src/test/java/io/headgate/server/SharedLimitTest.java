@@ -3,8 +3,9 @@ package io.headgate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.headgate.ports.FreePorts;
 import io.headgate.server.RunningStore.Run;
+import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.TestLevel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,14 +38,14 @@ import org.junit.jupiter.api.io.TempDir;
  * Five nodes that keep one limit together, by a real etcd, in front of a service that writes down when it is asked.
  * Clients move from some nodes to others, and one node is killed: that has a process of its own.
  */
+@Tag("system-limits")
 class SharedLimitTest {
     private static final int NODES = 5;
     private static final int KILLED = 2;
     private static final int RATE = 40;
     private static final int BURST = 60;
 
-    /** What may be under way from a node to the service, which sees it later than it was admitted. */
-    private static final double UNDER_WAY_SECONDS = 1;
+    private static final String SENT_HEADER = "x-sent-nanos";
 
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
 
@@ -51,8 +54,10 @@ class SharedLimitTest {
 
     private final List<AutoCloseable> running = new ArrayList<>();
 
-    /** When the service was asked. */
-    private final Queue<Long> asked = new ConcurrentLinkedQueue<>();
+    /** An admitted request. Its node admitted it between these two times, however slow the machine is. */
+    private record Served(long sentNanos, long arrivedNanos) {}
+
+    private final Queue<Served> served = new ConcurrentLinkedQueue<>();
 
     private @Nullable NodeProcess killed;
 
@@ -69,7 +74,8 @@ class SharedLimitTest {
     private int service() throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
-            asked.add(System.nanoTime());
+            long sentNanos = Long.parseLong(exchange.getRequestHeaders().getFirst(SENT_HEADER));
+            served.add(new Served(sentNanos, System.nanoTime()));
             exchange.sendResponseHeaders(204, -1);
             exchange.close();
         });
@@ -115,13 +121,13 @@ class SharedLimitTest {
         var client =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/"))
-                .timeout(Duration.ofSeconds(5))
-                .build();
+                .timeout(Duration.ofSeconds(5));
         Thread crowd = Thread.ofVirtual().start(() -> {
             while (!Thread.currentThread().isInterrupted()) {
                 if (busy.contains(node)) {
                     try {
-                        client.send(request, HttpResponse.BodyHandlers.discarding());
+                        request.setHeader(SENT_HEADER, Long.toString(System.nanoTime()));
+                        client.send(request.build(), HttpResponse.BodyHandlers.discarding());
                     } catch (IOException _) {
                         // A node that was killed.
                     } catch (InterruptedException _) {
@@ -138,11 +144,13 @@ class SharedLimitTest {
         });
     }
 
+    /** Waits for so many more requests. The timeout applies to each one, so it does not bound the rate. */
     private void awaitServed(int requests) throws Exception {
-        int before = asked.size();
-        Patience.until(
-                () -> requests + " requests more than " + before + ", of " + asked.size(),
-                () -> asked.size() >= before + requests);
+        int before = served.size();
+        for (int count = before + 1; count <= before + requests; count++) {
+            int wanted = count;
+            Patience.until("request " + wanted + " is served", () -> served.size() >= wanted);
+        }
     }
 
     @Test
@@ -170,25 +178,33 @@ class SharedLimitTest {
         }
 
         busy.addAll(Set.of(0, 1));
-        awaitServed(10 * RATE);
+        awaitServed(5 * RATE);
         busy.removeAll(Set.of(0, 1));
         busy.addAll(Set.of(2, 3, 4));
         awaitServed(5 * RATE);
         Objects.requireNonNull(killed).close();
-        awaitServed(15 * RATE);
+        awaitServed((TestLevel.isFull() ? 15 : 5) * RATE);
 
-        assertThat(mostInDebt()).isLessThanOrEqualTo(BURST + RATE * UNDER_WAY_SECONDS);
+        assertThat(largestBurst()).isLessThanOrEqualTo(BURST);
     }
 
-    /** Requests beyond what time allows at the limit's rate: the most of any window, wherever it begins. */
-    private double mostInDebt() {
-        double debt = 0;
+    /**
+     * Returns the most requests by which any window exceeds the rate. A window counts only the requests that were both
+     * sent and served within it, so delays can lower the result but never raise it.
+     */
+    private double largestBurst() {
+        List<Served> byArrival = served.stream()
+                .sorted(Comparator.comparingLong(Served::arrivedNanos))
+                .toList();
         double most = 0;
-        long lastNanos = 0;
-        for (long nanos : asked.stream().sorted().toList()) {
-            debt = Math.max(0, debt - (nanos - lastNanos) / 1e9 * RATE) + 1;
-            most = Math.max(most, debt);
-            lastNanos = nanos;
+        for (Served first : byArrival) {
+            int within = 0;
+            for (Served last : byArrival) {
+                if (last.sentNanos() - first.sentNanos() >= 0) {
+                    within++;
+                    most = Math.max(most, within - (last.arrivedNanos() - first.sentNanos()) / 1e9 * RATE);
+                }
+            }
         }
         return most;
     }

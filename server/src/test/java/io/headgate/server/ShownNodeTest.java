@@ -2,9 +2,9 @@ package io.headgate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.sun.net.httpserver.HttpServer;
+import io.headgate.testkit.Counterparts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +15,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What operators see of a node that has every kind of object, compared with stored files of JSON, metrics and text,
  * since programs read them. With {@code -Dheadgate.rewrite=true} the files are written instead of compared.
  */
+@Tag("system-node")
 final class ShownNodeTest {
     private static final Path SHOWN = Path.of("src/test/resources/io/headgate/server/shown");
     private static final Path CERTIFICATE =
@@ -136,10 +138,7 @@ final class ShownNodeTest {
     /** Needs root, since the kernel forwards, and a namespace, where every port is free; skipped without them. */
     @Test
     void jsonAndMetricsOfEveryKindOfObjectStayAsTheyAre() throws Exception {
-        String missing = System.getenv("HEADGATE_SKIP_MISSING");
-        assumeFalse(
-                missing != null && Stream.of("ip", "nft", "curl").anyMatch(List.of(missing.split(" "))::contains),
-                "ip, nft or curl is not here");
+        Counterparts.require("ip", "nft", "curl");
         try {
             StorePrograms.run("ip", "netns", "add", namespace);
         } catch (IOException refused) {

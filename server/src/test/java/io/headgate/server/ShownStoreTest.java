@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What commands show of a store and of the nodes in it, compared with stored files, since programs and people read it.
  * With {@code -Dheadgate.rewrite=true} the files are written instead of compared.
  */
+@Tag("system-store")
 class ShownStoreTest {
     private static final Instant NOON = Instant.parse("2030-01-01T12:00:00Z");
 

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One cut; {@code bench/sites} makes ten and says how long they were felt. */
+@Tag("exhaustive")
 class SiteCutsTest {
     private static StoreNamespaces namespaces() {
         try {

@@ -13,10 +13,12 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes of one store as operators have them, one of which is asked by SQL what both know. */
+@Tag("system-sql")
 class SqlFleetRunTest {
     private static final String FRONT = """
             listeners: { web: { bind: "127.0.0.1:1" } }

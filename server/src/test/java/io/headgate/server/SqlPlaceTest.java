@@ -3,12 +3,12 @@ package io.headgate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.AdminConfig.Token;
-import io.headgate.ports.FreePorts;
 import io.headgate.postgres.PostgresCatalog;
 import io.headgate.server.RunningStore.Run;
 import io.headgate.sql.SqlEngine;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
+import io.headgate.testkit.FreePorts;
 import io.headgate.view.Event;
 import io.headgate.view.EventLog;
 import java.io.IOException;

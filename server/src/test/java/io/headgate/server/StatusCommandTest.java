@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import com.sun.net.httpserver.HttpServer;
 import io.headgate.configuration.Address;
 import io.headgate.configuration.Json;
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.FreePorts;
 import io.headgate.view.Cells;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How a process ends that is told to, by SIGTERM. */
+@Tag("system-node")
 class StopTest {
     private static final int PATIENCE_MILLIS = 20_000;
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.configuration.AdminConfig;
 import io.headgate.configuration.Source;
 import io.headgate.fleet.NodeReport;
-import io.headgate.ports.FreePorts;
 import io.headgate.server.RunningStore.Run;
+import io.headgate.testkit.FreePorts;
 import io.headgate.view.EventLog;
 import io.headgate.view.Metric;
 import java.io.ByteArrayInputStream;
@@ -28,12 +28,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The commands against a member in this process. Each test has keys of its own. */
+@Tag("system-store")
 final class StoreCommandsTest {
     private static final Path DOCUMENT = Path.of("../docs/store.md");
 

@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who says once where the store is need not say it at each command. */
+@Tag("system-store")
 class StoreDefaultsTest {
     private static final Said NOTHING = new Said(null, null, null, null);
 

@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member whose disk is full. The disk is a small one in memory: who may not mount that skips the test. */
+@Tag("system-store")
 final class StoreFullDiskTest {
     /** Small files, so that the log wants another one soon; a client is told soon that nobody knows. */
     private static final ReplicaSettings SETTINGS = new ReplicaSettings(

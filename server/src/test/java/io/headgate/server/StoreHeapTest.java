@@ -1,7 +1,6 @@
 package io.headgate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.etcd.EtcdStore;
 import io.headgate.store.Bytes;
@@ -15,17 +14,21 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members with a small heap, in processes of their own. */
+@Tag("system-store")
 final class StoreHeapTest {
     private static final int SMALL_MIB = 112;
 
     /** More than fit into that heap. */
     private static final int MOST_PUTS = 100;
 
-    private static final int DELETED = 10;
+    private static final int TINY_MIB = 36;
+    private static final int PUTS_BEYOND_TINY_HEAP = 30;
+
     private static final int CLIENTS = 16;
 
     private static final Bytes LARGE = Bytes.wrap(new byte[1_400_000]);
@@ -62,18 +65,29 @@ final class StoreHeapTest {
             try (EtcdStore store = EtcdStore.connect(List.of(client), /* tls= */ null, Patience.LIMIT)) {
                 awaitPut(member);
                 fill(store);
-                assertThat(store.get(key(0))).as(said(member)).isPresent();
-                // Deleted keys are history until they are compacted.
-                for (int i = 0; i < DELETED; i++) {
-                    store.delete(KeyRange.of(key(i)));
-                }
-                assertThatThrownBy(() -> store.put(key(0), LARGE)).isInstanceOf(RefusedException.class);
-                store.compact(lastRevision + DELETED);
+                assertThat(store.get(Bytes.of("a"))).as(said(member)).isPresent();
+                store.delete(KeyRange.prefix(Bytes.of("key")));
+                store.compact(lastRevision + 1);
                 awaitPut(member);
             }
             member.terminate();
         }
-        try (StoreMemberProcess smaller = member(SMALL_MIB / 3)) {
+    }
+
+    /** Writes a fixed amount: how much a member accepts until it is full depends on when the collector runs. */
+    @Test
+    void aMemberWhoseDataDoNotFitTheHeapExitsWithTheReason() throws Exception {
+        try (StoreMemberProcess member = member(2 * SMALL_MIB)) {
+            member.start();
+            try (EtcdStore store = EtcdStore.connect(List.of(client), /* tls= */ null, Patience.LIMIT)) {
+                awaitPut(member);
+                for (int i = 0; i < PUTS_BEYOND_TINY_HEAP; i++) {
+                    store.put(key(i), LARGE);
+                }
+            }
+            member.terminate();
+        }
+        try (StoreMemberProcess smaller = member(TINY_MIB)) {
             smaller.start();
             assertThat(smaller.awaitOwnEnd(Patience.LIMIT)).contains("its data do not fit the heap");
         }

@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -37,6 +38,7 @@ import tools.jackson.databind.node.ObjectNode;
  * An etcd with leases and history moves over, and is compared key by key. How many keys it has says {@code
  * -Dheadgate.import.keys=100000}.
  */
+@Tag("system-store")
 class StoreImportTest {
     private static final int KEYS = Integer.getInteger("headgate.import.keys", 2_000);
     private static final int LEASES = 50;

@@ -1,22 +1,23 @@
 package io.headgate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.headgate.testkit.Counterparts;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Debian's clients that speak JSON to etcd, and know nothing of Headgate. */
+@Tag("system-store")
 class StoreJsonClientsTest {
     @TempDir
     private Path folder;
 
     @Test
     void patroniElectsOneLeaderAndTellsTheOtherWhenItHasGone() throws Exception {
-        require("patronictl");
+        Counterparts.require("patronictl");
         try (var store = RunningStore.in(folder)) {
             assertThat(run("leader_race.py", store.endpoint))
                     .contains("two\t127.0.0.1:1\tLeader\trunning")
@@ -26,17 +27,11 @@ class StoreJsonClientsTest {
 
     @Test
     void etcd3gwReadsWritesLocksAndWatches() throws Exception {
-        require("/usr/lib/python3/dist-packages/etcd3gw");
+        Counterparts.require("/usr/lib/python3/dist-packages/etcd3gw");
         try (var store = RunningStore.in(folder)) {
             assertThat(run("etcd3gw_tour.py", store.endpoint.replaceFirst(".*:", "")))
                     .isEqualTo("done\n");
         }
-    }
-
-    /** Skips the test if {@code verify} could not install it. */
-    private static void require(String program) {
-        String missing = System.getenv("HEADGATE_SKIP_MISSING");
-        assumeFalse(missing != null && List.of(missing.split(" ")).contains(program), program + " is not here");
     }
 
     private static String run(String script, String argument) throws Exception {

@@ -12,11 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Commands that go on, or ask back, or change what can be read of the past. Each test has keys of its own. */
+@Tag("system-store")
 final class StoreLiveCommandsTest {
     @TempDir
     private static Path folder = Path.of("");

@@ -1,6 +1,6 @@
 package io.headgate.server;
 
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.FreePorts;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.stream.Stream;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.server.RunningStore.Run;
 import io.headgate.server.ServedStore.Place;
+import io.headgate.testkit.Counterparts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,12 +14,14 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Clusters that grow, move and shrink under an operator's hands, by our commands and by etcdctl's. */
+@Tag("system-store")
 final class StoreMembersTest {
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -66,7 +69,7 @@ final class StoreMembersTest {
 
     @Test
     void etcdctlAddsALearnerPromotesItHandsOverAndRemoves() throws Exception {
-        Etcdctl.require();
+        Counterparts.require("etcdctl");
         List<Place> places = Place.free(3, "http");
         found(places.subList(0, 2));
         Place learner = places.get(2);
@@ -190,7 +193,7 @@ final class StoreMembersTest {
 
     @Test
     void aMemberMovesToAnotherAddress() throws Exception {
-        Etcdctl.require();
+        Counterparts.require("etcdctl");
         List<Place> places = Place.free(5, "http");
         found(places.subList(0, 3));
 

@@ -3,8 +3,8 @@ package io.headgate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.identity.CertifiedKey;
-import io.headgate.ports.FreePorts;
 import io.headgate.replica.ReplicaSettings;
+import io.headgate.testkit.FreePorts;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.net.URI;
@@ -17,10 +17,12 @@ import java.util.Map;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates that are replaced under a member of the store. */
+@Tag("system-store")
 class StoreRenewalTest {
     @TempDir
     private Path folder = Path.of("");

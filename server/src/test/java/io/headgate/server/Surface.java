@@ -7,7 +7,7 @@ import io.headgate.configuration.ConfigReader;
 import io.headgate.etcd.EtcdProto;
 import io.headgate.etcd.KvProto;
 import io.headgate.etcd.TransactionsProto;
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

@@ -2,7 +2,7 @@ package io.headgate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A node on a machine whose authorities change. {@code SSL_CERT_FILE} names them, and only a process of its own sees
  * it.
  */
+@Tag("system-proxy")
 class SystemAuthoritiesRunTest {
     @TempDir
     private Path folder = Path.of("");

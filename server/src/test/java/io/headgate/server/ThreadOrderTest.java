@@ -35,16 +35,33 @@ final class ThreadOrderTest {
         end.countDown();
     }
 
-    @Test
-    void theOptimizingCompilerComesAfterWhoeverServesAndNobodyElseDoes() throws IOException {
-        int before = SystemThread.named("VM Thread").getFirst().nice();
+    /** Runs in a JVM of its own, because tests run without the C2 compiler. */
+    static final class WithBothCompilers {
+        private WithBothCompilers() {}
 
-        assertThat(ThreadOrder.lowerCompilers()).isPositive();
-        assertThat(SystemThread.named("C2 CompilerThre"))
-                .isNotEmpty()
-                .allMatch(thread -> thread.nice() == ThreadOrder.NICE);
-        assertThat(SystemThread.named("C1 CompilerThre")).anyMatch(thread -> thread.nice() == before);
-        assertThat(SystemThread.named("VM Thread").getFirst().nice()).isEqualTo(before);
+        static void main() throws IOException {
+            int before = SystemThread.named("VM Thread").getFirst().nice();
+
+            assertThat(ThreadOrder.lowerCompilers()).isPositive();
+            assertThat(SystemThread.named("C2 CompilerThre"))
+                    .isNotEmpty()
+                    .allMatch(thread -> thread.nice() == ThreadOrder.NICE);
+            assertThat(SystemThread.named("C1 CompilerThre")).anyMatch(thread -> thread.nice() == before);
+            assertThat(SystemThread.named("VM Thread").getFirst().nice()).isEqualTo(before);
+            System.out.println("checked");
+        }
+    }
+
+    @Test
+    void onlyTheOptimizingCompilerGetsALowerPriority() throws IOException {
+        String output = StorePrograms.run(
+                System.getProperty("java.home") + "/bin/java",
+                "--enable-native-access=ALL-UNNAMED",
+                "-cp",
+                System.getProperty("java.class.path"),
+                WithBothCompilers.class.getName());
+
+        assertThat(output).contains("checked");
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.URI;
+import java.net.URL;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
@@ -29,10 +30,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real programs in real bubbles. */
+@Tag("system-drill")
 class BubbleTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final InetAddress OWN = InetAddress.ofLiteral("10.1.0.1");
@@ -102,7 +105,7 @@ class BubbleTest {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
-                        Path.of("target/test-classes").toAbsolutePath().toString(),
+                        testClasses(),
                         HttpsCaller.class.getName(),
                         "https://hooks.partner.example/java"),
                 python("orders", """
@@ -343,5 +346,10 @@ class BubbleTest {
         String key =
                 new Call(isUdp ? "udp" : "tcp", host, call.address().getPort()).key(isUdp ? "" : call.application());
         return Stream.generate(() -> key).limit(call.times());
+    }
+
+    private static String testClasses() {
+        URL location = BubbleTest.class.getProtectionDomain().getCodeSource().getLocation();
+        return Path.of(URI.create(location.toString())).toString();
     }
 }

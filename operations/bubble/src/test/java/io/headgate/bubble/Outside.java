@@ -3,13 +3,11 @@ package io.headgate.bubble;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.headgate.kernel.Namespaces;
+import io.headgate.testkit.Counterparts;
 import java.io.IOException;
-import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 
 /**
  * A machine on which bubbles are opened, and another that it reaches: {@code site} and {@code outside}. Neither has a
@@ -22,11 +20,7 @@ record Outside(Namespaces network) implements AutoCloseable {
 
     /** Skips the test where {@code verify} could not install them. */
     static void requirePrograms() {
-        String missing = System.getenv("HEADGATE_SKIP_MISSING");
-        Stream<String> programs = Stream.of("ip", "nft", "curl", "h2load", "/usr/bin/python3");
-        assumeFalse(
-                missing != null && programs.anyMatch(List.of(missing.split(" "))::contains),
-                "ip, nft, curl, h2load or python3 is not here");
+        Counterparts.require("ip", "nft", "curl", "h2load", "/usr/bin/python3");
     }
 
     /** What a program says until it ends. */

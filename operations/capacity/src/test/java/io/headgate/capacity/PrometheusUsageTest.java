@@ -1,10 +1,10 @@
 package io.headgate.capacity;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.headgate.configuration.ScalingConfig.Metrics;
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.Counterparts;
+import io.headgate.testkit.FreePorts;
 import io.headgate.usage.Reading;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A pool is as large as a real Prometheus says that it has to be. */
+@Tag("system-scale")
 class PrometheusUsageTest {
     @TempDir
     private Path folder = Path.of("");
@@ -63,8 +65,7 @@ class PrometheusUsageTest {
 
     @Test
     void coresThatAPrometheusKnowsAskForReplicas() throws Exception {
-        String missing = System.getenv("HEADGATE_SKIP_MISSING");
-        assumeFalse(missing != null && List.of(missing.split(" ")).contains("promtool"), "promtool is not here");
+        Counterparts.require("promtool");
         Instant now = Instant.now();
         fill(now);
         int port = FreePorts.next();

@@ -14,6 +14,7 @@ import io.headgate.configuration.Problem.Severity;
 import io.headgate.property.Hegel;
 import io.headgate.property.Settings;
 import io.headgate.property.TestCase;
+import io.headgate.testkit.TestLevel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -145,6 +146,7 @@ final class SchemaTest {
     /** Takes the full example, changes one place in a way that may or may not matter, and compares the two verdicts. */
     @Test
     void readerAndSchemaAgreeOnTheFormOfChangedFiles() {
+        int cases = TestLevel.cases(1_500);
         int[] refused = new int[1];
         Hegel.test(
                 tc -> {
@@ -153,8 +155,8 @@ final class SchemaTest {
                     tc.note(change);
                     refused[0] += assertSameVerdictOnForm(changed, change) ? 1 : 0;
                 },
-                new Settings().seed(1).testCases(1_500));
-        assertThat(refused[0]).as("refused by the schema, of 1500").isBetween(300, 1_450);
+                new Settings().seed(1).testCases(cases));
+        assertThat(refused[0]).as("rejected by the schema, of %d", cases).isBetween(cases / 5, cases * 29 / 30);
     }
 
     /** Writing a default out changes nothing. */

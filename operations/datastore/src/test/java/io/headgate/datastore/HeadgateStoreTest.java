@@ -19,10 +19,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A copy of a store that speaks etcd's API. */
+@Tag("system-drill")
 class HeadgateStoreTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -7,9 +7,11 @@ import io.headgate.datastore.Machine.Script;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a guard sees of a real server whose control file still says that it is a primary. */
+@Tag("system-drill")
 class PostgresControlTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -18,9 +18,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A copy of a real standby is written to, and nobody else notices. */
+@Tag("system-drill")
 class PostgresCopyTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -14,9 +14,11 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real servers change places, again and again. */
+@Tag("system-drill")
 class PostgresFailoverTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -1,8 +1,7 @@
 package io.headgate.datastore;
 
-import static org.junit.jupiter.api.Assumptions.abort;
-
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.Counterparts;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +13,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -91,11 +89,7 @@ public final class PostgresPair implements AutoCloseable {
     }
 
     private static PostgresPair empty() throws IOException {
-        String skipped = System.getenv("HEADGATE_SKIP_MISSING");
-        if (skipped != null && Arrays.asList(skipped.split(" ", -1)).contains(PROGRAM)) {
-            // Programs that are no tests come here, too, and have no JUnit.
-            abort("PostgreSQL is not here");
-        }
+        Counterparts.require(PROGRAM);
         // Another user than this one has to reach it, so it is in no folder of JUnit's.
         Path folder = Files.createTempDirectory("headgate-postgres");
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxrwxrwx"));

@@ -17,9 +17,11 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each finding is planted, and found. */
+@Tag("system-drill")
 class PostgresReadinessTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String RELOAD = "SELECT pg_reload_conf()";

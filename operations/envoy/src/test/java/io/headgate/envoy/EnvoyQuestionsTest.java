@@ -17,7 +17,7 @@ import io.headgate.envoy.EnvoyClient.Said;
 import io.headgate.handover.BoundSockets;
 import io.headgate.handover.HandoverLink;
 import io.headgate.handover.HandoverLink.Word;
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.FreePorts;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -3,9 +3,9 @@ package io.headgate.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.TakenAddresses;
-import io.headgate.ports.FreePorts;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.Transport;
+import io.headgate.testkit.FreePorts;
 import io.headgate.view.EventLog;
 import java.net.InetSocketAddress;
 import java.time.InstantSource;

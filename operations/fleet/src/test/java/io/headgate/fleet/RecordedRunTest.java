@@ -6,23 +6,26 @@ import io.headgate.fleet.RecordedRun.Line;
 import io.headgate.fleet.ShareFaults.Kind;
 import io.headgate.fleet.ShareFaults.Step;
 import io.headgate.limit.Share;
+import io.headgate.testkit.TestLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Nodes with processes that end and links that are cut do what the specification {@code LeasedRates} allows, by the
  * judgement of TLC, and that judgement notices when they do not.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("system-limits")
 class RecordedRunTest {
     private static final Share LIMIT = new Share(10, 20);
     private static final int NODES = 3;
@@ -51,8 +54,12 @@ class RecordedRunTest {
         return recorded;
     }
 
+    static IntStream seeds() {
+        return IntStream.rangeClosed(1, TestLevel.isFull() ? 3 : 1);
+    }
+
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @MethodSource("seeds")
     void whatNodesDoIsAllowed(int seed) throws Exception {
         RecordedRun run = run(seed);
 
@@ -123,6 +130,7 @@ class RecordedRunTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("exhaustive")
     void aRunThatWasTamperedWithIsNot(Tampering tampering) throws Exception {
         RecordedRun run = run(1);
 

@@ -6,6 +6,7 @@ import io.headgate.property.Mutant;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * admit too much.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("exhaustive")
 class ShareMutantsTest {
     private static final int RUNS = 40;
 

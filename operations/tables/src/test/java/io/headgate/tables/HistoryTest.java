@@ -11,8 +11,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -119,7 +119,7 @@ class HistoryTest {
     @Test
     void aBusyNodesSixHoursFit() {
         var history = new History();
-        var random = RandomGenerator.of("L64X128MixRandom");
+        var random = new SplittableRandom(1);
         int names = 2_000;
         List<Series> series =
                 IntStream.range(0, names).mapToObj(HistoryTest::series).toList();

@@ -19,10 +19,12 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Asks a real one. */
+@Tag("system-scale")
 final class PrometheusTest {
     private static final Instant START = Instant.parse("2026-03-02T00:00:00Z");
 

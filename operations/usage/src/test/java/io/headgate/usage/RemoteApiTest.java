@@ -12,7 +12,7 @@ import io.headgate.identity.CertifiedKey;
 import io.headgate.identity.ClientTls;
 import io.headgate.identity.PemFile;
 import io.headgate.identity.Renewed;
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.FreePorts;
 import io.headgate.usage.RemoteApi.Request;
 import io.headgate.usage.RemoteException.Outcome;
 import java.io.IOException;

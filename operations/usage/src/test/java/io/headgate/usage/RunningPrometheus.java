@@ -1,15 +1,14 @@
 package io.headgate.usage;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.Counterparts;
+import io.headgate.testkit.FreePorts;
 import io.headgate.usage.RemoteApi.Request;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 
 /**
  * A real Prometheus that scrapes nothing and knows what a test gives it. It speaks TLS and wants a password, as one
@@ -26,8 +25,7 @@ final class RunningPrometheus implements AutoCloseable {
 
     /** @param samples in the format OpenMetrics, with times in seconds */
     RunningPrometheus(Path folder, String samples) throws IOException, InterruptedException {
-        String missing = System.getenv("HEADGATE_SKIP_MISSING");
-        assumeFalse(missing != null && List.of(missing.split(" ")).contains("promtool"), "promtool is not here");
+        Counterparts.require("promtool");
         Path data = folder.resolve("data");
         said = folder.resolve("said");
         Path openMetrics = Files.writeString(folder.resolve("samples"), samples + "# EOF\n");

@@ -7,6 +7,7 @@ import io.headgate.property.Phase;
 import io.headgate.property.Settings;
 import io.headgate.simulation.Simulation;
 import io.headgate.simulation.SimulationFailure;
+import io.headgate.testkit.TestLevel;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -37,19 +38,21 @@ class GossipSimulationTest {
     @ParameterizedTest
     @MethodSource("free")
     void whatIsFreeHoldsByGossipAlone(Specification<?, ?> specification) {
-        gossip(specification, 100);
+        gossip(specification, TestLevel.cases(100));
     }
 
+    /** The search takes tens of seconds to refute the first two, so only the full level has them. */
     static Stream<Specification<?, ?>> needy() {
-        return Stream.of(
-                Consistency.SEQUENTIAL.of(Objects.register(2)),
-                Consistency.SEQUENTIAL.of(Objects.queue(1)),
-                Consistency.SEQUENTIAL.of(Objects.consensus(2)),
-                Consistency.SEQUENTIAL.of(Objects.atMost(1)),
-                Transaction.snapshotIsolation(),
-                Invariant.account(),
-                Crdt.pnCounter().exact(),
-                Rules.limit(2));
+        return Stream.<Specification<?, ?>>of(
+                        Consistency.SEQUENTIAL.of(Objects.register(2)),
+                        Consistency.SEQUENTIAL.of(Objects.queue(1)),
+                        Consistency.SEQUENTIAL.of(Objects.consensus(2)),
+                        Consistency.SEQUENTIAL.of(Objects.atMost(1)),
+                        Transaction.snapshotIsolation(),
+                        Invariant.account(),
+                        Crdt.pnCounter().exact(),
+                        Rules.limit(2))
+                .skip(TestLevel.isFull() ? 0 : 2);
     }
 
     @ParameterizedTest

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.property.Mutant;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * text, compiled anew; with it {@link Examination} has to find a mistake.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("exhaustive")
 class MutantsTest {
     enum Change {
         KNOWS_RESULTS_WITHOUT_CAUSES("Growth", "(events.known[last] & ~sets[i]) == 0", "true"),

@@ -6,6 +6,7 @@ import io.headgate.property.Hegel;
 import io.headgate.property.Phase;
 import io.headgate.property.Settings;
 import io.headgate.simulation.RegisterScenario.Flaw;
+import io.headgate.testkit.TestLevel;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -32,7 +33,7 @@ final class RegisterSimulationTest {
 
     @Test
     void theCorrectRegisterSurvivesEverythingItClaimsTo() {
-        Hegel.test(tc -> Simulation.run(tc, RegisterScenario::new), SETTINGS.testCases(300));
+        Hegel.test(tc -> Simulation.run(tc, RegisterScenario::new), SETTINGS.testCases(TestLevel.cases(300)));
     }
 
     @Test
@@ -61,7 +62,7 @@ final class RegisterSimulationTest {
         Hegel.test(
                 tc -> Simulation.run(
                         tc, () -> new RegisterScenario(Set.of(), EnumSet.of(FaultKind.DELAY, FaultKind.CRASH))),
-                SETTINGS.testCases(300));
+                SETTINGS.testCases(TestLevel.cases(300)));
     }
 
     private static Smallest smallest(Flaw flaw, Set<FaultKind> faults) {

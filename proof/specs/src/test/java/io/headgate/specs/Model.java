@@ -36,7 +36,7 @@ public record Model(String spec, String name, Path folder) {
         return isBroken() || Files.exists(trace());
     }
 
-    /** Whether the model takes too long for the tests. */
+    /** Whether the model is worth more than one worker. */
     boolean isLarge() {
         return name.startsWith("large");
     }

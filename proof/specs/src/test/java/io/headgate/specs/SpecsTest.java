@@ -2,37 +2,55 @@ package io.headgate.specs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.time.Duration;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Runs TLC on every model but the large ones. A model takes about two seconds, and as many run at once as there are
- * cores; the time limit is for those that never end.
+ * Runs TLC on the models. A small one takes about two seconds, and as many run at once as there are cores. The time
+ * limit is for a search that never ends.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class SpecsTest {
-    private static final Duration TIME_LIMIT = Duration.ofMinutes(2);
+    private static final Duration TIME_LIMIT = Duration.ofMinutes(14);
 
     private final Catalogue catalogue = Catalogue.here();
-    private final Tlc tlc = new Tlc(catalogue.specFolder(), /* workers= */ 1, TIME_LIMIT);
     private final Judge judge = new Judge(Boolean.getBoolean("specs.update"));
 
     @TestFactory
-    Stream<DynamicContainer> tlcFindsInEveryModelWhatIsWrittenDown() {
-        return catalogue.specs().stream().map(spec -> DynamicContainer.dynamicContainer(spec, tests(spec)));
+    Stream<DynamicContainer> theSmallModelOfEachSpecificationHolds() {
+        return tests(SpecsTest::isSmall);
     }
 
-    private Stream<DynamicTest> tests(String spec) {
-        return catalogue.models(spec).stream()
-                .filter(model -> !model.isLarge())
-                .map(model -> DynamicTest.dynamicTest(
-                        model.name(),
-                        () -> assertThat(judge.complaint(model, tlc.run(model, _ -> {})))
-                                .isEmpty()));
+    @TestFactory
+    @Tag("exhaustive")
+    Stream<DynamicContainer> everyOtherModelHoldsOrIsRefutedAsRecorded() {
+        return tests(model -> !isSmall(model));
+    }
+
+    private static boolean isSmall(Model model) {
+        return model.name().equals("small");
+    }
+
+    private Stream<DynamicContainer> tests(Predicate<Model> which) {
+        return catalogue.specs().stream()
+                .map(spec -> DynamicContainer.dynamicContainer(
+                        spec,
+                        catalogue.models(spec).stream()
+                                .filter(which)
+                                .map(model -> DynamicTest.dynamicTest(model.name(), () -> check(model)))));
+    }
+
+    private void check(Model model) throws IOException, InterruptedException {
+        // Traces are repeatable only with one worker. Large models have none, and two workers also enable C2.
+        var tlc = new Tlc(catalogue.specFolder(), /* workers= */ model.isLarge() ? 2 : 1, TIME_LIMIT);
+        assertThat(judge.complaint(model, tlc.run(model, _ -> {}))).isEmpty();
     }
 }

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ class TlcTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void noMoreSearchAtOnceThanThereAreCores() throws Exception {
         int cores = Runtime.getRuntime().availableProcessors();
         var model = counter("INIT Init NEXT Next INVARIANT Init");

@@ -14,8 +14,8 @@
  *       refutes it.
  * </ul>
  *
- * The tests run all but the models called {@code large…}; those are left to the command {@code proof/specs/check}. Both
- * rewrite what is kept when told so: {@code -Dspecs.update=true}, {@code check --update}.
+ * {@code ./verify} checks the model {@code small} of each specification. {@code ./verify --all} and the command {@code
+ * proof/specs/check} check every model. {@code -Dspecs.update=true} and {@code check --update} rewrite the results.
  */
 @NullMarked
 package io.headgate.specs;

@@ -4,8 +4,10 @@ import io.headgate.property.HealthCheck;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import io.headgate.simulation.Simulation;
+import org.junit.jupiter.api.Tag;
 
 /** Nodes that keep one limit together, with the store that they keep. */
+@Tag("system-limits")
 final class LimitSimulationTest {
     private static final int CASES = 15;
 

@@ -4,8 +4,10 @@ import io.headgate.property.HealthCheck;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import io.headgate.simulation.Simulation;
+import org.junit.jupiter.api.Tag;
 
 /** Nodes that scale a pool together, with the store that they keep. */
+@Tag("system-scale")
 final class ScalingSimulationTest {
     private static final int CASES = 10;
 

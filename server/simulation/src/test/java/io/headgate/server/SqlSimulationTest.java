@@ -4,8 +4,10 @@ import io.headgate.property.HealthCheck;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import io.headgate.simulation.Simulation;
+import org.junit.jupiter.api.Tag;
 
 /** Clients of SQL at nodes that keep the store, under every fault of the kit. */
+@Tag("system-sql")
 final class SqlSimulationTest {
     private static final int CASES = 3;
 

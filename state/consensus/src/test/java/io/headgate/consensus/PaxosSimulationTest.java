@@ -5,6 +5,7 @@ import io.headgate.property.Phase;
 import io.headgate.property.Settings;
 import io.headgate.simulation.Scenario;
 import io.headgate.simulation.Simulation;
+import io.headgate.testkit.TestLevel;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -55,10 +56,10 @@ final class PaxosSimulationTest {
 
     private static void run(Supplier<? extends Scenario<Wire, ClusterOperation, Integer>> scenario, int testCases) {
         Settings settings = new Settings()
-                .seed(1)
+                .seed(1 + TestLevel.seed())
                 .database("disabled")
                 .phases(Phase.GENERATE, Phase.SHRINK)
-                .testCases(testCases);
+                .testCases(TestLevel.cases(testCases));
         Hegel.test(tc -> Simulation.run(tc, scenario), settings);
     }
 }

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,8 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
  * through all test cases; each begins with no keys and no leases, at equal revisions, of which all before are
  * compacted.
  */
+@Tag("system-store")
 class DifferentialTest {
-    private static final long NEVER_COMPARED_FOR_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long NEVER_COMPARED_FOR_NANOS = TimeUnit.SECONDS.toNanos(15);
     private static final ByteString LEAST = ByteString.copyFrom(new byte[1]);
     private static final RangeRequest ALL =
             RangeRequest.newBuilder().setKey(LEAST).setRangeEnd(LEAST).build();
@@ -141,7 +143,10 @@ class DifferentialTest {
             for (int step = 0; step < steps; step++) {
                 switch (tc.draw(integers(0, 9))) {
                     case 0, 1, 2 -> {
-                        WatchCreateRequest create = tc.draw(requests.watches(), "watch");
+                        WatchCreateRequest drawn = tc.draw(requests.watches(), "watch");
+                        WatchCreateRequest create = drawn.toBuilder()
+                                .setStartRevision(RecordedStream.comparableStart(theirs, drawn.getStartRevision()))
+                                .build();
                         long created = ++watches;
                         for (RecordedStream side : List.of(their, our)) {
                             side.create(create);

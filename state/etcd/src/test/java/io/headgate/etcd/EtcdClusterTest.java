@@ -30,10 +30,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@link EtcdStore} over three members, TLS, and a certificate to show. */
+@Tag("system-store")
 class EtcdClusterTest {
     private static final KeyRange RECEIPTS = KeyRange.prefix(Bytes.of("receipt/"));
     private static final Bytes LAST = Bytes.of("receipt/last");

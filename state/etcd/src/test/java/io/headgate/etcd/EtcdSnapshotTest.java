@@ -27,10 +27,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots that etcdctl saved of a real etcd. {@link EtcdBucketsTest} has what such a small one does not show. */
+@Tag("system-store")
 class EtcdSnapshotTest {
     private static final ByteString LEAST = ByteString.copyFrom(new byte[1]);
 
@@ -127,7 +129,7 @@ class EtcdSnapshotTest {
         WatchCreateRequest watch = WatchCreateRequest.newBuilder()
                 .setKey(LEAST)
                 .setRangeEnd(LEAST)
-                .setStartRevision(from)
+                .setStartRevision(RecordedStream.comparableStart(theirs, from))
                 .setPrevKv(true)
                 .build();
         try (var their = new RecordedStream(theirs);

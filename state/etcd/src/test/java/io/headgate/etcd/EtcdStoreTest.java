@@ -33,10 +33,12 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract holds over a real etcd; and what is peculiar to it. */
+@Tag("system-store")
 class EtcdStoreTest extends StoreContract {
     private static final Mishaps MISHAPS = new Mishaps();
 

@@ -3,6 +3,7 @@ package io.headgate.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.etcd.EtcdProto.StatusRequest;
+import io.headgate.testkit.Counterparts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -121,7 +122,7 @@ class HttpPathsTest {
 
     @Test
     void aServerThatEndsDoesNotWaitForWatches() throws Exception {
-        Programs.require("curl");
+        Counterparts.require("curl");
         String url = "http://127.0.0.1:" + server.address().getPort() + "/v3/watch";
         List<Process> watches = new ArrayList<>();
         try {

@@ -46,8 +46,13 @@ final class JsonClient implements AutoCloseable {
     /** An answer: its status, and its JSON without what two clusters cannot have in common. */
     record Answer(int status, JsonElement json) {}
 
+    /** Omits an error's field {@code error} if it repeats {@code message}: Debian's builds of etcd 3.5 lack it. */
     Answer ask(Requests.Step<?, ?> step) throws IOException, InterruptedException {
-        return ask(Objects.requireNonNull(PATHS.get(step.method().toString())), text(step.request()));
+        Answer answer = ask(Objects.requireNonNull(PATHS.get(step.method().toString())), text(step.request()));
+        if (answer.json() instanceof JsonObject body && Objects.equals(body.get("error"), body.get("message"))) {
+            body.remove("error");
+        }
+        return answer;
     }
 
     Answer ask(String path, String json) throws IOException, InterruptedException {

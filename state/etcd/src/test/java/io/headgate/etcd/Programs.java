@@ -1,8 +1,8 @@
 package io.headgate.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.headgate.testkit.Counterparts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,18 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Programs of Debian packages that tests start. */
+/** Runs real programs, such as etcdctl, for tests. */
 final class Programs {
     /** Long enough for a slow machine; nothing waits that long when all is well. */
     static final long PATIENCE_SECONDS = 60;
 
     private Programs() {}
-
-    /** Skips the test if {@code verify} could not install the program. */
-    static void require(String program) {
-        String missing = System.getenv("HEADGATE_SKIP_MISSING");
-        assumeFalse(missing != null && List.of(missing.split(" ")).contains(program), program + " is not here");
-    }
 
     /** What a program said, and how it ended. */
     record Ended(int exitCode, String output) {}
@@ -32,7 +26,7 @@ final class Programs {
      */
     static Ended run(Path folder, Map<String, String> environment, List<String> command, String input)
             throws IOException, InterruptedException {
-        require(command.getFirst());
+        Counterparts.require(command.getFirst());
         Path file = Files.writeString(Files.createTempFile(folder, "input", ".txt"), input);
         Path output = Files.createTempFile(folder, "output", ".txt");
         var builder = new ProcessBuilder(new ArrayList<>(command))

@@ -2,32 +2,40 @@ package io.headgate.etcd;
 
 import io.grpc.StatusRuntimeException;
 import io.headgate.etcd.EtcdProto.StatusRequest;
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.Counterparts;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A real etcd with one member, on loopback, with its data in a folder of the test's. */
 final class RealEtcd implements AutoCloseable {
+    private static final int LOG_LINES = 40;
+
     private final Process process;
     private final InetSocketAddress address;
+    private final Path log;
 
-    private RealEtcd(Process process, InetSocketAddress address) {
+    private RealEtcd(Process process, InetSocketAddress address, Path log) {
+        this.log = log;
         this.process = process;
         this.address = address;
     }
 
     /** Starts one and waits until it answers. */
     static RealEtcd start(Path folder) throws IOException {
-        Programs.require("etcd");
+        Counterparts.require("etcd");
         int port = FreePorts.next();
         int peerPort = FreePorts.next();
         String client = "http://127.0.0.1:" + port;
         String peer = "http://127.0.0.1:" + peerPort;
         Path data = Files.createTempDirectory(folder, "etcd");
+        Path log = folder.resolve("etcd-" + port + ".log");
         Process process = new ProcessBuilder(
                         "etcd",
                         "--name=real",
@@ -39,9 +47,9 @@ final class RealEtcd implements AutoCloseable {
                         "--initial-cluster=real=" + peer,
                         "--logger=zap")
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("etcd-" + port + ".log").toFile())
+                .redirectOutput(log.toFile())
                 .start();
-        var etcd = new RealEtcd(process, new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        var etcd = new RealEtcd(process, new InetSocketAddress(InetAddress.getLoopbackAddress(), port), log);
         try {
             etcd.awaitAnswer();
             return etcd;
@@ -65,11 +73,25 @@ final class RealEtcd implements AutoCloseable {
 
     @Override
     public void close() {
+        if (!process.isAlive()) {
+            printEndOfLog();
+        }
         process.destroyForcibly();
         try {
             process.waitFor(Programs.PATIENCE_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Shows why etcd exited, before the test's directory is deleted. */
+    private void printEndOfLog() {
+        try {
+            List<String> lines = Files.readAllLines(log);
+            System.err.println("etcd exited with code " + process.exitValue() + ". The end of its log:");
+            lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size()).forEach(System.err::println);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

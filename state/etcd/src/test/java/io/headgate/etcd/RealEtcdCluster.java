@@ -2,7 +2,8 @@ package io.headgate.etcd;
 
 import io.grpc.netty.GrpcSslContexts;
 import io.headgate.etcd.EtcdProto.StatusRequest;
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.Counterparts;
+import io.headgate.testkit.FreePorts;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -31,7 +32,7 @@ final class RealEtcdCluster implements AutoCloseable {
 
     /** Starts one and waits until all members know a leader. */
     static RealEtcdCluster start(Path folder, Certificate tls) throws IOException {
-        Programs.require("etcd");
+        Counterparts.require("etcd");
         List<Ports> ports = new ArrayList<>();
         for (int member = 0; member < MEMBERS; member++) {
             ports.add(new Ports(FreePorts.next(), FreePorts.next()));

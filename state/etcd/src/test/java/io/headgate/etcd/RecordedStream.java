@@ -1,7 +1,9 @@
 package io.headgate.etcd;
 
+import com.google.protobuf.ByteString;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import io.headgate.etcd.EtcdProto.RangeRequest;
 import io.headgate.etcd.EtcdProto.WatchCancelRequest;
 import io.headgate.etcd.EtcdProto.WatchCreateRequest;
 import io.headgate.etcd.EtcdProto.WatchProgressRequest;
@@ -130,5 +132,24 @@ final class RecordedStream implements AutoCloseable {
     @Override
     public void close() {
         requests.onCompleted();
+    }
+
+    /**
+     * Returns the start revision for a watch that is compared with etcd's: the next one, if {@code revision} is the
+     * compaction revision. There etcd reports deletes and the store does not (issue 45).
+     */
+    static long comparableStart(EtcdClient etcd, long revision) {
+        return revision > 1 && isCompacted(etcd, revision - 1) && !isCompacted(etcd, revision)
+                ? revision + 1
+                : revision;
+    }
+
+    private static boolean isCompacted(EtcdClient etcd, long revision) {
+        var range = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("a"))
+                .setRevision(revision)
+                .build();
+        return new Requests.Step<>(EtcdClient.RANGE, range).ask(etcd) instanceof String error
+                && error.contains("compacted");
     }
 }

@@ -24,6 +24,7 @@ import io.headgate.etcd.EtcdProto.WatchCreateRequest;
 import io.headgate.etcd.EtcdProto.WatchCreateRequest.FilterType;
 import io.headgate.property.Generator;
 import io.headgate.property.TestCase;
+import java.util.stream.Stream;
 
 /**
  * Requests as a client may send them, wrong ones included. So few keys, values and leases that they meet all the time.
@@ -113,7 +114,26 @@ record Requests(long base) {
     }
 
     Generator<TxnRequest> txns() {
-        return txns(0);
+        return txns(0).filter(txn -> !mayCrashEtcd(txn));
+    }
+
+    /**
+     * etcd 3.5 panics if a put keeps the value or lease of a key that the same transaction has deleted. Its check for
+     * overlaps lets that through only for a delete without an end.
+     */
+    private static boolean mayCrashEtcd(TxnRequest txn) {
+        return allOperations(txn)
+                        .map(RequestOp::getRequestPut)
+                        .anyMatch(put -> put.getIgnoreValue() || put.getIgnoreLease())
+                && allOperations(txn)
+                        .anyMatch(operation ->
+                                operation.getRequestDeleteRange().getRangeEnd().equals(NO_END));
+    }
+
+    private static Stream<RequestOp> allOperations(TxnRequest txn) {
+        return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+                .flatMap(operation ->
+                        operation.hasRequestTxn() ? allOperations(operation.getRequestTxn()) : Stream.of(operation));
     }
 
     /**

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the server says to what no etcd client library would ask, and what etcd 3.4 does not do. */
+/** Requests that no etcd client library sends, and behaviour that is not compared with etcd. */
 class ServerTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("a");
 

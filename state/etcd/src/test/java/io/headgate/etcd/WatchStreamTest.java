@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What etcd 3.4 does not do, or cannot be made to do when one wants it: progress, fragments, clients that do not read.
+ * Behaviour that etcd cannot be made to show on demand: progress, fragments, clients that do not read.
  */
 class WatchStreamTest {
     private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(20);

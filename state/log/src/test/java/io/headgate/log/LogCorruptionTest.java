@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import io.headgate.simulation.FragileDisk;
+import io.headgate.testkit.TestLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -148,11 +149,13 @@ final class LogCorruptionTest {
 
     @Test
     void aFlippedBitAnywhereCostsOneEntryAtMostAndItsNameIsKnown() {
+        // An odd stride still flips each of the eight bits.
+        int stride = TestLevel.isFull() ? 1 : 5;
         for (boolean isMaintained : new boolean[] {true, false}) {
             Image image = Image.of(isMaintained);
             for (String segment : List.of(FIRST, SECOND)) {
                 int used = image.used(segment) + Block.BYTES;
-                for (int offset = 0; offset < Math.min(used, OpenLog.SMALL.segmentBytes()); offset++) {
+                for (int offset = 0; offset < Math.min(used, OpenLog.SMALL.segmentBytes()); offset += stride) {
                     FragileDisk broken = image.disk.copy();
                     broken.bytes(segment)[offset] ^= (byte) (1 << offset % 8);
                     checkSingle(image, broken);

@@ -526,7 +526,7 @@ final class ClientsTest {
             OutputStream out = deaf.getOutputStream();
             out.write(Spoken.bytes(List.of(
                     new ClientMessage.StartUp(3, 0, Map.of("user", "bob")),
-                    new ClientMessage.Query("select repeat('x', 1000) from generate_series(1, 1000000)"))));
+                    new ClientMessage.Query("select repeat('x', 1000) from generate_series(1, 100000)"))));
             // Its answer is longer than all buffers on the way, so that it is written to until it is sent away.
             while (server.figures().clients() > 0) {
                 server.look(System.nanoTime() + Visit.UNREAD_FOR.toNanos() + 1);

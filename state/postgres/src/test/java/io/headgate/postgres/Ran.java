@@ -1,13 +1,12 @@
 package io.headgate.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.headgate.testkit.Counterparts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -22,8 +21,7 @@ record Ran(int exit, String out, String err) {
      */
     static Ran of(String needed, Map<String, String> environment, String input, String... command)
             throws IOException, InterruptedException {
-        String missing = System.getenv("HEADGATE_SKIP_MISSING");
-        assumeFalse(missing != null && List.of(missing.split(" ", -1)).contains(needed), needed + " is not here");
+        Counterparts.require(needed);
         Path out = Files.createTempFile("ran", ".out");
         Path err = Files.createTempFile("ran", ".err");
         try {

@@ -2,8 +2,8 @@ package io.headgate.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.ports.FreePorts;
 import io.headgate.store.MemberInfo;
+import io.headgate.testkit.FreePorts;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;

@@ -14,8 +14,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /** A real PostgreSQL gives the same rows for queries that nobody has thought of. */
+@Tag("system-sql")
 class PostgresComparisonTest {
     private static final Database DATABASE = new Database();
     private static final Database.Client CLIENT = DATABASE.client();

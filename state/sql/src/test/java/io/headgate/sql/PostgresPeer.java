@@ -1,8 +1,7 @@
 package io.headgate.sql;
 
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
-
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.Counterparts;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +10,6 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -33,10 +31,7 @@ final class PostgresPeer implements AutoCloseable {
 
     /** Skips the test where {@code verify} has found that there is no PostgreSQL. */
     static PostgresPeer start() throws IOException {
-        String missing = System.getenv("HEADGATE_SKIP_MISSING");
-        assumeFalse(
-                missing != null && Arrays.asList(missing.split(" ", -1)).contains("pg_ctlcluster"),
-                "postgresql is not here");
+        Counterparts.require("pg_ctlcluster");
         Path folder = Files.createTempDirectory("headgate-sql-peer");
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxrwxrwx"));
         int port = FreePorts.next();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
+import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
@@ -69,7 +70,7 @@ class TurnsTest {
 
         @Override
         public RandomGenerator random() {
-            return RandomGenerator.getDefault();
+            return new SplittableRandom(1);
         }
 
         @Override

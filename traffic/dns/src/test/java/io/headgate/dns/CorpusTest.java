@@ -2,6 +2,7 @@ package io.headgate.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.testkit.Counterparts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +27,7 @@ import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Section;
 
 /** Messages, well-formed and not, with what must become of them; {@code messages.txt} tells the form. */
+@Tag("system-dns")
 class CorpusTest {
     private static final List<Vector> VECTORS = read();
 
@@ -104,7 +107,7 @@ class CorpusTest {
     /** Who sent an OPT record and gets none takes the server for one without EDNS. */
     @Test
     void whereKnotsResponseHasAnOptRecordSoHasOurs(@TempDir Path folder) throws IOException, InterruptedException {
-        Knot.require();
+        Counterparts.require("knotd");
         int withOpt = 0;
         try (Knot knot = Knot.serve(
                 folder,

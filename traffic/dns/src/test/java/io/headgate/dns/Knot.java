@@ -1,8 +1,6 @@
 package io.headgate.dns;
 
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
-
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -18,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Type;
 
-/** Another authoritative server, which serves one zone on loopback. Needs the Debian package knot. */
+/** Another authoritative server, which serves one zone on loopback. */
 final class Knot implements AutoCloseable {
     /** Long enough for a slow machine; nothing waits that long when all is well. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -54,24 +52,12 @@ final class Knot implements AutoCloseable {
                     journal-content: none
                 """.formatted(folder, port, Zones.APEX, zone));
         log = folder.resolve("log");
-        process = new ProcessBuilder(program(), "-c", configuration.toString())
+        process = new ProcessBuilder("knotd", "-c", configuration.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
         socket.connect(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(RESEND_MILLIS);
-    }
-
-    /** Skips the test if {@code verify} could not install the program. */
-    static void require() {
-        String missing = System.getenv("HEADGATE_SKIP_MISSING");
-        assumeFalse(missing != null && List.of(missing.split(" ")).contains("knotd"), "knotd is not here");
-    }
-
-    /** Servers live in a folder that not every user looks in. */
-    private static String program() {
-        Path debian = Path.of("/usr/sbin/knotd");
-        return Files.isExecutable(debian) ? debian.toString() : "knotd";
     }
 
     /**

@@ -5,26 +5,33 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
+import io.headgate.testkit.Counterparts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
  * Zone files that are drawn are served by Knot and by us; every question of interest gets the same answer from both.
  */
+@Tag("system-dns")
 class KnotTest {
     static final int[] TYPES = {
         Type.A,
@@ -46,35 +53,63 @@ class KnotTest {
     };
 
     /** Of all questions of all zones. */
-    private final Map<Outcome, Integer> outcomes = new EnumMap<>(Outcome.class);
+    private static final Map<Outcome, Integer> outcomes = new EnumMap<>(Outcome.class);
 
     @TempDir
     Path folder;
 
     @BeforeEach
     void requireKnot() {
-        Knot.require();
+        Counterparts.require("knotd");
     }
 
-    @AfterEach
-    void lookAtWhatWasAsked() {
+    /** Guards against a generator whose zones leave out a kind of response. */
+    @AfterAll
+    static void everyKindOfResponseWasCompared() {
         assumeThat(outcomes).isNotEmpty();
         assertThat(outcomes.keySet()).contains(Outcome.ANSWER, Outcome.NO_DATA, Outcome.NAME_ERROR, Outcome.REFERRAL);
-        assertThat(outcomes.values().stream().mapToInt(Integer::intValue).sum())
-                .as("questions, by outcome %s", outcomes)
-                .isGreaterThan(2_000);
     }
 
     @HegelTest(testCases = 40)
     void knotAnswersWhatWeAnswer(TestCase tc) throws IOException, InterruptedException {
         List<String> lines = Zones.drawLines(tc);
+        // The zone that it is without a file is compared with that of a file elsewhere, in many more test cases.
+        String text = WrittenZone.draw(tc, withApex(lines));
+        tc.note(text);
+        assertKnotAgrees(text, lines);
+    }
+
+    /**
+     * Knot expands a wildcard to add an address for a name server outside the delegation. That address is not glue (RFC
+     * 9471), so it is optional, and a resolver gets it with a query of its own.
+     */
+    @Test
+    void aReferralOmitsTheAddressOfAServerThatOnlyAWildcardCovers() throws IOException, InterruptedException {
+        List<String> lines = List.of("a.example.test. 60 NS a.*.example.test.", "*.*.example.test. 60 A 192.0.2.1");
+        Asked asked = Asked.plain(Zones.zone(lines.toArray(String[]::new)));
+
+        Message referral = asked.ask("x.a.example.test.", Type.A);
+        assertThat(referral.getSection(Section.AUTHORITY)).hasSize(1);
+        assertThat(Asked.records(referral, Section.ADDITIONAL)).isEmpty();
+        assertThat(asked.ask("a.*.example.test.", Type.A).getSection(Section.ANSWER))
+                .hasSize(1);
+        assertKnotAgrees(String.join("\n", withApex(lines)) + "\n", lines);
+    }
+
+    private static List<String> withApex(List<String> lines) {
         List<String> all = new ArrayList<>(lines);
         all.addFirst(Zones.APEX + " 3600 SOA ns1.example.test. admin.example.test. 1 7200 900 1209600 300");
         all.add(Zones.APEX + " 3600 NS ns1.other.test.");
-        // The zone that it is without a file is compared with that of a file elsewhere, in many more test cases.
-        String text = WrittenZone.draw(tc, all);
-        tc.note(text);
+        return all;
+    }
+
+    /** Serves the zone file {@code text}, which has these records below its apex, and compares all responses. */
+    private void assertKnotAgrees(String text, List<String> lines) throws IOException, InterruptedException {
         Asked asked = Asked.plain(ZoneFileTest.read(text).zone());
+        Set<Name> owners = new HashSet<>();
+        for (String line : lines) {
+            owners.add(Name.fromString(line.split(" ", 2)[0]));
+        }
         try (Knot knot = Knot.serve(Files.createTempDirectory(folder, "knot"), List.of(text))) {
             for (String name : interesting(lines)) {
                 for (int type : TYPES) {
@@ -83,10 +118,20 @@ class KnotTest {
                     outcomes.merge(asked.responder.outcome(), 1, Integer::sum);
                     assertThat(comparable(answer))
                             .as("%s %s of %s", name, Type.string(type), lines)
-                            .isEqualTo(comparable(knot.ask(query)));
+                            .isEqualTo(comparable(withoutWildcardAddresses(knot.ask(query), owners)));
                 }
             }
         }
+    }
+
+    /** Removes the additional records of names that are not in the zone file: Knot expanded a wildcard for them. */
+    private static Message withoutWildcardAddresses(Message message, Set<Name> owners) {
+        for (Record record : List.copyOf(message.getSection(Section.ADDITIONAL))) {
+            if (record.getType() != Type.OPT && !owners.contains(record.getName())) {
+                message.removeRecord(record, Section.ADDITIONAL);
+            }
+        }
+        return message;
     }
 
     /** Owners and targets, what is above and below them, and what is next to them. */

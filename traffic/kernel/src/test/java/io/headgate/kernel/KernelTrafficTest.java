@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.abort;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.headgate.balance.Health;
 import io.headgate.kernel.KernelListener.Protocol;
+import io.headgate.testkit.Counterparts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -21,15 +21,16 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Real packets through a real kernel: a client, a balancer and three endpoints, each in a network namespace. Needs
  * root: who may not make namespaces skips the tests.
  */
+@Tag("system-kernel")
 final class KernelTrafficTest {
     private static final List<String> ENDPOINTS = List.of("east", "west", "north");
     private static final int PORT = 5432;
@@ -46,10 +47,7 @@ final class KernelTrafficTest {
 
     @BeforeEach
     void connect() throws Exception {
-        String missing = System.getenv("HEADGATE_SKIP_MISSING");
-        assumeFalse(
-                missing != null && Stream.of("ip", "nft", "conntrack").anyMatch(List.of(missing.split(" "))::contains),
-                "ip, nft or conntrack is not here");
+        Counterparts.require("ip", "nft", "conntrack");
         try {
             network = Namespaces.create("client", "balancer", "other", "east", "west", "north");
         } catch (IOException refused) {

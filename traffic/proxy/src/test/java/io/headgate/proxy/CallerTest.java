@@ -8,7 +8,7 @@ import io.headgate.balance.Outcome;
 import io.headgate.http.Method;
 import io.headgate.http.ResponseHead;
 import io.headgate.http.Trailers;
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.FreePorts;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.MultiThreadIoEventLoopGroup;

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 class ClientLimitsTest {
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
     private static final Duration LONG = Duration.ofMinutes(1);
-    private static final Duration SHORT = Duration.ofMillis(200);
+    /** Tests wait for it to expire, but a first exchange has to fit into it on a busy machine. */
+    private static final Duration SHORT = Duration.ofMillis(1_500);
 
     @AutoClose
     private final RunningProxy proxy = new RunningProxy(1);

@@ -8,7 +8,7 @@ import io.headgate.balance.BalancerPlan;
 import io.headgate.balance.EndpointSpec;
 import io.headgate.balance.Health;
 import io.headgate.balance.NewWork;
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.FreePorts;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.io.IOException;
 import java.net.DatagramPacket;

@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Test;
 
 /** How long an endpoint may take. */
 class EndpointTimeoutTest {
-    private static final Duration SHORT = Duration.ofMillis(200);
+    /** Tests wait for it to expire, but a connection and a response head have to fit into it on a busy machine. */
+    private static final Duration SHORT = Duration.ofSeconds(2);
+
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
     private static final ScriptedEndpoint.Script SILENT = (self, wire) -> {
         self.receive(wire);
@@ -27,7 +29,7 @@ class EndpointTimeoutTest {
         try (ScriptedEndpoint silent = new ScriptedEndpoint(SILENT);
                 ScriptedEndpoint alive = ScriptedEndpoint.saying("alive")) {
             proxy.serve(SnapshotBuilder.to(silent, alive).perTryTimeout(SHORT));
-            for (int i = 0; i < 4; i++) {
+            for (int i = 0; i < 4 && silent.requests().isEmpty(); i++) {
                 assertThat(proxy.get("/").body()).isEqualTo("alive");
             }
             assertThat(silent.requests()).isNotEmpty();
@@ -43,9 +45,10 @@ class EndpointTimeoutTest {
                         proxy.serve(SnapshotBuilder.to(silent).timeout(SHORT)).connect()) {
             for (int i = 0; i < 2; i++) {
                 assertThat(client.send(GET).read().status()).isEqualTo(504);
+                // Before the next request, whose connection another thread of the endpoint serves.
+                silent.awaitRequest();
+                assertThat(silent.awaitRequest().body()).as("cut off").isEqualTo("let go");
             }
-            silent.awaitRequest();
-            assertThat(silent.awaitRequest().body()).as("cut off").isEqualTo("let go");
         }
     }
 

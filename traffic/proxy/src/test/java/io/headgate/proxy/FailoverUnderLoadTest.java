@@ -13,9 +13,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ServerSocketFactory;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Not one idempotent request fails while endpoints come and go. */
+@Tag("system-proxy")
 class FailoverUnderLoadTest {
     private static final int CLIENTS = 64;
     private static final int REQUESTS_PER_CLIENT = 300;

@@ -14,6 +14,9 @@ import org.junit.jupiter.api.Test;
 
 /** How a client's connection ends: asked to, idle, or too slow. */
 class Http2DrainTest {
+    /** Tests wait for it to expire, but a first exchange has to fit into it on a busy machine. */
+    private static final Duration SHORT = Duration.ofMillis(1_500);
+
     private final Http2Endpoint endpoint = Http2Endpoint.clearText();
     private final Http2Gate gate = new Http2Gate();
 
@@ -94,8 +97,7 @@ class Http2DrainTest {
 
     @Test
     void anIdleConnectionIsToldAndClosed() throws IOException {
-        gate.timeouts =
-                new HttpListener.Timeouts(Duration.ofSeconds(10), Duration.ofMillis(200), Duration.ofSeconds(10));
+        gate.timeouts = new HttpListener.Timeouts(Duration.ofSeconds(10), SHORT, Duration.ofSeconds(10));
         gate.serve(endpoint.address());
         try (Http2Wire wire = gate.connect()) {
             wire.get(1, "/bytes/1");
@@ -109,8 +111,7 @@ class Http2DrainTest {
 
     @Test
     void aConnectionWithARequestUnderWayIsNotIdle() throws Exception {
-        gate.timeouts =
-                new HttpListener.Timeouts(Duration.ofSeconds(10), Duration.ofMillis(200), Duration.ofSeconds(10));
+        gate.timeouts = new HttpListener.Timeouts(Duration.ofSeconds(10), SHORT, Duration.ofSeconds(10));
         gate.serve(endpoint.address());
         try (Http2Wire wire = gate.connect();
                 Http2Wire idle = gate.connect()) {
@@ -125,8 +126,7 @@ class Http2DrainTest {
 
     @Test
     void aClientThatSaysNothingIsSentAway() throws IOException {
-        gate.timeouts =
-                new HttpListener.Timeouts(Duration.ofMillis(200), Duration.ofSeconds(60), Duration.ofSeconds(60));
+        gate.timeouts = new HttpListener.Timeouts(SHORT, Duration.ofSeconds(60), Duration.ofSeconds(60));
         gate.serve(endpoint.address());
         try (Http2Wire wire = gate.connect()) {
             wire.untilClosed();
@@ -136,8 +136,7 @@ class Http2DrainTest {
 
     @Test
     void aBodyThatStopsIsAnsweredWith408AndOthersGoOn() throws IOException {
-        gate.timeouts =
-                new HttpListener.Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(10), Duration.ofMillis(200));
+        gate.timeouts = new HttpListener.Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(10), SHORT);
         gate.serve(endpoint.address());
         try (Http2Wire wire = gate.connect()) {
             wire.headers(1, false, Http2Wire.request("POST", "/hold"));
@@ -153,8 +152,7 @@ class Http2DrainTest {
 
     @Test
     void aHeaderBlockThatNeverEndsEndsTheConnection() throws IOException {
-        gate.timeouts =
-                new HttpListener.Timeouts(Duration.ofMillis(200), Duration.ofSeconds(10), Duration.ofSeconds(10));
+        gate.timeouts = new HttpListener.Timeouts(SHORT, Duration.ofSeconds(10), Duration.ofSeconds(10));
         gate.serve(endpoint.address());
         try (Http2Wire wire = gate.connect()) {
             wire.headers(1, false, Http2Wire.request("POST", "/hold"));

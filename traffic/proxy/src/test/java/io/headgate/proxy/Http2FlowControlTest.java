@@ -2,6 +2,7 @@ package io.headgate.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.testkit.TestLevel;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
 import java.io.IOException;
@@ -201,7 +202,7 @@ class Http2FlowControlTest {
     void manyLargeResponsesSideBySideComeOutWhole() throws IOException {
         try (Http2Wire wire = gate.connect(Http2.INITIAL_WINDOW_SIZE, 8 * MEBIBYTE, Http2.MAX_FRAME_SIZE, 64 * 1024)) {
             wire.window(0, 512 * MEBIBYTE);
-            for (int round = 0; round < 5; round++) {
+            for (int round = 0; round < (TestLevel.isFull() ? 5 : 2); round++) {
                 int first = 1 + round * 80;
                 for (int stream = first; stream < first + 80; stream += 2) {
                     wire.get(stream, "/bytes/" + (MEBIBYTE + stream * 1000));

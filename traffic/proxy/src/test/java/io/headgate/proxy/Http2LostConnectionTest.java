@@ -6,9 +6,11 @@ import java.net.SocketTimeoutException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Connections to endpoints that have gone silent: dropped on the way, or busy. */
+@Tag("system-proxy")
 class Http2LostConnectionTest {
     /** Longer than it takes to give a connection up, and shorter than a response may take. */
     private static final int PATIENCE_MILLIS = 30_000;

@@ -2,18 +2,20 @@ package io.headgate.proxy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.headgate.testkit.Counterparts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The real curl, which takes even RST_STREAM(NO_ERROR) for a failure if it comes while it sends. */
+@Tag("system-proxy")
 class Http2RefusedUploadTest {
     private static final int UPLOAD_BYTES = 16 << 20;
 
@@ -35,8 +37,7 @@ class Http2RefusedUploadTest {
 
     /** Status, exit code and message; skipped when {@code verify} could not install it. */
     private static String curl(String... arguments) throws IOException, InterruptedException {
-        String missing = System.getenv("HEADGATE_SKIP_MISSING");
-        assumeFalse(missing != null && List.of(missing.split(" ")).contains("curl"), "curl is not here");
+        Counterparts.require("curl");
         List<String> command = new ArrayList<>(
                 List.of("curl", "-s", "-m", "20", "-o", "/dev/null", "-w", "%{http_code} %{exitcode} %{errormsg}"));
         command.addAll(List.of(arguments));

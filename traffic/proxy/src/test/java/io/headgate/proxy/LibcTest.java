@@ -2,7 +2,7 @@ package io.headgate.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.FreePorts;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.Socket;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.headgate.proxy;
 
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.FreePorts;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -19,7 +19,7 @@ import io.headgate.http.HostTable;
 import io.headgate.http.PathMatch;
 import io.headgate.http.RouteMatch;
 import io.headgate.http.RouteTable;
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -21,6 +21,7 @@ enum RealEndpoint {
         Started start(Path folder) throws IOException {
             return StartedProgram.start("nginx", folder, port -> {
                 Path configuration = Files.writeString(folder.resolve("nginx.conf"), """
+                        user root; # Ignored without root. The default names a group that Debian lacks.
                         daemon off;
                         master_process off;
                         pid nginx.pid;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.balance.EndpointLimits;
 import io.headgate.balance.Policy;
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.FreePorts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -11,6 +11,7 @@ import io.headgate.property.Generator;
 import io.headgate.property.Hegel;
 import io.headgate.property.Settings;
 import io.headgate.property.TestCase;
+import io.headgate.testkit.TestLevel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -21,11 +22,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whatever a route refuses, removes or sets: no spelling gets it past to a real endpoint. */
+@Tag("system-proxy")
 class SpellingsTest {
     private static final String OURS = "ours";
     private static final String FORGED = "forged";
@@ -293,6 +296,6 @@ class SpellingsTest {
                         throw new UncheckedIOException(e);
                     }
                 },
-                new Settings().testCases(400).name(SpellingsTest.class.getName() + "." + name));
+                new Settings().testCases(TestLevel.cases(400)).name(SpellingsTest.class.getName() + "." + name));
     }
 }

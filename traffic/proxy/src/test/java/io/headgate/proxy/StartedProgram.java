@@ -1,8 +1,7 @@
 package io.headgate.proxy;
 
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
-
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.Counterparts;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -13,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A server of a Debian package, on a port of loopback until it is closed. */
+/** A real server that runs on a loopback port until it is closed. */
 final class StartedProgram implements RealEndpoint.Started {
     /** Long enough for a slow machine; nothing waits that long when all is well. */
     private static final long PATIENCE_SECONDS = 60;
@@ -35,14 +34,11 @@ final class StartedProgram implements RealEndpoint.Started {
      * Starts it in this folder and waits until it takes connections; skipped when {@code verify} could not install it.
      */
     static StartedProgram start(String program, Path folder, Arguments arguments) throws IOException {
-        String missing = System.getenv("HEADGATE_SKIP_MISSING");
-        assumeFalse(missing != null && List.of(missing.split(" ")).contains(program), program + " is not here");
-        // Servers live in a folder that not every user looks in.
-        Path debian = Path.of("/usr/sbin", program);
+        Counterparts.require(program);
         Path log = folder.resolve(program + ".log");
         InetSocketAddress address = FreePorts.nextAddress();
         List<String> command = new ArrayList<>(arguments.of(address.getPort()));
-        command.addFirst(Files.isExecutable(debian) ? debian.toString() : program);
+        command.addFirst(program);
         Process process = new ProcessBuilder(command)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.greeting.ProxyHeader;
-import io.headgate.ports.FreePorts;
 import io.headgate.property.Generators;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -3,7 +3,7 @@ package io.headgate.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.headgate.ports.FreePorts;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.Inet4Address;
@@ -19,6 +19,9 @@ import org.junit.jupiter.api.Test;
 
 /** The datagrams of one client go to one endpoint, and what it answers comes back from where the client had asked. */
 class UdpRelayTest {
+    /** Tests wait for it to expire, but a first exchange has to fit into it on a busy machine. */
+    private static final Duration SHORT = Duration.ofMillis(1_500);
+
     @AutoClose
     private final RunningProxy proxy = new RunningProxy(1);
 
@@ -97,8 +100,7 @@ class UdpRelayTest {
 
     @Test
     void aSilentSessionEndsAndItsClientMayComeAgain() throws Exception {
-        proxy.proxy()
-                .swap(Layer4Snapshot.to(a.address()).idle(Duration.ofMillis(50)).udp());
+        proxy.proxy().swap(Layer4Snapshot.to(a.address()).idle(SHORT).udp());
         try (DatagramSocket client = client()) {
             assertThat(UdpEcho.ask(client, "1")).isEqualTo("a1");
             RunningProxy.await("the session to end", () -> proxy.listenerStats().open() == 0);

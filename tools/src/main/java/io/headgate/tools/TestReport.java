@@ -1,0 +1,113 @@
+package io.headgate.tools;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.parsers.ParserConfigurationException;
+import org.w3c.dom.Element;
+import org.w3c.dom.NodeList;
+import org.xml.sax.SAXException;
+
+/** The summary of a run, collected from Surefire's XML reports. Not thread-safe. */
+final class TestReport {
+    private static final int SLOWEST_CLASSES = 20;
+    private static final int MAX_MESSAGE_LENGTH = 300;
+
+    private final Map<String, Double> secondsByModule = new HashMap<>();
+    private final Map<String, Double> secondsByClass = new HashMap<>();
+    private final List<String> failures = new ArrayList<>();
+    private int passed;
+    private int skipped;
+
+    /** Adds the reports in a directory, if it exists. An unreadable report counts as a failed test. */
+    void add(String module, Path reports) throws IOException {
+        if (!Files.isDirectory(reports)) {
+            return;
+        }
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(reports, "TEST-*.xml")) {
+            for (Path file : files) {
+                try {
+                    var parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
+                    addSuite(module, parser.parse(file.toFile()).getDocumentElement());
+                } catch (SAXException | ParserConfigurationException e) {
+                    failures.add(file + ": unreadable report: " + e.getMessage());
+                }
+            }
+        }
+    }
+
+    private void addSuite(String module, Element suite) {
+        double seconds = Double.parseDouble(suite.getAttribute("time"));
+        secondsByModule.merge(module, seconds, Double::sum);
+        secondsByClass.merge(module + " " + suite.getAttribute("name").replaceFirst(".*\\.", ""), seconds, Double::sum);
+        NodeList tests = suite.getElementsByTagName("testcase");
+        for (int i = 0; i < tests.getLength(); i++) {
+            addTest((Element) tests.item(i));
+        }
+    }
+
+    private void addTest(Element test) {
+        for (String kind : List.of("failure", "error")) {
+            if (test.getElementsByTagName(kind).item(0) instanceof Element failure) {
+                String name = test.getAttribute("name");
+                failures.add(
+                        test.getAttribute("classname") + (name.isEmpty() ? "" : "." + name) + ": " + reason(failure));
+                return;
+            }
+        }
+        if (test.getElementsByTagName("skipped").getLength() > 0) {
+            skipped++;
+        } else {
+            passed++;
+        }
+    }
+
+    private static String reason(Element failure) {
+        String message = failure.getAttribute("message").strip().replaceAll("\\s+", " ");
+        return message.isEmpty()
+                ? failure.getAttribute("type")
+                : message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH));
+    }
+
+    /** Returns one line for each failed test, with its name and the start of its message. */
+    List<String> failures() {
+        return failures.stream().sorted().toList();
+    }
+
+    /** Returns whether there is a report of a class with this simple name. */
+    boolean hasClass(String name) {
+        return secondsByClass.keySet().stream().anyMatch(key -> key.endsWith(" " + name));
+    }
+
+    boolean isEmpty() {
+        return passed + failures.size() + skipped == 0;
+    }
+
+    /** Returns the tables of seconds per module and of the slowest classes. */
+    String times() {
+        return table("Seconds in tests, by module", secondsByModule, secondsByModule.size())
+                + table("Slowest test classes", secondsByClass, SLOWEST_CLASSES);
+    }
+
+    private static String table(String title, Map<String, Double> seconds, int rows) {
+        var text = new StringBuilder(title + ":\n");
+        seconds.entrySet().stream()
+                .sorted(Map.Entry.<String, Double>comparingByValue()
+                        .reversed()
+                        .thenComparing(Map.Entry.comparingByKey()))
+                .limit(rows)
+                .forEach(row -> text.append(String.format(Locale.ROOT, "%8.1f  %s\n", row.getValue(), row.getKey())));
+        return text.toString();
+    }
+
+    String totals() {
+        return passed + " passed, " + failures.size() + " failed, " + skipped + " skipped";
+    }
+}

@@ -1,0 +1,244 @@
+package io.headgate.tools;
+
+import io.headgate.tools.Options.Level;
+import io.headgate.tools.Reactor.Project;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/** One run of {@code ./verify} in the current directory. */
+final class Verify {
+    private static final int REDUCED_CASES_PERCENT = 20;
+
+    private final long startNanos = System.nanoTime();
+    private final Options options;
+    private final Checkout checkout;
+    private final Reactor reactor;
+    private final Path target;
+
+    private Verify(Options options, Path root) throws IOException {
+        this.options = options;
+        this.checkout = new Checkout(root);
+        this.reactor = Reactor.read(root);
+        this.target = Files.createDirectories(root.resolve("target/checked"));
+    }
+
+    static void main(String[] arguments) throws IOException, InterruptedException {
+        if (List.of(arguments).contains("--help") || List.of(arguments).contains("-h")) {
+            System.out.print(Options.HELP);
+            return;
+        }
+        try {
+            Options options = Options.parse(
+                    List.of(arguments), () -> RandomGenerator.getDefault().nextInt(1, 1_000_000_000));
+            System.exit(new Verify(options, Path.of("").toAbsolutePath()).runExclusively() ? 0 : 1);
+        } catch (UsageException e) {
+            say(String.valueOf(e.getMessage()));
+            System.exit(2);
+        }
+    }
+
+    private static void say(String line) {
+        System.err.println("verify: " + line);
+    }
+
+    /** Two runs in one checkout would overwrite each other's classes and reports, so the second one waits. */
+    private boolean runExclusively() throws IOException, InterruptedException {
+        try (var lock = FileChannel.open(target.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            if (lock.tryLock() == null) {
+                say("waiting for another ./verify in this checkout");
+                lock.lock();
+            }
+            return run();
+        }
+    }
+
+    private boolean run() throws IOException, InterruptedException {
+        Selection selection = switch (options.level()) {
+            case Level.Changed(String base) ->
+                Selection.ofChanges(checkout.changedSince(base), reactor, Subjects.read(reactor.root()));
+            case Level.Standard _, Level.All _ -> Selection.of(options, reactor);
+        };
+        if (selection.projects().isEmpty()) {
+            say("the changes affect no module");
+            System.out.println(new TestReport().totals());
+            return true;
+        }
+        String modules = isEveryModule(selection) ? "all modules" : String.join(", ", selection.directories());
+        say("testing " + modules + " with seed " + options.seed());
+
+        List<String> missing = counterparts("install", "tests").lines().toList();
+        if (!missing.isEmpty() && isContinuousIntegration()) {
+            say("with CI=true a missing program is a failure: " + String.join(", ", missing));
+            return false;
+        }
+
+        var output = new BuildOutput(reactor);
+        output.deleteIfPomChanged();
+        output.deleteResults();
+        boolean built = checkout.run(mavenCommand(selection), environment(missing)) == 0;
+        if (built && reactor.withDependencies(selection.projects()).contains(reactor.named("server"))) {
+            output.publishClassPath();
+        }
+        if (built && options.isAll()) {
+            built = writeCoverageReport(selection);
+        }
+        return summarize(built, missing);
+    }
+
+    private boolean isEveryModule(Selection selection) {
+        return selection.projects().size() == reactor.projects().size();
+    }
+
+    private static boolean isContinuousIntegration() {
+        return !List.of("", "false").contains(System.getenv().getOrDefault("CI", ""));
+    }
+
+    /** Runs {@code tools/counterparts} and returns its output. */
+    private String counterparts(String action, String... names) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(
+                List.of(reactor.root().resolve("tools/counterparts").toString(), action));
+        if (options.isAll()) {
+            command.add("--unstable");
+        }
+        command.addAll(List.of(names));
+        Checkout.Output output = checkout.capture(command);
+        if (output.exitCode() != 0 && output.text().isEmpty()) {
+            throw new UsageException("tools/counterparts failed with exit code " + output.exitCode() + ".");
+        }
+        return output.text().strip();
+    }
+
+    private Map<String, String> environment(List<String> missing) throws IOException, InterruptedException {
+        Map<String, String> environment = new HashMap<>();
+        environment.put("JAVA_HOME", System.getProperty("java.home"));
+        String jvmOptions = "@.mvn/java-options -Xbootclasspath/a:" + writePluginLoader();
+        environment.put("MAVEN_OPTS", jvmOptions + " " + System.getenv().getOrDefault("MAVEN_OPTS", ""));
+        environment.put("PATH", counterparts("path"));
+        environment.put("HEADGATE_SKIP_MISSING", String.join(" ", missing));
+        environment.put("HEGEL_SEED", Long.toString(options.seed()));
+        environment.put("HEGEL_CASES_PERCENT", Integer.toString(options.isAll() ? 100 : REDUCED_CASES_PERCENT));
+        return environment;
+    }
+
+    /** Writes the class file of {@link ReusedPluginLoader}, and returns its class path relative to the root. */
+    private Path writePluginLoader() throws IOException {
+        String name = ReusedPluginLoader.class.getName().replace('.', '/') + ".class";
+        Path classPath = target.resolve("boot");
+        Files.createDirectories(classPath.resolve(name).getParent());
+        try (InputStream bytes = Objects.requireNonNull(Verify.class.getResourceAsStream("/" + name))) {
+            Files.copy(bytes, classPath.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+        }
+        return reactor.root().relativize(classPath);
+    }
+
+    private List<String> mavenCommand(Selection selection) throws IOException {
+        List<String> command =
+                new ArrayList<>(List.of(reactor.root().resolve("mvnw").toString(), "-B", "--fail-at-end"));
+        command.add(options.isAll() ? "-Pchecks,coverage" : "-Pchecks");
+        // Otherwise Maven skips the dependents of a module whose tests fail. The reports decide the result instead.
+        command.add("-Dmaven.test.failure.ignore=true");
+        command.add("-Dsurefire.failIfNoSpecifiedTests=false");
+        if (!selection.tags().isEmpty()) {
+            command.add("-Dgroups=" + selection.tags());
+        }
+        if (!isEveryModule(selection)) {
+            command.addAll(List.of("-pl", String.join(",", selection.directories()), "-am"));
+            command.add("-Dsurefire.includesFile=" + listTestClasses(selection));
+        }
+        command.addAll(options.mavenArguments());
+        // Maven uses the first of two equal options, so the user's --threads wins.
+        command.addAll(List.of("--threads", "2", "verify"));
+        return command;
+    }
+
+    /** Writes the file that keeps Surefire from testing the modules that are only built as dependencies. */
+    private Path listTestClasses(Selection selection) throws IOException {
+        // An empty list would mean Surefire's default: every test.
+        List<String> classes = new ArrayList<>(List.of("NoSuchTest.java"));
+        for (Project project : selection.projects()) {
+            for (Path source : reactor.testSources(project)) {
+                if (source.toString().endsWith("Test.java")) {
+                    classes.add(
+                            reactor.testSourceRoot(project).relativize(source).toString());
+                }
+            }
+        }
+        return Files.write(target.resolve("selected-tests.txt"), classes);
+    }
+
+    /** Writes one report for all modules, so that a module also counts as covered by the tests of others. */
+    private boolean writeCoverageReport(Selection selection) throws IOException, InterruptedException {
+        Path report = reactor.root().resolve("target/coverage");
+        List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java", "-jar"));
+        command.addAll(List.of(target.resolve("org.jacoco.cli-nodeps.jar").toString(), "report", "--quiet"));
+        command.addAll(List.of("--name", "Headgate", "--html", report.toString(), "--csv", report + ".csv"));
+        for (Project project : selection.projects()) {
+            Path build = reactor.buildDirectory(project);
+            if (Files.exists(build.resolve("jacoco.exec"))) {
+                command.add(build.resolve("jacoco.exec").toString());
+            }
+            if (Files.exists(build.resolve("classes"))) {
+                command.addAll(List.of("--classfiles", build.resolve("classes").toString()));
+                command.addAll(List.of("--sourcefiles", project.directory() + "/src/main/java"));
+            }
+        }
+        boolean written = checkout.run(command, Map.of()) == 0;
+        say(written ? "coverage report: " + report.resolve("index.html") : "could not write the coverage report");
+        return written;
+    }
+
+    /** Prints the times, the failures and, as the last line, the totals. Returns whether the run passed. */
+    private boolean summarize(boolean built, List<String> missing) throws IOException {
+        var report = new TestReport();
+        for (Project project : reactor.projects()) {
+            report.add(project.directory(), reactor.buildDirectory(project).resolve("surefire-reports"));
+        }
+        if (!report.isEmpty()) {
+            System.out.print(report.times());
+        }
+        report.failures().forEach(failure -> say("failed: " + failure));
+        if (!report.failures().isEmpty() && options.seed() != 0) {
+            say("to run the same cases again, add --seed " + options.seed());
+        }
+        if (!missing.isEmpty()) {
+            say("any test that needs one of these missing programs was skipped: " + String.join(", ", missing));
+        }
+        Optional<String> problem = built
+                ? problem(report)
+                : Optional.of(
+                        "the build failed; see the lines with [ERROR] above. ./verify --help shows how to format");
+        problem.ifPresent(reason -> say("FAILED: " + reason));
+        Duration took = Duration.ofNanos(System.nanoTime() - startNanos);
+        say("took " + took.toMinutes() + " min " + took.toSecondsPart() + " s");
+        System.out.println(report.totals());
+        return problem.isEmpty();
+    }
+
+    /** Returns why a run that Maven reports as successful has failed, if it has. */
+    private Optional<String> problem(TestReport report) {
+        if (!report.failures().isEmpty()) {
+            return Optional.of("tests failed. Maven's BUILD SUCCESS means only that everything was built");
+        }
+        for (String name : options.namedTestClasses()) {
+            if (!report.hasClass(name)) {
+                return Optional.of("no test of " + name + " ran. Check the name and -pl; exhaustive tests need --all");
+            }
+        }
+        // A changed module may have no test at this level.
+        boolean lacksTests = report.isEmpty() && !(options.level() instanceof Level.Changed);
+        return lacksTests ? Optional.of("no test ran") : Optional.empty();
+    }
+}
