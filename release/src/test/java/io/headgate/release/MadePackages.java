@@ -68,7 +68,8 @@ final class MadePackages {
         String copyChanges = """
                 set -e -o pipefail
                 git -C "$1" diff --binary HEAD | git -C "$2" apply --allow-empty
-                git -C "$1" ls-files -z --others --exclude-standard | tar -c -C "$1" --null -T - -f - | tar -x -C "$2" -f -
+                git -C "$1" ls-files -z --others --exclude-standard |
+                  tar -c -C "$1" --null -T - -f - | tar -x -C "$2" -f -
                 """;
         Shell.run("bash", "-c", copyChanges, "bash", ROOT.toString(), clone.toString())
                 .ok();

@@ -45,19 +45,24 @@ record BuildOutput(Reactor reactor) {
     void publishClassPath() throws IOException {
         Path built = reactor.root().resolve("server/target/checked/headgate/lib");
         Path published = Files.createDirectories(reactor.root().resolve("server/target/headgate/lib"));
+        boolean changed = false;
         for (Path jar : list(built)) {
             Path target = published.resolve(jar.getFileName());
             if (!Files.exists(target) || Files.mismatch(jar, target) != -1) {
                 // Replaces the file instead of overwriting it: a running node keeps reading the old one.
                 Files.copy(jar, target, StandardCopyOption.REPLACE_EXISTING);
-                // The launcher's own build no longer matches the class path.
-                Files.deleteIfExists(published.resolveSibling("built"));
+                changed = true;
             }
         }
         for (Path jar : list(published)) {
             if (!Files.exists(built.resolve(jar.getFileName()))) {
                 Files.delete(jar);
+                changed = true;
             }
+        }
+        if (changed) {
+            // The launcher's own build no longer matches the class path.
+            Files.deleteIfExists(published.resolveSibling("built"));
         }
     }
 

@@ -46,9 +46,8 @@ record Checkout(Path root) {
         Output diff = capture(List.of("git", "diff", "-z", "--name-only", "--no-renames", "--merge-base", base, "--"));
         Output untracked = capture(List.of("git", "ls-files", "-z", "--others", "--exclude-standard"));
         if (diff.exitCode() != 0 || untracked.exitCode() != 0) {
-            throw new UsageException(
-                    "Git cannot compare with " + base
-                            + ". Name another base, such as --changed HEAD. In a shallow clone, run git fetch --deepen 1 first.");
+            throw new UsageException("Git cannot compare with " + base + ". Name another base, such as --changed HEAD."
+                    + " In a shallow clone, run git fetch --deepen 1 first.");
         }
         return Stream.of((diff.text() + untracked.text()).split("\0"))
                 .filter(path -> !path.isEmpty())

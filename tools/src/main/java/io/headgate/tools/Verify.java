@@ -88,14 +88,16 @@ final class Verify {
         var output = new BuildOutput(reactor);
         output.deleteIfPomChanged();
         output.deleteResults();
-        boolean built = checkout.run(mavenCommand(selection), environment(missing)) == 0;
-        if (built && reactor.withDependencies(selection.projects()).contains(reactor.named("server"))) {
+        if (checkout.run(mavenCommand(selection), environment(missing)) != 0) {
+            return summarize(missing, "the build failed; see the lines with [ERROR] above");
+        }
+        if (reactor.withDependencies(selection.projects()).contains(reactor.named("server"))) {
             output.publishClassPath();
         }
-        if (built && options.isAll()) {
-            built = writeCoverageReport(selection);
+        if (options.isAll() && !writeCoverageReport(selection)) {
+            return summarize(missing, "JaCoCo could not write the coverage report");
         }
-        return summarize(built, missing);
+        return summarize(missing, /* buildProblem= */ "");
     }
 
     private boolean isEveryModule(Selection selection) {
@@ -196,12 +198,18 @@ final class Verify {
             }
         }
         boolean written = checkout.run(command, Map.of()) == 0;
-        say(written ? "coverage report: " + report.resolve("index.html") : "could not write the coverage report");
+        if (written) {
+            say("coverage report: " + report.resolve("index.html"));
+        }
         return written;
     }
 
-    /** Prints the times, the failures and, as the last line, the totals. Returns whether the run passed. */
-    private boolean summarize(boolean built, List<String> missing) throws IOException {
+    /**
+     * Prints the times, the failures and, as the last line, the totals. Returns whether the run passed.
+     *
+     * @param buildProblem why the run has failed whatever its tests did; empty if it has not
+     */
+    private boolean summarize(List<String> missing, String buildProblem) throws IOException {
         var report = new TestReport();
         for (Project project : reactor.projects()) {
             report.add(project.directory(), reactor.buildDirectory(project).resolve("surefire-reports"));
@@ -216,10 +224,7 @@ final class Verify {
         if (!missing.isEmpty()) {
             say("any test that needs one of these missing programs was skipped: " + String.join(", ", missing));
         }
-        Optional<String> problem = built
-                ? problem(report)
-                : Optional.of(
-                        "the build failed; see the lines with [ERROR] above. ./verify --help shows how to format");
+        Optional<String> problem = buildProblem.isEmpty() ? problem(report) : Optional.of(buildProblem);
         problem.ifPresent(reason -> say("FAILED: " + reason));
         Duration took = Duration.ofNanos(System.nanoTime() - startNanos);
         say("took " + took.toMinutes() + " min " + took.toSecondsPart() + " s");

@@ -1,0 +1,143 @@
+package io.headgate.tools;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.tools.Checkout.Output;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The result of a run, in a checkout whose Maven and installer are stubs. Maven itself ignores failed tests. */
+class VerifyTest {
+    private static final String REPORT = """
+            mkdir -p a/target/checked/surefire-reports
+            cat >a/target/checked/surefire-reports/TEST-ATest.xml <<END
+            <testsuite name="a.ATest" time="1"><testcase classname="a.ATest" name="one">%s</testcase></testsuite>
+            END
+            """;
+    private static final String PASSES = REPORT.formatted("");
+
+    @TempDir
+    private Path root = Path.of("");
+
+    private String ci = "";
+
+    private Path write(String path, String content) throws IOException {
+        Files.createDirectories(root.resolve(path).getParent());
+        return Files.writeString(root.resolve(path), content);
+    }
+
+    private void script(String path, String commands) throws IOException {
+        Files.setPosixFilePermissions(
+                write(path, "#!/bin/sh\n" + commands + "\n"), PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
+    private void installer(String install) throws IOException {
+        script("tools/counterparts", "if [ $1 = path ]; then echo \"$PATH\"; else " + install + "; fi");
+    }
+
+    @BeforeEach
+    void writeCheckout() throws IOException {
+        write("pom.xml", "<module>a</module><module>server</module>");
+        write("a/pom.xml", "<artifactId>headgate-a</artifactId>");
+        write("server/pom.xml", "<artifactId>headgate-server</artifactId>");
+        installer("exit 0");
+    }
+
+    /** Starts {@code ./verify -pl a} with these commands in place of Maven. */
+    private Process start(String maven, String... arguments) throws IOException {
+        script("mvnw", maven);
+        List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Verify.class.getName(), "-pl", "a"));
+        command.addAll(List.of(arguments));
+        var builder = new ProcessBuilder(command).directory(root.toFile()).redirectErrorStream(true);
+        builder.environment().put("CI", ci);
+        return builder.start();
+    }
+
+    private Output verify(String maven, String... arguments) throws IOException, InterruptedException {
+        Process process = start(maven, arguments);
+        String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new Output(process.waitFor(), text);
+    }
+
+    private static void assertFails(Output output, String reason) {
+        assertThat(output.text()).contains(reason);
+        assertThat(output.exitCode()).isEqualTo(1);
+    }
+
+    @Test
+    void aRunPassesWithItsTotalsAsTheLastLine() throws Exception {
+        Output output = verify(PASSES);
+
+        assertThat(output.text()).endsWith("\n1 passed, 0 failed, 0 skipped\n");
+        assertThat(output.exitCode()).isZero();
+    }
+
+    @Test
+    void aFailedTestFailsTheRunAlthoughMavenSucceeds() throws Exception {
+        assertFails(verify(REPORT.formatted("<failure message=\"wrong\"/>")), "failed: a.ATest.one: wrong");
+    }
+
+    @Test
+    void aFailedBuildFailsTheRunAlthoughTheReportedTestsPassed() throws Exception {
+        assertFails(verify(PASSES + "exit 1"), "the build failed");
+    }
+
+    @Test
+    void theReportsOfAnEarlierRunDoNotCount() throws Exception {
+        assertThat(verify(PASSES).exitCode()).isZero();
+
+        assertFails(verify("exit 0"), "no test ran");
+    }
+
+    @Test
+    void aMistypedTestFailsTheRunBesideOneThatPasses() throws Exception {
+        assertFails(verify(PASSES, "-Dtest=ATest,BTset"), "no test of BTset ran");
+    }
+
+    @Test
+    void aMissingCoverageReportFailsAll() throws Exception {
+        assertFails(verify(PASSES, "--all"), "FAILED: JaCoCo could not write");
+    }
+
+    @Test
+    void aMissingProgramSkipsItsTestsExceptInContinuousIntegration() throws Exception {
+        installer("echo etcd; exit 1");
+
+        Output local = verify(PASSES + "echo \"skip $HEADGATE_SKIP_MISSING\"");
+        assertThat(local.text()).contains("skip etcd\n");
+        assertThat(local.exitCode()).isZero();
+
+        ci = "true";
+        assertFails(verify(PASSES), "a missing program is a failure: etcd");
+    }
+
+    @Test
+    void terminatingTheRunTerminatesMavensChildren() throws Exception {
+        Process verify = start("tail -f /dev/null >/dev/null 2>&1 & echo \"child $!\"; wait");
+        BufferedReader output = verify.inputReader();
+        String line = "";
+        while (!line.startsWith("child ")) {
+            line = Objects.requireNonNull(output.readLine());
+        }
+        ProcessHandle child = ProcessHandle.of(Long.parseLong(line.substring("child ".length())))
+                .orElseThrow();
+        try {
+            verify.destroy();
+            assertThat(child.onExit()).succeedsWithin(1, TimeUnit.MINUTES);
+        } finally {
+            child.destroyForcibly();
+        }
+    }
+}
