@@ -96,7 +96,7 @@ public final class GossipNode implements HealthPeers, AutoCloseable {
         this.desert = desert;
         this.events = events;
         this.secrets = secrets;
-        gossip = new Gossip(name, System.currentTimeMillis());
+        gossip = new Gossip(name, Gossip.incarnation(System.currentTimeMillis(), ThreadLocalRandom.current()));
         try {
             socket = new DatagramSocket(bind);
         } catch (IOException e) {

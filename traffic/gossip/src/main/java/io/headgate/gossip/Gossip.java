@@ -74,6 +74,9 @@ public final class Gossip {
      */
     private static final int MOST_OPEN = 256;
 
+    /** Low bits of an incarnation. The others hold the time in milliseconds, until the year 2248. */
+    private static final int RANDOM_BITS = 20;
+
     private final String self;
     private long incarnation;
 
@@ -160,8 +163,8 @@ public final class Gossip {
     /**
      * A node that knows nobody yet.
      *
-     * @param incarnation {@code 1..}, greater than at any start before, such as the wall clock; if it is not, the node
-     *     is heard a little later
+     * @param incarnation different at every start, see {@link #incarnation}; if an earlier start had a greater one, the
+     *     node is heard a little later
      */
     public Gossip(String self, long incarnation) {
         this.self = self;
@@ -170,6 +173,14 @@ public final class Gossip {
         own.restart(incarnation);
         findings.put(self, own);
         present = alone();
+    }
+
+    /**
+     * Generates the incarnation of a node that starts now. The wall clock alone is not enough: after it is set back,
+     * two starts can read the same time, and peers would keep the findings of the first as those of the second.
+     */
+    public static long incarnation(long wallMillis, RandomGenerator random) {
+        return (wallMillis << RANDOM_BITS) + random.nextInt(1 << RANDOM_BITS);
     }
 
     private SortedSet<String> alone() {
@@ -251,9 +262,9 @@ public final class Gossip {
         kept.forEach(own()::add);
     }
 
-    /** Somebody knows a generation of this node that is still to come: its clock was ahead before it started anew. */
+    /** Moves past findings of an earlier start that a peer holds as newer than this node's own. */
     private void overtake(Seen known) {
-        if (known.generation() > own().seen().generation()) {
+        if (own().seen().isBehind(known)) {
             Map<String, Boolean> all = new TreeMap<>();
             own().subjects().forEach(subject -> all.put(subject, Boolean.TRUE.equals(own().of(subject))));
             renumber(known.generation() + 1, all);

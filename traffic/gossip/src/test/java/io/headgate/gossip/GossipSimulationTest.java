@@ -62,7 +62,8 @@ class GossipSimulationTest {
             this.environment = environment;
             this.recorded = recorded;
             // A clock that may have jumped back since the last start.
-            gossip = new Gossip(name(environment.self()), environment.wallMillis());
+            gossip = new Gossip(
+                    name(environment.self()), Gossip.incarnation(environment.wallMillis(), environment.random()));
         }
 
         @Override

@@ -208,6 +208,35 @@ class GossipTest {
         assertThat(b.opinion("kept")).isEqualTo(new Opinion(null, 0, 0));
     }
 
+    @Test
+    void peersForgetTheFindingsOfAnEarlierStartWithTheSameIncarnation() {
+        var peer = started("b", 20);
+        var first = started("a", 10);
+        first.step(new Input.Found("web", false), 0, random);
+        exchange(first, peer);
+
+        exchange(started("a", 10), peer);
+
+        assertThat(peer.found("a", "web")).isNull();
+    }
+
+    @Test
+    void peersAdoptTheFindingsOfARestartAtTheSameWallTime() {
+        var peer = started("b", 20);
+        for (boolean isUp : List.of(false, true)) {
+            var node = started("a", Gossip.incarnation(1_800_000_000_000L, random));
+            node.step(new Input.Found("web", isUp), 0, random);
+            exchange(node, peer);
+            assertThat(peer.found("a", "web")).isEqualTo(isUp);
+        }
+    }
+
+    private Gossip started(String name, long incarnation) {
+        var node = new Gossip(name, incarnation);
+        node.step(new Input.Nodes(Set.of("a", "b")), 0, random);
+        return node;
+    }
+
     /**
      * Somebody has recorded all that three nodes have sent. One of them ends, one starts anew, and then the old
      * messages come again, in any order, among the new ones.
