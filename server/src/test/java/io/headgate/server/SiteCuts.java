@@ -50,6 +50,9 @@ final class SiteCuts implements Callable<Integer> {
     /** Two checks have to fail, one each 500 ms, and each may take 500 ms. */
     private static final double HEALTH_WINDOW_SECONDS = 2;
 
+    /** Five JVMs start at once and without an AOT cache, which takes most of a minute on two busy cores. */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
+
     private static final int REQUEST_TIMEOUT_MILLIS = 1_000;
     private static final int PAUSE_MILLIS = 200;
 
@@ -213,7 +216,8 @@ final class SiteCuts implements Callable<Integer> {
                         HOST,
                         TTL_SECONDS));
         Patience.until(
-                "a configuration is taken",
+                START_TIMEOUT,
+                () -> "the store accepts a configuration",
                 () -> RunningStore.headgate(
                                         "apply",
                                         front.toString(),
