@@ -9,6 +9,7 @@ import io.headgate.property.TestCase;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
@@ -31,6 +32,7 @@ final class MisspeltKeyTest {
             "add",
             "endpoints",
             "sni",
+            "domains",
             "maps",
             "countries",
             "continents",
@@ -51,6 +53,16 @@ final class MisspeltKeyTest {
         String wrong = misspelt(tc, place.key());
         // A misspelling that is itself a key somewhere may be right where it stands.
         tc.assume(!keys.contains(wrong) && !wrong.isEmpty());
+        assertReported(place, wrong);
+    }
+
+    /** The property samples the keys, so it can miss a new one for many runs. */
+    @Test
+    void everyKeyIsSuggestedForItsNameWithAnExtraLetter() {
+        assertThat(places).allSatisfy(place -> assertReported(place, place.key() + "q"));
+    }
+
+    private void assertReported(Places.Place place, String wrong) {
         JsonNode changed = full.deepCopy();
         ObjectNode parent = Places.find(changed, place);
         parent.set(wrong, parent.remove(place.key()));
