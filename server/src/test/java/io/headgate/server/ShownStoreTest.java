@@ -106,7 +106,7 @@ class ShownStoreTest {
                             .out();
                     ShownNodeTest.compare(
                             said.replaceAll("127\\.0\\.0\\.1:\\d+", "HOST:PORT")
-                                    .replaceAll("\\b[0-9a-f]{14,16}\\b", "ID")
+                                    .replaceAll("(?<=cluster\" : \")[0-9a-f]+", "ID")
                                     .replaceAll("\\b\\d+\\b", "N")
                                     // Whether the half that is there knows of the other one is chance.
                                     .replaceAll("(?<=membersWithoutFormat\" : )\\[[^]]*]", "[ .. ]")
