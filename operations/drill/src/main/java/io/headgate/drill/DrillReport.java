@@ -2,8 +2,10 @@ package io.headgate.drill;
 
 import io.headgate.canary.JourneyResult;
 import io.headgate.canary.Measurement;
+import io.headgate.datastore.StoreCheck;
 import io.headgate.view.Finding;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param journeys that were taken in a rehearsal
  * @param findings the worst first
  * @param notes what else a reader has to know, such as what was not rehearsed
+ * @param checks of the data stores after the run; null, as in reports stored without them, is read as empty
  */
 public record DrillReport(
         RunRecord run,
@@ -23,7 +26,8 @@ public record DrillReport(
         List<ServiceReport> services,
         List<JourneyResult> journeys,
         List<Found> findings,
-        List<String> notes) {
+        List<String> notes,
+        List<StoreCheck> checks) {
     /** More findings nobody reads, and a report has to fit into a value of the store. */
     static final int MOST_FINDINGS = 300;
 
@@ -34,13 +38,21 @@ public record DrillReport(
         journeys = List.copyOf(journeys);
         findings = List.copyOf(findings.subList(0, Math.min(findings.size(), MOST_FINDINGS)));
         notes = List.copyOf(notes);
+        checks = List.copyOf(Objects.requireNonNullElse(checks, List.of()));
+    }
+
+    /** Returns whether the run ended as planned and no check failed afterwards. */
+    public boolean succeeded() {
+        return ("done".equals(run.ending()) || "passed".equals(run.ending()))
+                && checks.stream().noneMatch(check -> check.result() == StoreCheck.Result.FAILED);
     }
 
     /**
      * A part of a step.
      *
      * @param endMillis null: it was never over, as its runner died
-     * @param result {@code done}, {@code failed} or {@code too-late}; empty with {@code endMillis}
+     * @param result {@code done}, {@code failed} or {@code too-late}; in a rehearsal also {@code not-run}, with the
+     *     reason in {@code words}; empty if {@code endMillis} is null
      */
     public record PartTime(
             String step,
