@@ -50,7 +50,8 @@ record SynchronousStandbys(int required, List<String> names) {
     private static List<String> namesIn(String list) {
         return NAME.matcher(list)
                 .results()
-                .map(name -> name.group(1) == null ? name.group() : name.group(1).replace("\"\"", "\""))
+                .map(name ->
+                        name.group(1) == null ? name.group() : name.group(1).replace("\"\"", "\""))
                 .toList();
     }
 }
