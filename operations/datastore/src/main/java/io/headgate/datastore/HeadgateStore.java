@@ -1,13 +1,13 @@
 package io.headgate.datastore;
 
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.headgate.datastore.DataStoreException.Kind;
 import io.headgate.datastore.Standing.Role;
 import io.headgate.etcd.EtcdConnection;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.MemberListRequest;
-import io.headgate.etcd.EtcdProto.MoveLeaderRequest;
 import io.headgate.etcd.EtcdProto.SnapshotRequest;
 import io.headgate.etcd.EtcdProto.SnapshotResponse;
 import io.headgate.etcd.EtcdProto.StatusRequest;
@@ -33,8 +33,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Headgate's own store, or an etcd: its members elect who leads, and a site that is cut off cannot write. So fencing is
- * done before anybody asks, and a promotion only moves the leader. A position is a revision.
+ * Headgate's own store, or an etcd cluster. Every write needs a quorum, so a partitioned site needs no fencing, and a
+ * promotion only moves the leader ({@link LeaderTransfer}). A position is a revision.
  */
 final class HeadgateStore implements DataStore {
     private static final Duration ANSWER = Duration.ofSeconds(5);
@@ -104,8 +104,16 @@ final class HeadgateStore implements DataStore {
         try (EtcdConnection connection = connect(endpoint)) {
             return connection.call(method, question, ANSWER);
         } catch (StatusRuntimeException e) {
-            throw new DataStoreException(Kind.UNREACHABLE, endpoint + ": " + e.getStatus(), e);
+            throw new DataStoreException(Kind.UNREACHABLE, endpoint + ": " + reason(e.getStatus()), e);
         }
+    }
+
+    /** Formats a gRPC status on one line; its own {@code toString} includes the cause's stack trace. */
+    private static String reason(Status status) {
+        Throwable cause = status.getCause();
+        return status.getCode()
+                + (status.getDescription() == null ? "" : ": " + status.getDescription())
+                + (cause == null ? "" : ": " + cause.getMessage());
     }
 
     private List<URI> endpoints(String site) {
@@ -265,33 +273,20 @@ final class HeadgateStore implements DataStore {
         if (standing(site).role() == Role.PRIMARY) {
             return done(true, newest(), site + " leads");
         }
+        LeaderTransfer transfer = transferTo(site);
         Patience.require(
                 ELECTION,
-                () -> {
-                    moveLeader(site);
-                    return standing(site).role() == Role.PRIMARY;
-                },
-                () -> standing(site).said() + " (expected: that it leads, which needs a majority of the members)");
+                transfer::attempt,
+                () -> "could not move the leader of " + name + " to " + site + ": " + transfer.obstacle());
         return done(false, newest(), site + " leads");
     }
 
-    private void moveLeader(String site) {
-        List<Answered> all = members();
-        List<Answered> there = members(site, new ArrayList<>());
-        for (Answered member : all) {
-            if (member.leads()
-                    && !there.isEmpty()
-                    && !member.endpoint().equals(there.getFirst().endpoint())) {
-                var question = MoveLeaderRequest.newBuilder()
-                        .setTargetID(there.getFirst().id())
-                        .build();
-                try {
-                    ask(member.endpoint(), EtcdMethods.MOVE_LEADER, question);
-                } catch (DataStoreException _) {
-                    // The leader may be another one by now. Whoever waits looks again.
-                }
-            }
-        }
+    LeaderTransfer transferTo(String site) {
+        List<URI> others = sites().stream()
+                .filter(other -> !other.equals(site))
+                .flatMap(other -> endpoints(other).stream())
+                .toList();
+        return new LeaderTransfer(this::ask, endpoints(site), others);
     }
 
     /** All that a site writes, the others have agreed to. */
@@ -358,7 +353,7 @@ final class HeadgateStore implements DataStore {
                 progress.accept(new CopyProgress(bytes, estimate.bytes()));
             }
         } catch (StatusRuntimeException e) {
-            throw new DataStoreException(Kind.UNREACHABLE, member.endpoint() + ": " + e.getStatus(), e);
+            throw new DataStoreException(Kind.UNREACHABLE, member.endpoint() + ": " + reason(e.getStatus()), e);
         } catch (IOException e) {
             throw new DataStoreException(Kind.FAILED, backup + ": " + e.getMessage(), e);
         }

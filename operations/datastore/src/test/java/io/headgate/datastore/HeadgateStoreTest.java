@@ -2,6 +2,7 @@ package io.headgate.datastore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.datastore.FakeCluster.Followers;
 import io.headgate.datastore.Standing.Role;
 import io.headgate.etcd.EtcdServer;
 import io.headgate.etcd.EtcdServerSettings;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A copy of a store that speaks etcd's API. */
+/** Copies and promotions of a store with etcd's API. */
 @Tag("system-drill")
 class HeadgateStoreTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -32,6 +33,57 @@ class HeadgateStoreTest {
         try (var member = new EphemeralMember();
                 EtcdServer server = EtcdServer.start(member, EtcdServerSettings.at(anywhere))) {
             return server.address().getPort();
+        }
+    }
+
+    /** A plan that lists members 1 and 2, and not the witness. */
+    private static HeadgateStore open(FakeCluster cluster, MemberStore own) {
+        var endpoints = new LinkedHashMap<String, List<URI>>();
+        endpoints.put("east", List.of(cluster.endpoint(1)));
+        endpoints.put("west", List.of(cluster.endpoint(2)));
+        return (HeadgateStore) DataStore.open("state", new StoreSpec.Headgate(endpoints, null), own);
+    }
+
+    @Test
+    void promotionMovesTheLeaderFromAnyMemberOfAnEtcd() throws IOException {
+        try (var cluster = new FakeCluster(Followers.REJECT);
+                var member = new EphemeralMember();
+                var own = new MemberStore(member, PATIENCE)) {
+            for (long leader = 1; leader <= 3; leader++) {
+                cluster.elect(leader);
+                assertThat(open(cluster, own).promote("west", 1).wasDone()).isEqualTo(leader == 2);
+                assertThat(cluster.leader()).isEqualTo(2);
+            }
+        }
+    }
+
+    @Test
+    void promotionOfHeadgatesStoreNeedsNoConnectionToTheLeader() throws IOException {
+        try (var cluster = new FakeCluster(Followers.FORWARD);
+                var member = new EphemeralMember();
+                var own = new MemberStore(member, PATIENCE)) {
+            cluster.advertiseForThirdMember();
+            open(cluster, own).promote("west", 1);
+            assertThat(cluster.leader()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aFailedTransferReportsItsCause() throws IOException {
+        try (var cluster = new FakeCluster(Followers.REJECT);
+                var member = new EphemeralMember();
+                var own = new MemberStore(member, PATIENCE)) {
+            String closed = "http://127.0.0.1:"
+                    + portOfOneThatHasEnded(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            cluster.advertiseForThirdMember(closed, cluster.endpoint(1).toString());
+            LeaderTransfer transfer = open(cluster, own).transferTo("west");
+            assertThat(transfer.attempt()).isFalse();
+            assertThat(transfer.obstacle())
+                    .contains("member 3, is not reachable", closed + ": UNAVAILABLE", "is member 1")
+                    .doesNotContain("majority", "\n");
+            cluster.elect(0);
+            assertThat(transfer.attempt()).isFalse();
+            assertThat(transfer.obstacle()).contains("no leader", "majority");
         }
     }
 

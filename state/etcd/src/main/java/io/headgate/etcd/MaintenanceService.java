@@ -190,7 +190,8 @@ final class MaintenanceService {
 
     private CompletableFuture<MoveLeaderResponse> moveLeader(MoveLeaderRequest request) {
         MemberStatus status = member.status();
-        if (status.leader() != status.memberId()) {
+        // Unlike etcd, a follower forwards a request that names itself: a drill may be unable to reach the leader.
+        if (status.leader() != status.memberId() && request.getTargetID() != status.memberId()) {
             throw EtcdError.NOT_LEADER.exception();
         }
         MemberInfo target = member.members().stream()
