@@ -8,24 +8,30 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The configuration of a copy: what applications notice is as at the site, such as the number of connections, and what
- * reaches others is off. A copy that archived would put its own timeline among production's, and the real standby would
- * follow that.
+ * The {@code postgresql.conf} of a rehearsal's copy. Settings that applications notice, such as {@code
+ * max_connections}, are the site's; everything that reaches other systems is off. A copy that archived would add its
+ * timeline to production's archive, and the real standby would follow it.
  *
- * @param text of {@code postgresql.conf}
- * @param differences for people
+ * @param differences the ways in which the copy differs from the site, for the report
  */
 record ForkSettings(String text, List<String> differences) {
-    /** What was set at the site, by whatever means; the driver sets two for itself. */
+    /**
+     * Returns the settings that the site configures. The files supply those that {@code pg_settings} does not show:
+     * settings that the driver or the role overrides in this session, and custom ones such as {@code app.region}.
+     */
     static final String QUESTION = """
-            SELECT name, setting, category FROM pg_settings
-            WHERE source IN ('configuration file', 'command line', 'environment variable')
-            UNION ALL SELECT name, setting, '' FROM pg_file_settings
-            WHERE applied AND lower(name) IN ('timezone', 'datestyle') ORDER BY name
+            WITH configured AS (SELECT name, setting, category FROM pg_settings
+              WHERE source IN ('configuration file', 'command line', 'environment variable'))
+            SELECT * FROM configured
+            UNION ALL SELECT coalesce(s.name, f.name), f.setting, s.category
+            FROM pg_file_settings f LEFT JOIN pg_settings s ON lower(s.name) = lower(f.name)
+            WHERE applied AND (s.name IS NOT NULL OR f.name LIKE '%.%')
+              AND lower(f.name) NOT IN (SELECT lower(name) FROM configured)
+            ORDER BY name
             """;
 
-    /** Settings of these kinds say where the site's files are, whom it listens to and whom it sends what. */
-    private static final List<String> ITS_OWN = List.of(
+    /** Prefixes of the categories that hold the site's paths, listeners and peers, as PostgreSQL 13 to 18 name them. */
+    private static final List<String> SITE_CATEGORIES = List.of(
             "File Locations",
             "Connections and Authentication / Connection Settings",
             "Connections and Authentication / SSL",
@@ -36,20 +42,30 @@ record ForkSettings(String text, List<String> differences) {
             "Process Title",
             "Preset Options");
 
-    private static final Set<String> KEPT =
-            Set.of("max_connections", "superuser_reserved_connections", "reserved_connections");
+    /** Copied despite their category. Recovery fails if the last two leave no room for the replication origins. */
+    private static final Set<String> KEPT = Set.of(
+            "max_connections",
+            "superuser_reserved_connections",
+            "reserved_connections",
+            "track_commit_timestamp",
+            "max_replication_slots",
+            "max_active_replication_origins");
 
-    /** A copy has few clients, and others need the memory. */
-    private static final Set<String> SMALLER = Set.of("shared_buffers", "huge_pages");
+    /**
+     * Left out despite their category, because they depend on the machine. Up to PostgreSQL 14, Debian points {@code
+     * stats_temp_directory} outside the data directory, where the copy would overwrite the site's statistics.
+     */
+    private static final Set<String> DROPPED =
+            Set.of("shared_buffers", "huge_pages", "io_method", "stats_temp_directory");
 
     private static final String LIBRARIES = "shared_preload_libraries";
 
-    /** They act by themselves: run jobs, send changes, call for a failover. */
-    private static final Set<String> ACTING =
-            Set.of("pg_cron", "pglogical", "bdr", "repmgr", "pgautofailover", "pg_partman_bgw", "pg_net");
+    /** Libraries whose background workers run jobs, connect to other servers or trigger a failover. */
+    private static final Set<String> ACTING = Set.of(
+            "pg_cron", "pglogical", "bdr", "repmgr", "pgautofailover", "pg_partman_bgw", "pg_net", "pg_failover_slots");
 
-    /** No fsync: a copy is thrown away. */
-    private static final String OWN = """
+    /** The copy is disposable, so it needs no fsync. */
+    private static final String OVERRIDES = """
             restore_command = 'exit 1'
             archive_mode = off
             hot_standby = off
@@ -63,43 +79,44 @@ record ForkSettings(String text, List<String> differences) {
             """;
 
     /**
-     * Makes it.
+     * Derives the copy's configuration from the site's.
      *
-     * @param site answer to {@link #QUESTION}
-     * @param sockets the folder of its Unix socket
+     * @param site the rows of {@link #QUESTION}
+     * @param sockets the directory of the copy's Unix socket
      */
     static ForkSettings of(List<Row> site, ForkPlace place, int port, String sockets) {
         var lines = new ArrayList<String>();
-        var differences = new ArrayList<>(List.of(
-                "it neither archives nor replicates, and subscriptions are off",
-                "roles without a password cannot log in over the network"));
+        var differences = new ArrayList<>(List.of("it neither archives nor replicates, and subscriptions are off"));
         for (Row row : site) {
             String name = row.text("name");
             if (name.equals(LIBRARIES)) {
                 lines.add(line(name, libraries(row.text("setting"), differences)));
-            } else if (KEPT.contains(name) || !(SMALLER.contains(name) || isItsOwn(row.text("category")))) {
+            } else if (KEPT.contains(name) || !(DROPPED.contains(name) || isSiteSpecific(row.text("category")))) {
                 lines.add(line(name, row.text("setting")));
             }
         }
         lines.add(line("listen_addresses", place.address()));
         lines.add(line("port", String.valueOf(port)));
         lines.add(line("unix_socket_directories", "\"" + sockets + "\""));
-        return new ForkSettings(String.join("\n", lines) + "\n" + OWN, differences);
+        return new ForkSettings(String.join("\n", lines) + "\n" + OVERRIDES, differences);
     }
 
-    private static boolean isItsOwn(String category) {
-        return ITS_OWN.stream().anyMatch(category::startsWith);
+    private static boolean isSiteSpecific(String category) {
+        return SITE_CATEGORIES.stream().anyMatch(category::startsWith);
+    }
+
+    /** Returns {@code pg_cron} for any spelling of that library, such as {@code "$libdir/pg_cron.so"}. */
+    static String libraryName(String library) {
+        return library.substring(library.lastIndexOf('/') + 1).replace("\"", "").replaceFirst("\\.so$", "");
     }
 
     private static String libraries(String all, List<String> differences) {
         return Arrays.stream(all.split(",", -1))
                 .map(String::strip)
                 .filter(library -> {
-                    // It may stand there as "$libdir/pg_cron".
-                    boolean isActing = ACTING.contains(
-                            library.substring(library.lastIndexOf('/') + 1).replace("\"", ""));
+                    boolean isActing = ACTING.contains(libraryName(library));
                     if (isActing) {
-                        differences.add("it runs without " + library + ", which acts by itself");
+                        differences.add("it runs without " + library + ", which starts background work");
                     }
                     return !isActing;
                 })
