@@ -1,34 +1,33 @@
 package io.headgate.datastore;
 
-import io.headgate.datastore.PostgresSession.Row;
 import io.headgate.view.Finding;
 import io.headgate.view.Finding.Severity;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * What a failover from one server to another would meet, by what both say. No I/O; confined to one thread.
+ * Derives the readiness findings for a failover from the facts of both servers. No I/O; confined to one thread.
  *
- * <p>Ids are for ever: reports recognise by them what was found before.
+ * <p>Finding ids are stable: reports use them to recognize earlier findings.
  */
 final class PostgresFindings {
     private static final long MEBIBYTE = 1L << 20;
 
-    /** Less than a segment of the log is under way at any time. */
+    /** One WAL segment. A healthy standby has less than that in flight. */
     private static final long BEHIND_BYTES = 16 * MEBIBYTE;
 
-    /** A standby that replays a megabyte for so long is stuck. */
+    /** A standby that needs this long to replay a mebibyte is stuck. */
     private static final long BEHIND_SECONDS = 10;
 
-    /** Applications compare times; a token that is valid for a minute bears this much. */
+    /** The clock skew that short-lived tokens still tolerate. */
     private static final long CLOCK_MILLIS = 1_000;
 
+    /** The free space that a new base backup needs, as a multiple of the databases' size. */
     private static final double ROOM = 1.2;
 
-    /** A standby whose values are smaller stops replaying, or does not start. */
+    /** A standby on which one of these is smaller than on the primary pauses replay, or does not start. */
     private static final List<String> NOT_SMALLER = List.of(
             "max_connections",
             "max_worker_processes",
@@ -36,7 +35,7 @@ final class PostgresFindings {
             "max_prepared_transactions",
             "max_locks_per_transaction");
 
-    /** Applications get other answers, or other errors, where these differ. */
+    /** Applications get other results or errors if one of these differs. Older versions lack some of them. */
     private static final List<String> NOT_DIFFERENT = List.of(
             "TimeZone",
             "DateStyle",
@@ -44,153 +43,127 @@ final class PostgresFindings {
             "search_path",
             "default_transaction_isolation",
             "statement_timeout",
+            "lock_timeout",
+            "transaction_timeout",
             "idle_in_transaction_session_timeout",
+            "idle_session_timeout",
             "lc_monetary",
             "lc_numeric",
             "lc_time",
             "default_text_search_config",
             "bytea_output",
+            "standard_conforming_strings",
             "password_encryption",
+            "wal_level",
             "shared_buffers",
             "work_mem");
 
-    private final String subject;
+    private final FindingList findings;
     private final PostgresFacts from;
     private final PostgresFacts to;
-    private final List<Finding> findings = new ArrayList<>();
 
-    private PostgresFindings(String subject, PostgresFacts from, PostgresFacts to) {
-        this.subject = subject;
+    private PostgresFindings(FindingList findings, PostgresFacts from, PostgresFacts to) {
+        this.findings = findings;
         this.from = from;
         this.to = to;
     }
 
-    /** @param from the site that takes writes; {@code to} the one that would */
-    static List<Finding> of(String subject, PostgresFacts from, PostgresFacts to) {
-        var compared = new PostgresFindings(subject, from, to);
-        compared.replication();
-        compared.slots(from);
-        compared.slots(to);
-        compared.settings();
-        compared.afterwards();
-        compared.wayBack();
-        compared.surprises();
-        return compared.findings;
-    }
-
-    private void add(String id, Severity severity, String message, String expected, String... evidence) {
-        var seen = new LinkedHashMap<String, String>();
-        for (int index = 0; index < evidence.length; index += 2) {
-            seen.put(evidence[index], evidence[index + 1]);
-        }
-        findings.add(new Finding(id, severity, subject, message, expected, seen));
+    /**
+     * Compares a primary with the standby that would replace it.
+     *
+     * @param followers the application names of the other standbys that the promotion repoints to {@code to}
+     */
+    static List<Finding> of(String subject, PostgresFacts from, PostgresFacts to, List<String> followers) {
+        var findings = new FindingList(subject);
+        var checks = new PostgresFindings(findings, from, to);
+        checks.replication();
+        new PostgresSlotFindings(findings, from, to).check();
+        checks.settings();
+        checks.afterPromotion();
+        checks.synchronousCommit(followers);
+        checks.archiving();
+        checks.failback();
+        checks.contents();
+        checks.machines();
+        new PostgresAccessFindings(findings, from, to).check();
+        findings.list(
+                "not-looked-at",
+                Severity.NOTE,
+                "not checked",
+                Stream.concat(from.unseen().stream(), to.unseen().stream()).toList(),
+                "a superuser as login, or pg_monitor with SELECT and EXECUTE on pg_hba_file_rules, pg_file_settings and"
+                        + " pg_show_all_file_settings; a run-by that reaches each server's machine");
+        return findings.toList();
     }
 
     private void replication() {
         if (!to.server().is("standby")) {
-            add("not-a-standby", Severity.CRITICAL, to.site() + " is no standby", "one that follows " + from.site());
+            findings.add(
+                    "not-a-standby",
+                    Severity.CRITICAL,
+                    to.site() + " is not a standby",
+                    "standby.signal, and a primary_conninfo that points to " + from.site());
             return;
         }
         if (!from.server().text("system").equals(to.server().text("system"))) {
-            add(
+            findings.add(
                     "different-cluster",
                     Severity.CRITICAL,
-                    to.site() + " is a standby of something else than " + from.site(),
-                    "a copy of " + from.site(),
+                    to.site() + " and " + from.site() + " have different system identifiers",
+                    "a host and port in the plan that lead to a standby of " + from.site(),
                     from.site(),
                     from.server().text("system"),
                     to.site(),
                     to.server().text("system"));
             return;
         }
-        long behind = from.server().number("lsn") - to.server().number("lsn");
+        long behind = from.lsn().subtract(to.lsn()).longValue();
         long age = to.server().number("age");
         String[] seen = {"bytes behind", String.valueOf(behind), "seconds since the last write", String.valueOf(age)};
-        if (to.receivers().stream().noneMatch(row -> row.text("status").equals("streaming"))) {
-            add(
+        // The status is empty for a role without pg_read_all_stats, which not-looked-at reports.
+        if (to.receivers().stream().noneMatch(row -> List.of("streaming", "").contains(row.text("status")))) {
+            findings.add(
                     "replication-stopped",
                     Severity.CRITICAL,
-                    to.site() + " receives nothing from " + from.site(),
-                    "a standby that streams; its log says why it does not",
+                    to.site() + " is not streaming from " + from.site(),
+                    "a working primary_conninfo and primary_slot_name at " + to.site() + "; its log has the error",
                     seen);
         } else if (behind > BEHIND_BYTES || (behind > MEBIBYTE && age > BEHIND_SECONDS)) {
-            add(
+            findings.add(
                     "replication-behind",
                     Severity.WARNING,
                     to.site() + " is " + PostgresRejoin.mebibytes(behind) + " behind",
-                    "less than " + PostgresRejoin.mebibytes(BEHIND_BYTES),
+                    "less than " + PostgresRejoin.mebibytes(BEHIND_BYTES)
+                            + "; if queries delay replay, a lower max_standby_streaming_delay",
                     seen);
         }
         if (to.server().is("paused")) {
-            add(
+            findings.add(
                     "replay-paused",
                     Severity.CRITICAL,
-                    to.site() + " receives writes and does not apply them",
-                    "SELECT pg_wal_replay_resume(); if it pauses again, a setting is smaller than at " + from.site(),
+                    "WAL replay is paused at " + to.site(),
+                    "SELECT pg_wal_replay_resume(), after fixing any smaller-setting finding",
                     seen);
         }
         if (to.number("recovery_min_apply_delay") > 0) {
-            add(
+            findings.add(
                     "delayed-standby",
                     Severity.WARNING,
-                    to.site() + " applies writes " + to.setting("recovery_min_apply_delay") + " ms late",
-                    "recovery_min_apply_delay = 0, as a failover waits for that long");
+                    to.site() + " delays replay by " + to.setting("recovery_min_apply_delay")
+                            + " ms, and a failover waits that long",
+                    "recovery_min_apply_delay = 0");
         }
-    }
-
-    private void slots(PostgresFacts at) {
-        for (Row slot : at.slots()) {
-            String name = slot.text("name");
-            if (at.equals(from) && slot.text("type").equals("logical") && !slot.is("survives")) {
-                add(
-                        "logical-slot-lost",
-                        Severity.CRITICAL,
-                        "the logical slot " + name + " is not at " + to.site() + ": its reader loses changes",
-                        at.server().number("version") >= 170_000
-                                ? "a slot made with failover = true, and sync_replication_slots at " + to.site()
-                                : "a reader that copies anew after the failover, as PostgreSQL before 17 keeps no such"
-                                        + " slot",
-                        "active",
-                        slot.text("active"));
-            }
-            if (slot.text("status").equals("lost")) {
-                add(
-                        "slot-lost",
-                        Severity.WARNING,
-                        "the slot " + name + " at " + at.site() + " was given up: its reader came too late",
-                        "its reader copied anew, and the slot dropped");
-            } else if (!slot.is("active") && slot.number("kept") > 0) {
-                unread(at, slot);
-            }
-        }
-    }
-
-    private void unread(PostgresFacts at, Row slot) {
-        long kept = slot.number("kept");
-        boolean isBounded = at.number("max_slot_wal_keep_size") >= 0;
-        boolean isClose = !isBounded && at.freeBytes() >= 0 && kept > at.freeBytes() / 2;
-        add(
-                "slot-unread",
-                isClose ? Severity.CRITICAL : Severity.WARNING,
-                "nobody reads the slot " + slot.text("name") + " at " + at.site() + ", which keeps "
-                        + PostgresRejoin.mebibytes(kept) + " of log"
-                        + (isBounded ? "" : " and more, until the disk is full"),
-                "its reader back, or SELECT pg_drop_replication_slot('" + slot.text("name") + "')",
-                "free",
-                at.freeBytes() < 0 ? "unknown" : PostgresRejoin.mebibytes(at.freeBytes()),
-                "max_slot_wal_keep_size",
-                at.setting("max_slot_wal_keep_size"));
     }
 
     private void settings() {
         for (String name : NOT_SMALLER) {
             if (to.number(name) < from.number(name)) {
-                add(
+                findings.add(
                         "smaller-setting",
                         Severity.CRITICAL,
                         name + " is " + to.setting(name) + " at " + to.site() + " and " + from.setting(name) + " at "
                                 + from.site(),
-                        "at least as much at " + to.site() + ", or it does not start as a standby again");
+                        name + " = " + from.setting(name) + " or more at " + to.site() + ", and a restart");
             }
         }
         String different = NOT_DIFFERENT.stream()
@@ -198,166 +171,186 @@ final class PostgresFindings {
                 .map(name -> name + " (" + from.setting(name) + ", " + to.setting(name) + ")")
                 .collect(Collectors.joining(", "));
         if (!different.isEmpty()) {
-            add(
+            findings.add(
                     "different-setting",
                     Severity.WARNING,
                     from.site() + " and " + to.site() + " have different settings: " + different,
-                    "the same at both, so that applications find what they know");
+                    "the same values at both sites");
         }
-        List<String> libraries = words(to.setting("shared_preload_libraries"));
-        for (String library : words(from.setting("shared_preload_libraries"))) {
-            if (!libraries.contains(library)) {
-                add(
+        List<String> loaded = libraries(to);
+        for (String library : libraries(from)) {
+            if (!loaded.contains(library)) {
+                findings.add(
                         "library-missing",
                         Severity.CRITICAL,
-                        to.site() + " does not load " + library + ", which " + from.site() + " does",
-                        "the same shared_preload_libraries");
+                        from.site() + " preloads " + library + ", and " + to.site() + " does not",
+                        library + " in shared_preload_libraries at " + to.site());
             }
         }
     }
 
-    private static List<String> words(String list) {
-        return Arrays.stream(list.split(",", -1))
-                .map(String::strip)
-                .filter(word -> !word.isEmpty())
+    private static List<String> libraries(PostgresFacts at) {
+        return at.list("shared_preload_libraries").stream()
+                .map(ForkSettings::libraryName)
                 .toList();
     }
 
-    /** What would be wrong as soon as the standby takes writes. */
-    private void afterwards() {
-        if (to.setting("default_transaction_read_only").equals("on")) {
-            add(
+    private void afterPromotion() {
+        if (to.isOn("default_transaction_read_only")) {
+            findings.add(
                     "read-only-afterwards",
                     Severity.CRITICAL,
-                    to.site() + " would refuse writes even as the primary",
+                    to.site() + " would reject writes even as the primary",
                     "default_transaction_read_only = off");
         }
-        String names = to.setting("synchronous_standby_names");
-        if (!names.isEmpty() && to.replicas().isEmpty()) {
-            add(
-                    "synchronous-blocks",
-                    Severity.CRITICAL,
-                    "after the failover each commit at " + to.site() + " would wait for '" + names
-                            + "', and nobody follows it",
-                    "no synchronous_standby_names at " + to.site() + " until " + from.site() + " follows");
-        }
-        if (isLocal(to.setting("listen_addresses")) && !isLocal(from.setting("listen_addresses"))) {
-            add(
+        if (listensLocally(to) && !listensLocally(from)) {
+            findings.add(
                     "listens-locally",
                     Severity.CRITICAL,
                     to.site() + " listens on '" + to.setting("listen_addresses") + "' only",
-                    "listen_addresses as at " + from.site() + ": '" + from.setting("listen_addresses") + "'");
+                    "listen_addresses with an address that clients reach; " + from.site() + " has '"
+                            + from.setting("listen_addresses") + "'");
         }
-        if (from.setting("ssl").equals("on") && !to.setting("ssl").equals("on")) {
-            add(
+        if (from.isOn("ssl") && !to.isOn("ssl")) {
+            findings.add(
                     "no-tls",
                     Severity.CRITICAL,
-                    to.site() + " speaks no TLS, which applications may insist on",
-                    "ssl = on, and a certificate");
-        }
-        if (!from.setting("archive_mode").equals("off")
-                && to.setting("archive_mode").equals("off")) {
-            add(
-                    "no-archive-afterwards",
-                    Severity.WARNING,
-                    to.site() + " would not archive its log: backups end with the failover",
-                    "archive_mode and archive_command as at " + from.site());
+                    to.site() + " does not offer TLS, which applications may require",
+                    "ssl = on, with ssl_cert_file and ssl_key_file");
         }
         if (!to.server().is("promotes")) {
-            add(
+            findings.add(
                     "may-not-promote",
                     Severity.CRITICAL,
                     "Headgate's role may not promote " + to.site(),
-                    "a superuser, or GRANT EXECUTE ON FUNCTION pg_promote");
+                    "a superuser as login, or GRANT EXECUTE ON FUNCTION pg_promote");
         }
     }
 
-    private static boolean isLocal(String addresses) {
-        return words(addresses).stream()
-                .allMatch(address -> List.of("localhost", "127.0.0.1", "::1").contains(address));
+    private static boolean listensLocally(PostgresFacts at) {
+        return List.of("localhost", "127.0.0.1", "::1").containsAll(at.list("listen_addresses"));
     }
 
-    private void wayBack() {
-        boolean isRewound = from.server().number("checksums") > 0
-                || from.setting("wal_log_hints").equals("on");
+    private void synchronousCommit(List<String> followers) {
+        var names = new ArrayList<>(followers);
+        List<String> cascading = to.replicas().stream()
+                .filter(row -> row.text("state").equals("streaming"))
+                .map(row -> row.text("name"))
+                .toList();
+        // A follower that already streams from the standby counts once.
+        cascading.forEach(names::remove);
+        names.addAll(cascading);
+        String setting = to.setting("synchronous_standby_names");
+        if (!SynchronousStandbys.parse(setting).isSatisfiedBy(names)) {
+            boolean waits = !List.of("off", "local").contains(to.setting("synchronous_commit"));
+            findings.add(
+                    "synchronous-blocks",
+                    waits ? Severity.CRITICAL : Severity.WARNING,
+                    "after a failover, " + (waits ? "every commit" : "commits that turn synchronous_commit on") + " at "
+                            + to.site() + " would wait for '" + setting + "', and "
+                            + (names.isEmpty() ? "no standby" : "only " + String.join(", ", names)) + " would follow",
+                    "synchronous: relax in the plan, which suspends the setting until a standby follows again, or a"
+                            + " synchronous_standby_names at " + to.site() + " that the remaining standbys satisfy");
+        }
+    }
+
+    private void archiving() {
+        // archive_library exists from PostgreSQL 15 on, and replaces archive_command if it is set.
+        String archiver = from.setting("archive_library").isEmpty() ? "archive_command" : "archive_library";
+        if (archives(from) && !archives(to)) {
+            findings.add(
+                    "no-archive-afterwards",
+                    Severity.WARNING,
+                    to.site() + " would not archive WAL, so backups would end with the failover",
+                    "archive_mode and " + archiver + " as at " + from.site());
+        }
+        if (from.server().is("failing")) {
+            findings.add(
+                    "archive-failing",
+                    Severity.WARNING,
+                    from.site() + " cannot archive " + from.server().text("failed") + ", and retains WAL until it can",
+                    "an " + archiver + " that succeeds",
+                    archiver,
+                    from.setting(archiver));
+        }
+    }
+
+    private static boolean archives(PostgresFacts at) {
+        return !at.setting("archive_mode").equals("off")
+                && !(at.setting("archive_command").isEmpty()
+                        && at.setting("archive_library").isEmpty());
+    }
+
+    private void failback() {
         String size = PostgresRejoin.mebibytes(from.server().number("bytes"));
-        if (!isRewound) {
-            add(
+        boolean logsHints = from.server().number("checksums") > 0 || from.isOn("wal_log_hints");
+        if (!logsHints || !to.isOn("full_page_writes")) {
+            findings.add(
                     "no-rewind",
                     Severity.WARNING,
-                    from.site()
-                            + " has neither wal_log_hints nor checksums: after a disaster the way back is a copy of "
-                            + size,
-                    "wal_log_hints = on, or pg_checksums --enable");
+                    "pg_rewind cannot rewind " + from.site() + ": after a disaster it needs a base backup of " + size,
+                    logsHints
+                            ? "full_page_writes = on at " + to.site()
+                            : "wal_log_hints = on at " + from.site() + ", or pg_checksums --enable");
         }
         if (to.number("wal_keep_size") == 0 && from.setting("primary_slot_name").isEmpty()) {
-            add(
+            findings.add(
                     "log-not-kept",
                     Severity.WARNING,
-                    to.site() + " would keep no log for " + from.site() + ": away for long, that needs a copy of "
-                            + size,
-                    "wal_keep_size for the hours that a site may be away, or primary_slot_name at " + from.site());
+                    to.site() + " would retain no WAL for " + from.site()
+                            + ", which after a long outage needs a base backup of " + size,
+                    "a wal_keep_size at " + to.site() + " that covers an outage, or primary_slot_name at "
+                            + from.site());
         }
         long needed = (long) (from.server().number("bytes") * ROOM);
         if (from.freeBytes() >= 0 && from.freeBytes() < needed) {
-            add(
+            findings.add(
                     "no-room",
                     Severity.WARNING,
-                    from.site() + " has room for " + PostgresRejoin.mebibytes(from.freeBytes())
-                            + ": no new copy fits beside its old data",
-                    PostgresRejoin.mebibytes(needed));
+                    from.site() + " has " + PostgresRejoin.mebibytes(from.freeBytes())
+                            + " free: a base backup does not fit beside its old data",
+                    PostgresRejoin.mebibytes(needed) + " free on the volume of its data directory");
         }
     }
 
-    private void surprises() {
-        if (from.server().is("failing")) {
-            add(
-                    "archive-failing",
-                    Severity.WARNING,
-                    from.site() + " cannot archive " + from.server().text("failed")
-                            + ", and keeps its log until it can",
-                    "an archive_command that succeeds",
-                    "archive_command",
-                    from.setting("archive_command"));
-        }
-        list(
+    private void contents() {
+        findings.list(
                 "unlogged-tables",
                 Severity.WARNING,
+                "unlogged tables are empty after a failover",
                 from.tables(),
-                "are empty after a failover, as they are not logged",
-                "ALTER TABLE ... SET LOGGED for what has to survive");
-        list(
+                "ALTER TABLE ... SET LOGGED for those that must survive");
+        findings.list(
                 "extension-missing",
                 Severity.CRITICAL,
+                "extensions are in use but not installed at " + to.site(),
                 to.missing(),
-                "are in use, and not installed at " + to.site(),
                 "the same packages at both sites");
         if (from.server().number("sequences") > 0) {
-            add(
+            findings.add(
                     "sequences-skip",
                     Severity.NOTE,
-                    "after a disaster " + from.server().text("sequences") + " sequences go on up to 32 numbers later",
-                    "applications that bear gaps in ids");
+                    "after a disaster, " + from.server().text("sequences") + " sequences may skip up to 32 values",
+                    "applications that tolerate gaps in ids");
         }
         if (from.server().number("prepared") > 0) {
-            add(
+            findings.add(
                     "prepared-transactions",
                     Severity.WARNING,
                     from.server().text("prepared") + " prepared transactions keep their locks through a failover",
-                    "COMMIT PREPARED or ROLLBACK PREPARED, by whoever coordinates them");
+                    "COMMIT PREPARED or ROLLBACK PREPARED by their transaction manager");
         }
-        String collation = from.server().text("collation");
-        if (!collation.equals(to.server().text("collation"))) {
-            add(
-                    "collation-differs",
-                    Severity.CRITICAL,
-                    "text is sorted by other rules: " + from.site() + " has version " + collation + ", " + to.site()
-                            + " " + to.server().text("collation") + ", so that indexes find the wrong rows",
-                    "the same release of the operating system, or REINDEX after the failover");
-        }
-        from.versions().forEach(this::version);
+    }
+
+    private void machines() {
+        version(
+                "collation library libc",
+                from.server().text("collation"),
+                to.server().text("collation"));
+        from.versions()
+                .forEach((name, here) -> version(name, here, to.versions().getOrDefault(name, here)));
         if (from.server().number("version") != to.server().number("version")) {
-            add(
+            findings.add(
                     "version-differs",
                     Severity.NOTE,
                     "PostgreSQL is " + from.setting("server_version") + " at " + from.site() + " and "
@@ -366,57 +359,27 @@ final class PostgresFindings {
         }
         long apart = Math.abs(from.clockMillis() - to.clockMillis());
         if (apart > CLOCK_MILLIS + from.clockDoubtMillis() + to.clockDoubtMillis()) {
-            add(
+            findings.add(
                     "clocks-differ",
                     Severity.WARNING,
                     "the clocks of " + from.site() + " and " + to.site() + " are " + apart + " ms apart",
-                    "less than " + CLOCK_MILLIS + " ms, by NTP at both");
+                    "less than " + CLOCK_MILLIS + " ms, with NTP at both sites");
         }
-        access();
-        var unseen = new ArrayList<>(from.unseen());
-        unseen.addAll(to.unseen());
-        list("not-looked-at", Severity.NOTE, unseen, "", "more rights, or commands that reach the servers' machines");
     }
 
-    /** Of what a database uses, where one machine has been updated and the other has not. */
-    private void version(String name, String here) {
-        String there = to.versions().getOrDefault(name, here);
-        String both = name + " is " + here + " at " + from.site() + " and " + there + " at " + to.site();
+    private void version(String name, String here, String there) {
         if (there.equals(here)) {
             return;
         }
+        String both = name + " has version " + here + " at " + from.site() + " and " + there + " at " + to.site();
         if (name.startsWith("collation")) {
-            add(
+            findings.add(
                     "collation-differs",
                     Severity.CRITICAL,
-                    both + ", so that indexes find the wrong rows",
-                    "the same packages at both sites, or REINDEX after the failover");
+                    both + ", so indexes on text may return wrong results",
+                    "the same libc and ICU packages at both sites, or REINDEX after the failover");
         } else {
-            add("extension-differs", Severity.WARNING, both, "the same packages at both sites");
-        }
-    }
-
-    private void access() {
-        List<String> there = to.access().stream().map(row -> row.text("rule")).toList();
-        List<String> gone = from.access().stream()
-                .map(row -> row.text("rule"))
-                .filter(rule -> !there.contains(rule))
-                .toList();
-        if (!there.isEmpty()) {
-            list(
-                    "access-differs",
-                    Severity.WARNING,
-                    gone,
-                    "may connect to " + from.site() + " (database, role), and have no rule at " + to.site(),
-                    "pg_hba.conf with a rule for each");
-        }
-    }
-
-    private void list(String id, Severity severity, List<String> what, String message, String expected) {
-        if (!what.isEmpty()) {
-            String shown = what.stream().limit(5).collect(Collectors.joining(", "));
-            String more = what.size() > 5 ? " and " + (what.size() - 5) + " more" : "";
-            add(id, severity, (shown + more + " " + message).strip(), expected, "count", String.valueOf(what.size()));
+            findings.add("extension-differs", Severity.WARNING, both, "the same packages at both sites");
         }
     }
 }

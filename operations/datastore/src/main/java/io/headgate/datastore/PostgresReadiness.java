@@ -26,7 +26,7 @@ final class PostgresReadiness {
         PostgresFacts standby = facts(to);
         PostgresFacts primary = facts(from);
         if (standby != null && primary != null) {
-            findings.addAll(PostgresFindings.of(subject, primary, standby));
+            findings.addAll(PostgresFindings.of(subject, primary, standby, List.of()));
         }
         guards(from, to);
         findings.sort(Comparator.comparing(Finding::severity).reversed());

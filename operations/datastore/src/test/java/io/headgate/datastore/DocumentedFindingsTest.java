@@ -29,7 +29,12 @@ class DocumentedFindingsTest {
     @Test
     void thePageHasEachFindingAndNoOther() throws IOException {
         var made = new TreeSet<String>();
-        for (String type : List.of("PostgresFindings", "PostgresReadiness", "HeadgateStore")) {
+        for (String type : List.of(
+                "PostgresFindings",
+                "PostgresAccessFindings",
+                "PostgresSlotFindings",
+                "PostgresReadiness",
+                "HeadgateStore")) {
             made.addAll(found(MADE, Path.of("src/main/java/io/headgate/datastore", type + ".java")));
         }
         assertThat(found(SHOWN, Path.of("../../docs/drills-databases.md"))).isEqualTo(made);

@@ -1,5 +1,6 @@
 package io.headgate.datastore;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.datastore.PostgresSession.Row;
@@ -7,6 +8,8 @@ import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
 import io.headgate.view.Finding;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -182,26 +185,77 @@ class PostgresReadinessTest {
         finds("no-rewind", east, has("wal_log_hints", "off"), west, same);
         var lost = new Row(Map.of("name", "late", "type", "physical", "status", "lost"));
         finds("slot-lost", east, facts -> with(facts, Map.of(), Map.of(), List.of(lost)), west, same);
-        finds(
-                "access-differs",
-                east,
-                same,
-                west,
-                facts -> new PostgresFacts(
-                        facts.site(),
-                        facts.server(),
-                        facts.settings(),
-                        facts.slots(),
-                        facts.receivers(),
-                        facts.replicas(),
-                        List.of(new Row(Map.of("rule", "billing billing"))),
-                        facts.tables(),
-                        List.of("postgres.postgis"),
-                        new TreeMap<>(Map.of("extension plpgsql of database postgres", "0.9")),
-                        facts.clockMillis() + 5_000,
-                        facts.clockDoubtMillis(),
-                        facts.freeBytes(),
-                        List.of("disk")));
+        finds("no-archive-afterwards", east, same, west, has("archive_command", ""));
+        var otherMachine = new PostgresFacts(
+                west.site(),
+                west.server(),
+                west.settings(),
+                west.slots(),
+                west.receivers(),
+                west.replicas(),
+                west.access(),
+                west.tables(),
+                List.of("postgres.postgis"),
+                new TreeMap<>(Map.of("extension plpgsql of database postgres", "0.9")),
+                west.clockMillis() + 60_000,
+                west.clockDoubtMillis(),
+                west.freeBytes(),
+                List.of("disk"));
+        assertThat(ids(east, otherMachine, List.of()))
+                .contains("extension-missing", "extension-differs", "clocks-differ", "not-looked-at");
+
+        PostgresFacts waiting =
+                has("synchronous_standby_names", "ANY 2 (east, north, south)").apply(west);
+        assertThat(ids(east, waiting, List.of("north", "reports"))).contains("synchronous-blocks");
+        assertThat(ids(east, waiting, List.of("north", "south"))).doesNotContain("synchronous-blocks");
+    }
+
+    @Test
+    void aRoleThatTheStandbyRejectsIsCritical() throws SQLException, IOException {
+        pair.run("east", "CREATE ROLE apps", "CREATE ROLE shop LOGIN IN ROLE apps");
+        Path file = pair.server("west").configuration().resolve("pg_hba.conf");
+        String before = Files.readString(file);
+        try {
+            Files.writeString(file, "host postgres +apps 127.0.0.0/8 reject\n" + before);
+            assertThat(store.findings("east", "west"))
+                    .filteredOn(finding -> finding.id().equals("access-differs"))
+                    .singleElement()
+                    .satisfies(finding -> {
+                        assertThat(finding.severity()).isEqualTo(Finding.Severity.CRITICAL);
+                        assertThat(finding.message())
+                                .contains("west rejects role shop", "'host postgres +apps 127.0.0.0/8 reject' (line 1");
+                    });
+            Files.writeString(file, before + "host all all 10.0.0.0/8 no-such-method\n");
+            assertThat(store.findings("east", "west"))
+                    .anyMatch(finding -> finding.message().contains("invalid lines: line 3"));
+        } finally {
+            Files.writeString(file, before);
+        }
+    }
+
+    @Test
+    void aMemberOfPgMonitorGetsFindingsAndAListOfWhatItCannotRead() throws SQLException, IOException {
+        pair.run(
+                "east",
+                "CREATE ROLE watcher LOGIN IN ROLE pg_monitor PASSWORD $p$" + PostgresPair.PASSWORD + "$p$",
+                "ALTER ROLE watcher SET default_transaction_read_only = on");
+        store.await("west", requireNonNull(store.standing("east").position()), PATIENCE);
+        var login = new PostgresLogin("watcher", "postgres", pair.login().password(), null);
+        var spec = new StoreSpec.Postgres(
+                pair.spec().servers(), login, login, pair.spec().copies(), null);
+        PostgresFacts east = PostgresFacts.read("east", spec);
+        PostgresFacts west = PostgresFacts.read("west", spec);
+        assertThat(ids(east, west, List.of()))
+                .contains("may-not-promote", "not-looked-at")
+                .doesNotContain("read-only-afterwards", "access-differs");
+        assertThat(String.join("\n", west.unseen()))
+                .contains("pg_hba.conf at west", "TimeZone", "default_transaction_read_only");
+    }
+
+    private static List<String> ids(PostgresFacts from, PostgresFacts to, List<String> followers) {
+        return PostgresFindings.of("stores.orders", from, to, followers).stream()
+                .map(Finding::id)
+                .toList();
     }
 
     private static void finds(
@@ -210,12 +264,6 @@ class PostgresReadinessTest {
             UnaryOperator<PostgresFacts> fromChange,
             PostgresFacts to,
             UnaryOperator<PostgresFacts> toChange) {
-        List<Finding> findings = PostgresFindings.of("stores.orders", fromChange.apply(from), toChange.apply(to));
-        assertThat(findings).extracting(Finding::id).contains(id);
-        if (id.equals("access-differs")) {
-            assertThat(findings)
-                    .extracting(Finding::id)
-                    .contains("extension-missing", "extension-differs", "clocks-differ", "not-looked-at");
-        }
+        assertThat(ids(fromChange.apply(from), toChange.apply(to), List.of())).contains(id);
     }
 }
