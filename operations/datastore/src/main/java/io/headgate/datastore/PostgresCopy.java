@@ -45,7 +45,8 @@ final class PostgresCopy {
             """;
 
     private static final String TABLESPACES = """
-            SELECT oid, pg_tablespace_location(oid) AS place FROM pg_tablespace WHERE pg_tablespace_location(oid) <> ''
+            SELECT oid, pg_tablespace_location(oid) AS place FROM pg_tablespace
+            WHERE pg_tablespace_location(oid) LIKE '/%'
             """;
 
     private static final Pattern PROGRESS = Pattern.compile("(\\d{1,15})/\\d{1,15} kB");
@@ -77,13 +78,14 @@ final class PostgresCopy {
             : > recovery.signal
             : > postgresql.auto.conf
             : > pg_ident.conf
-            printf '%s\\n' 'local all all trust' 'host all all all md5' > pg_hba.conf
+            printf '%s' "$5" > pg_hba.conf
             cat > postgresql.conf || exit 1
             if [ "$2" = on ]; then
               if [ -r "$3" ] && [ -r "$4" ]; then
                 printf '%s\\n' 'ssl = on' "ssl_cert_file = '$3'" "ssl_key_file = '$4'" >> postgresql.conf
               else
-                echo 'it speaks no TLS, as the certificate of the site is not here'
+                echo 'it has no TLS, because the certificate of the site is not here: hostssl rules apply without it'
+                printf '%s' "$5" | sed -e 's/^hostssl /host /' -e '/^hostnossl .* reject$/d' > pg_hba.conf
               fi
             fi
             """;
@@ -100,6 +102,7 @@ final class PostgresCopy {
     private static final String ASKING = """
             folder=$1 programs=$2
             export PGHOST="$1" PGPORT="$3" PGUSER="$4" PGDATABASE="$5"
+            export PGOPTIONS='-c default_transaction_read_only=off'
             ask() { "$programs/psql" -X -q -At -v ON_ERROR_STOP=1 -c "$1" </dev/null; }
             """;
 
@@ -165,10 +168,12 @@ final class PostgresCopy {
         Row asked;
         List<Row> settings;
         List<Row> tablespaces;
+        ForkAccess access;
         try (PostgresSession session = open()) {
             asked = session.row(SITE);
             settings = session.rows(ForkSettings.QUESTION);
             tablespaces = session.rows(TABLESPACES);
+            access = ForkAccess.read(session, spec, site, place);
         }
         CopyEstimate estimate = estimate(epochs, asked.number("bytes") + LOG_BYTES, place.folder());
         requireRoom(name, site, estimate, place.folder());
@@ -182,7 +187,7 @@ final class PostgresCopy {
                                 + " characters, as a socket is in it)");
             }
             copy(folder, tablespaces, estimate, progress);
-            return serve(folder, place, settings, asked);
+            return serve(folder, place, settings, access, asked);
         } catch (RuntimeException e) {
             try {
                 discard(folder);
@@ -253,12 +258,18 @@ final class PostgresCopy {
         new Program(name + ": " + what, words, environment, "", COPY, _ -> {}).succeed();
     }
 
-    private Fork serve(Path folder, ForkPlace place, List<Row> site, Row asked) {
+    private Fork serve(Path folder, ForkPlace place, List<Row> site, ForkAccess access, Row asked) {
         int port = port(place);
         ForkSettings settings = ForkSettings.of(site, place, port, folder.toString());
         var preparing = new Script(
-                PREPARING, folder.toString(), asked.text("ssl"), asked.text("certificate"), asked.text("key"));
+                PREPARING,
+                folder.toString(),
+                asked.text("ssl"),
+                asked.text("certificate"),
+                asked.text("key"),
+                access.text());
         var differences = new ArrayList<>(settings.differences());
+        differences.addAll(access.differences());
         machine.program("preparing the copy", preparing.reading(settings.text()), ANSWER)
                 .succeed()
                 .output()

@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.headgate.datastore.Standing.Role;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -88,8 +90,34 @@ class PostgresCopyTest {
             assertThat(names(pair.archive())).isNotEmpty().allMatch(file -> file.startsWith("00000001"));
             assertThat(store.estimate("west", pair.copies())).matches(CopyEstimate::isMeasured);
 
+            aCopyInASandboxEnforcesTheSitesRules(pair, store);
             whatACrashHasLeftIsSwept(pair, store);
             badInputIsNamed(pair, epochs);
+        }
+    }
+
+    private static void aCopyInASandboxEnforcesTheSitesRules(PostgresPair pair, DataStore store) throws Exception {
+        pair.run("east", "CREATE ROLE shop LOGIN PASSWORD 'shop'");
+        store.await("west", requireNonNull(store.standing("east").position()), PATIENCE);
+        pair.run(
+                "west",
+                "SET app.region = ''",
+                "ALTER SYSTEM SET app.region = 'west'",
+                "ALTER SYSTEM SET default_transaction_read_only = on");
+        Files.writeString(pair.server("west").configuration().resolve("pg_hba.conf"), """
+                host all shop 10.1.0.0/16 scram-sha-256
+                host all,replication keeper 127.0.0.1/32 scram-sha-256
+                """);
+        pair.run("west", "SELECT pg_reload_conf()");
+        // env stands in for the command that enters a network namespace.
+        var sandbox = new ForkPlace(pair.copies(), List.of("env"), "127.0.0.1", FreePorts.next());
+        try (Fork fork = store.fork("west", sandbox, _ -> {});
+                Connection connection = PostgresPair.connectTo(fork.address())) {
+            assertThat(PostgresPair.column(connection, "SHOW app.region")).containsExactly("west");
+            assertThatThrownBy(() -> DriverManager.getConnection(
+                                    "jdbc:postgresql://" + fork.address() + "/postgres", "shop", "shop")
+                            .close())
+                    .hasMessageContaining("no pg_hba.conf entry");
         }
     }
 
