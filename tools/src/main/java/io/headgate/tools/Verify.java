@@ -79,7 +79,8 @@ final class Verify {
         String modules = isEveryModule(selection) ? "all modules" : String.join(", ", selection.directories());
         say("testing " + modules + " with seed " + options.seed());
 
-        List<String> missing = counterparts("install", "tests").lines().toList();
+        String[] groups = options.isAll() ? new String[] {"tests", "exhaustive"} : new String[] {"tests"};
+        List<String> missing = counterparts("install", groups).lines().toList();
         if (!missing.isEmpty() && isContinuousIntegration()) {
             say("with CI=true a missing program is a failure: " + String.join(", ", missing));
             return false;
