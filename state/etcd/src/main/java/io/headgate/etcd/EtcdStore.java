@@ -109,7 +109,7 @@ public final class EtcdStore implements Store {
      * Connects to a cluster.
      *
      * @param settings where it is and how to speak to it: endpoints, TLS. Users with passwords and namespaces are not
-     *     served
+     *     served. Keep-alive pings are sent only while a call is in flight
      * @param timeout how long one question to the cluster may take; after it nobody knows whether it was done
      * @throws IllegalArgumentException if the settings name a user or a namespace
      * @throws Unavailable if the cluster does not answer
@@ -125,7 +125,7 @@ public final class EtcdStore implements Store {
         }
         var captured = new CapturedChannel();
         // A range comes as one list, whatever it holds: gRPC's 4 MiB would only make the error less clear.
-        Client client = settings.copy()
+        Client client = withPermittedPings(settings)
                 .interceptors(captured.after(settings.interceptors()))
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .build();
@@ -148,6 +148,14 @@ public final class EtcdStore implements Store {
             Thread.currentThread().interrupt();
             throw new Unavailable(Unavailable.Reason.TIMEOUT, /* definite= */ true, "interrupted while connecting");
         }
+    }
+
+    /**
+     * Returns a copy of the settings whose keep-alive pings a server with etcd's defaults accepts. jetcd pings idle
+     * connections by default, and both etcd and Headgate respond with GOAWAY {@code too_many_pings}.
+     */
+    static ClientBuilder withPermittedPings(ClientBuilder settings) {
+        return settings.copy().keepaliveWithoutCalls(false);
     }
 
     /**
