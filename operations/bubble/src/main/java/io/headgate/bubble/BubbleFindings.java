@@ -2,6 +2,7 @@ package io.headgate.bubble;
 
 import io.headgate.view.Finding;
 import io.headgate.view.Finding.Severity;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,6 +20,9 @@ import java.util.stream.Collectors;
 final class BubbleFindings {
     /** Methods that change nothing, by RFC 9110. */
     private static final Set<String> SAFE = Set.of("GET", "HEAD", "OPTIONS", "TRACE", "");
+
+    private static final String REJECTED = "certificate-rejected";
+    private static final String INCOMPLETE = "handshake-incomplete";
 
     private final BubbleSettings settings;
     private final List<Finding> findings = new ArrayList<>();
@@ -38,7 +42,7 @@ final class BubbleFindings {
                 .forEach(all::call);
         all.questions(seen);
         for (InetSocketAddress address : seen.silent()) {
-            String text = text(address.getAddress().getHostAddress(), address.getPort());
+            String text = Hosts.withPort(address.getAddress().getHostAddress(), address.getPort());
             all.add(
                     "nothing-listens",
                     Severity.WARNING,
@@ -98,25 +102,44 @@ final class BubbleFindings {
         }
     }
 
+    /** Returns the lost site that a call reaches, directly or through a forward proxy; empty if there is none. */
     private String site(OutsideCall call) {
-        return settings.site(call.address().getAddress());
+        String site = settings.site(call.address().getAddress());
+        if (!site.isEmpty() || call.proxiedPort() == 0) {
+            return site;
+        }
+        InetAddress literal = Hosts.literal(call.host());
+        List<InetAddress> destinations = literal == null
+                ? settings.names().getOrDefault(call.host().toLowerCase(Locale.ROOT), List.of())
+                : List.of(literal);
+        return destinations.stream()
+                .map(settings::site)
+                .filter(each -> !each.isEmpty())
+                .findFirst()
+                .orElse("");
     }
 
     private String to(OutsideCall call) {
-        String address = call.address().getAddress().getHostAddress();
-        return text(site(call).isEmpty() ? call.host() : address, call.address().getPort());
+        if (call.proxiedPort() != 0) {
+            return Hosts.withPort(call.host(), call.proxiedPort());
+        }
+        return site(call).isEmpty() ? Hosts.withPort(call.host(), call.address().getPort()) : connectedTo(call);
     }
 
-    private static String text(String host, int port) {
-        return (host.indexOf(':') < 0 ? host : "[" + host + "]") + (port == 0 ? "" : ":" + port);
+    private static String connectedTo(OutsideCall call) {
+        return Hosts.withPort(
+                call.address().getAddress().getHostAddress(), call.address().getPort());
     }
 
-    /** Whether something happens there: the method of HTTP, or a word for the others. */
+    /** Classifies a call: the HTTP method, or a word for other protocols. */
     private static String act(OutsideCall call) {
         return switch (call.kind()) {
             case HTTP, HTTPS -> call.what().split(" ", 2)[0];
             case MAIL -> "mail";
-            case TLS -> call.what().isEmpty() ? "" : "distrust";
+            case TLS ->
+                call.what().startsWith(OutsideCall.CERTIFICATE_REJECTED)
+                        ? REJECTED
+                        : call.what().isEmpty() ? "" : INCOMPLETE;
             case TCP, UDP -> "";
         };
     }
@@ -130,8 +153,11 @@ final class BubbleFindings {
         Map<String, String> evidence = new LinkedHashMap<>();
         evidence.put("to", to);
         evidence.put("kind", first.kind().name().toLowerCase(Locale.ROOT));
-        if (!first.host().equals(first.address().getAddress().getHostAddress())) {
+        if (!first.host().equals(Hosts.text(first.address().getAddress()))) {
             evidence.put("host", first.host());
+        }
+        if (first.proxiedPort() != 0) {
+            evidence.put("proxy", connectedTo(first));
         }
         if (!first.what().isEmpty()) {
             evidence.put("what", first.what());
@@ -148,7 +174,23 @@ final class BubbleFindings {
                     "calls " + to + ", an address of " + site + often,
                     "a name that moves with the failover, or an address of this site",
                     evidence);
-        } else if (!act.equals("distrust") && !SAFE.contains(act)) {
+        } else if (act.equals(REJECTED)) {
+            add(
+                    "unseen-call",
+                    Severity.NOTE,
+                    first.application(),
+                    "calls " + to + often + ", and rejects the stub's certificate",
+                    "a client that trusts the system's CA bundle or SSL_CERT_FILE",
+                    evidence);
+        } else if (act.equals(INCOMPLETE)) {
+            add(
+                    "unseen-call",
+                    Severity.NOTE,
+                    first.application(),
+                    "calls " + to + often + ", and does not complete the TLS handshake",
+                    "a client that trusts the system's CA bundle, and neither times out nor exits",
+                    evidence);
+        } else if (!SAFE.contains(act)) {
             add(
                     "side-effect",
                     Severity.WARNING,
@@ -158,13 +200,11 @@ final class BubbleFindings {
                     evidence);
         } else {
             add(
-                    act.equals("distrust") ? "unseen-call" : "calls-outside",
+                    "calls-outside",
                     Severity.NOTE,
                     first.application(),
-                    "calls " + to + often + (act.equals("distrust") ? ", and refuses the sink's certificate" : ""),
-                    act.equals("distrust")
-                            ? "the system's list of authorities, or SSL_CERT_FILE"
-                            : "whoever answers there lets this site in",
+                    "calls " + to + often,
+                    "that the destination accepts connections from this site",
                     evidence);
         }
     }

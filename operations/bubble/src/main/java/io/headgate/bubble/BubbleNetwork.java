@@ -11,8 +11,10 @@ import java.util.stream.Stream;
  * takes every address for one of this machine, and the rules send what is for none of the bubble's own to the sink.
  *
  * @param addresses the bubble's own, besides the loopback's
+ * @param lostLoopback networks in 127.0.0.0/8 that belong to a lost site, as when all sites run on one machine
+ * @param ownLoopback addresses in 127.0.0.0/8 that stay reachable even if {@code lostLoopback} contains them
  */
-record BubbleNetwork(List<InetAddress> addresses) {
+record BubbleNetwork(List<InetAddress> addresses, List<Network> lostLoopback, List<InetAddress> ownLoopback) {
     static final String TABLE = "headgate";
     /** Sets in which the kernel counts datagrams that would have left, by address and port. */
     static final List<String> DATAGRAMS = List.of("datagrams4", "datagrams6");
@@ -29,13 +31,34 @@ record BubbleNetwork(List<InetAddress> addresses) {
     /** All that exist in the bubble: those that are named, but for what is at a site that is gone. */
     static BubbleNetwork of(BubbleSettings settings) {
         List<Network> gone = SinkSettings.of(settings).gone();
+        List<InetAddress> named = Stream.concat(
+                        settings.names().values().stream().flatMap(List::stream), settings.addresses().stream())
+                .toList();
         return new BubbleNetwork(
-                Stream.concat(settings.names().values().stream().flatMap(List::stream), settings.addresses().stream())
+                named.stream()
                         .filter(address -> !address.isLoopbackAddress())
                         .filter(address -> gone.stream().noneMatch(network -> network.contains(address)))
                         .distinct()
                         .sorted((one, other) -> one.getHostAddress().compareTo(other.getHostAddress()))
+                        .toList(),
+                gone.stream().filter(network -> isLoopback4(network.address())).toList(),
+                Stream.concat(Stream.of(InetAddress.ofLiteral("127.0.0.1")), named.stream())
+                        .filter(BubbleNetwork::isLoopback4)
+                        .distinct()
                         .toList());
+    }
+
+    private static boolean isLoopback4(InetAddress address) {
+        return address instanceof Inet4Address && address.isLoopbackAddress();
+    }
+
+    /** Redirects connections to a lost site's loopback addresses to the stub, which identifies the caller. */
+    private String lostLoopbackRules() {
+        String own = ownLoopback.stream().map(InetAddress::getHostAddress).collect(Collectors.joining(", "));
+        return lostLoopback.stream()
+                .map(network -> "ip daddr %s ip daddr != { %s } meta l4proto tcp redirect to :%d"
+                        .formatted(network, own, SINK_PORT))
+                .collect(Collectors.joining("\n"));
     }
 
     private Stream<String> texts(boolean ipv4) {
@@ -84,12 +107,14 @@ record BubbleNetwork(List<InetAddress> addresses) {
                   chain leave {
                     type nat hook output priority -100;
                     ip daddr %s meta l4proto { tcp, udp } th dport 53 redirect to :%d
+                    %s
                     ip daddr @here4 accept
                     ip6 daddr @here6 accept
                     meta l4proto { tcp, udp } th dport 53 redirect to :%d
                     meta l4proto { tcp, udp } redirect to :%d
                   }
                 }
-                """.formatted(here4, here6, SinkNames.RESOLVER, RESOLVER_PORT, OTHER_RESOLVERS_PORT, SINK_PORT);
+                """.formatted(
+                here4, here6, SinkNames.RESOLVER, RESOLVER_PORT, lostLoopbackRules(), OTHER_RESOLVERS_PORT, SINK_PORT);
     }
 }

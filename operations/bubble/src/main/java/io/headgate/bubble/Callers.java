@@ -71,14 +71,22 @@ final class Callers {
     private static boolean has(Path process, String socket) {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(process.resolve("fd"))) {
             for (Path file : files) {
-                if (Files.readSymbolicLink(file).toString().equals(socket)) {
+                if (isLinkTo(file, socket)) {
                     return true;
                 }
             }
         } catch (IOException | DirectoryIteratorException _) {
-            // It has ended meanwhile, or closed the file.
+            // The process has exited.
         }
         return false;
+    }
+
+    private static boolean isLinkTo(Path descriptor, String socket) {
+        try {
+            return Files.readSymbolicLink(descriptor).toString().equals(socket);
+        } catch (IOException _) {
+            return false; // The process closed this descriptor; a later one may still be the socket.
+        }
     }
 
     private static String name(Path process) {

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
@@ -36,14 +37,21 @@ final class Conversation {
     /** Longer than any of SMTP. */
     private static final int MAX_LINE = 64 << 10;
 
+    private static final Pattern CERTIFICATE_ALERT =
+            Pattern.compile("Received fatal alert: \\w*(certificate|unknown_ca)");
+
     private static final byte[] NOTHING = {};
     private static final int HANDSHAKE = 22;
+    private static final int HTTPS_PORT = 443;
 
     private final SinkSettings settings;
     private final SinkKeys keys;
     private final Transcript transcript;
     private final Callers.Caller caller;
     private String host;
+    /** The destination port that the client requested from a forward proxy; 0 for a direct call. */
+    private int proxiedPort;
+
     private boolean isSecure;
     /** The call as it was begun, until more is known; null from then on. */
     private Transcript.@Nullable Entry opening;
@@ -53,7 +61,7 @@ final class Conversation {
         this.keys = keys;
         this.transcript = transcript;
         this.caller = caller;
-        host = names.nameOf(caller.meant().getAddress());
+        host = Hosts.normalize(names.nameOf(caller.meant().getAddress()));
         opening = transcript.begin(call(Kind.TCP, "", ""));
     }
 
@@ -64,6 +72,7 @@ final class Conversation {
                 kind,
                 Said.cut(host),
                 caller.meant(),
+                proxiedPort,
                 Said.cut(what),
                 content,
                 /* times= */ 1);
@@ -106,9 +115,11 @@ final class Conversation {
         socket.setSoLinger(true, 0);
     }
 
-    /** What is there, with {@code before} in front of it; all of that at the end. */
-    private static byte[] hear(Socket socket, byte[] before) throws IOException {
-        socket.setSoTimeout(before.length == 0 ? SILENCE_MILLIS : PATIENCE_MILLIS);
+    /** Reads once and appends to {@code before}; appends nothing at the end of the stream. */
+    private byte[] hear(Socket socket, byte[] before) throws IOException {
+        // An HTTPS client is never waiting for a greeting, however slowly it starts its handshake.
+        boolean isHttps = (proxiedPort == 0 ? caller.meant().getPort() : proxiedPort) == HTTPS_PORT;
+        socket.setSoTimeout(before.length == 0 && !isHttps ? SILENCE_MILLIS : PATIENCE_MILLIS);
         byte[] all = Arrays.copyOf(before, HeadLimits.DEFAULT.headBytes());
         int received = socket.getInputStream().read(all, before.length, all.length - before.length);
         return Arrays.copyOf(all, before.length + Math.max(received, 0));
@@ -157,11 +168,32 @@ final class Conversation {
         try {
             secure.startHandshake();
         } catch (IOException e) {
-            note(Kind.TLS, "refused the sink's certificate: " + e.getMessage(), "");
+            note(Kind.TLS, handshakeFailure(e), "");
             return null;
         }
         isSecure = true;
         return secure;
+    }
+
+    /**
+     * Describes a failed handshake. Only an alert proves that the client rejected the certificate: a closed or reset
+     * connection may as well be a client that timed out or exited. OpenSSL sends its TLS 1.3 alert unencrypted, and the
+     * JDK reports that record as a decryption failure.
+     */
+    private static String handshakeFailure(IOException failure) {
+        String message = String.valueOf(failure.getMessage());
+        boolean isRejected =
+                CERTIFICATE_ALERT.matcher(message).find() || failure.getCause() instanceof GeneralSecurityException;
+        return (isRejected ? OutsideCall.CERTIFICATE_REJECTED : OutsideCall.HANDSHAKE_FAILED) + message;
+    }
+
+    private void readDestination(Request request) {
+        if (!request.host().isEmpty()) {
+            host = Hosts.normalize(request.host());
+        }
+        if (request.proxiedPort() != 0) {
+            proxiedPort = request.proxiedPort();
+        }
     }
 
     /** By ALPN; nothing: neither side says what it speaks. */
@@ -173,7 +205,7 @@ final class Conversation {
         var talk = new Http2Talk(socket.getInputStream(), socket.getOutputStream(), first);
         for (Http2Talk.Asked asked = talk.next(); asked != null; asked = talk.next()) {
             Request request = asked.request();
-            host = request.host().isEmpty() ? host : request.host();
+            readDestination(request);
             note(isSecure ? Kind.HTTPS : Kind.HTTP, request.method() + " " + request.target(), request.content());
             talk.answer(asked, settings.answer(host, request.target()));
         }
@@ -183,9 +215,12 @@ final class Conversation {
         var talk = new HttpTalk(socket.getInputStream(), socket.getOutputStream(), first);
         Kind kind = isSecure ? Kind.HTTPS : Kind.HTTP;
         for (Request request = talk.next(); request != null; request = talk.next()) {
-            host = request.host().isEmpty() ? host : request.host();
+            readDestination(request);
             if (request.method().equals("CONNECT")) {
-                // Whoever has to go by a proxy means the one behind it.
+                // Record the destination now: the client may send nothing through the tunnel.
+                if (opening != null) {
+                    opening.become(call(Kind.TCP, "", ""));
+                }
                 talk.write("HTTP/1.1 200 Rehearsed\r\n\r\n");
                 listen(socket, talk.rest());
                 return;

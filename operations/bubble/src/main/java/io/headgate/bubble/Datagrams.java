@@ -44,7 +44,15 @@ final class Datagrams {
             InetAddress address = meant.getAddress();
             Heard its = heard.getOrDefault(address, new Heard(Instant.now(), "", ""));
             calls.add(new OutsideCall(
-                    its.at(), its.application(), Kind.UDP, names.nameOf(address), meant, "", its.content(), times));
+                    its.at(),
+                    its.application(),
+                    Kind.UDP,
+                    names.nameOf(address),
+                    meant,
+                    /* proxiedPort= */ 0,
+                    "",
+                    its.content(),
+                    times));
         });
         return calls;
     }

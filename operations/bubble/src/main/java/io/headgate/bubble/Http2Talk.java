@@ -243,6 +243,7 @@ final class Http2Talk {
         return new Request(
                 new String(bytes, head.methodStart(), head.methodEnd() - head.methodStart(), ISO_8859_1),
                 new String(bytes, head.hostStart(), head.hostEnd() - head.hostStart(), ISO_8859_1),
+                /* proxiedPort= */ 0,
                 target.isEmpty() ? "/" : target,
                 /* content= */ "",
                 /* keepAlive= */ true);
@@ -275,6 +276,7 @@ final class Http2Talk {
                     new Request(
                             head.method(),
                             head.host(),
+                            head.proxiedPort(),
                             head.target(),
                             Said.text(content, content.length),
                             head.keepAlive())));

@@ -12,6 +12,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Locale;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,8 @@ final class HttpTalk {
     private static final int MAX_METHOD = 20;
     /** A method and what follows it. HTTP/2 begins with {@code PRI *}, and is not spoken here. */
     private static final Pattern BEGINNING = Pattern.compile("(?!PRI)[A-Z]{3," + MAX_METHOD + "} [!-~]");
+
+    private static final Pattern PORT = Pattern.compile(":0*(\\d{1,5})$");
 
     private final InputStream in;
     private final OutputStream out;
@@ -31,12 +35,13 @@ final class HttpTalk {
     private int end;
 
     /**
-     * A whole request, its content read.
+     * A request whose body has been read.
      *
-     * @param host without port; empty if it names none
-     * @param content its beginning
+     * @param host without the port; empty if the request names none
+     * @param proxiedPort the destination port of a request to a forward proxy; 0 for a request to an origin server
+     * @param content the beginning of the body
      */
-    record Request(String method, String host, String target, String content, boolean keepAlive) {}
+    record Request(String method, String host, int proxiedPort, String target, String content, boolean keepAlive) {}
 
     /** @param first what has been received before, at most {@link HeadLimits#headBytes} */
     HttpTalk(InputStream in, OutputStream out, byte[] first) {
@@ -74,12 +79,27 @@ final class HttpTalk {
         String method = new String(buffer, head.methodStart(), head.methodEnd() - head.methodStart(), ISO_8859_1);
         String host = new String(buffer, head.hostStart(), head.hostEnd() - head.hostStart(), ISO_8859_1);
         String target = new String(buffer, head.pathStart(), head.targetEnd() - head.pathStart(), ISO_8859_1);
+        int proxiedPort = proxiedPort();
         if (head.expectContinue()) {
             write("HTTP/1.1 100 Continue\r\n\r\n");
         }
         boolean keepAlive = head.keepAlive();
         String content = head.method() == Method.CONNECT ? "" : content();
-        return new Request(method, host, target.isEmpty() ? "/" : target, content, keepAlive);
+        return new Request(method, host, proxiedPort, target.isEmpty() ? "/" : target, content, keepAlive);
+    }
+
+    /** Clients send CONNECT and absolute URLs only to forward proxies (RFC 9112, section 3.2). */
+    private int proxiedPort() {
+        return switch (head.targetForm()) {
+            case ORIGIN, ASTERISK -> 0;
+            case AUTHORITY, ABSOLUTE -> {
+                var target = new String(buffer, head.targetStart(), head.targetEnd() - head.targetStart(), ISO_8859_1);
+                Matcher port = PORT.matcher(
+                        new String(buffer, head.hostEnd(), head.authorityEnd() - head.hostEnd(), ISO_8859_1));
+                boolean isHttps = target.toLowerCase(Locale.ROOT).startsWith("https://");
+                yield port.find() ? Integer.parseInt(port.group(1)) : isHttps ? 443 : 80;
+            }
+        };
     }
 
     /** What was received behind a request that makes this connection another's. */

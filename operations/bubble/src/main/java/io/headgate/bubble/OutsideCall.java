@@ -4,16 +4,17 @@ import java.net.InetSocketAddress;
 import java.time.Instant;
 
 /**
- * Something that an application said to somebody outside, and that the sink took.
+ * An outbound call of an application, as the egress stub recorded it.
  *
  * @param at when it began
- * @param application its name; the process' name if it belongs to none, empty if nobody knows
- * @param kind how it was said
- * @param host whom it was meant for: what TLS, HTTP or the DNS question before it named, else the address
- * @param address what was called; port 0 if it is not known
- * @param what {@code POST /hooks/new} of HTTP; {@code mail from ... to ...}; empty for others
- * @param content the first octets of the body, or of what was said; what is no text is escaped
- * @param times how many datagrams; 1 for the others
+ * @param application the application's name; the process name if it belongs to none; empty if unknown
+ * @param kind the protocol
+ * @param host the destination, from TLS, HTTP or the preceding DNS query; otherwise the address, without brackets
+ * @param address the address that the client connected to, which may be a forward proxy; port 0 if unknown
+ * @param proxiedPort the port of {@code host} that the client requested from a forward proxy; 0 for a direct call
+ * @param what {@code POST /hooks/new} for HTTP, {@code mail from ... to ...}, or why a TLS handshake failed
+ * @param content the first bytes of the body or payload; bytes that are not text are escaped
+ * @param times the number of datagrams; 1 for other kinds
  */
 public record OutsideCall(
         Instant at,
@@ -21,15 +22,22 @@ public record OutsideCall(
         Kind kind,
         String host,
         InetSocketAddress address,
+        int proxiedPort,
         String what,
         String content,
         long times) {
-    /** How something is said. */
+    /** Prefix of {@code what} when the client rejected the stub's certificate. */
+    static final String CERTIFICATE_REJECTED = "rejected the stub's certificate: ";
+
+    /** Prefix of {@code what} when a TLS handshake failed for any other reason. */
+    static final String HANDSHAKE_FAILED = "TLS handshake did not complete: ";
+
+    /** The protocol of a call. */
     public enum Kind {
         HTTP,
         HTTPS,
         MAIL,
-        /** TLS with something else in it than HTTP and mail, or a client that did not trust the sink. */
+        /** TLS that carries neither HTTP nor mail, or whose handshake failed. */
         TLS,
         /** Anything else over TCP. */
         TCP,

@@ -21,6 +21,7 @@ record Sightings(List<OutsideCall> calls, List<NameQuestion> questions, List<Ine
             Wire.writeText(out, call.kind().name());
             Wire.writeText(out, call.host());
             Wire.writeEndpoint(out, call.address());
+            out.writeInt(call.proxiedPort());
             Wire.writeText(out, call.what());
             Wire.writeText(out, call.content());
             out.writeLong(call.times());
@@ -44,6 +45,7 @@ record Sightings(List<OutsideCall> calls, List<NameQuestion> questions, List<Ine
                         OutsideCall.Kind.valueOf(Wire.readText(in)),
                         Wire.readText(in),
                         Wire.readEndpoint(in),
+                        in.readInt(),
                         Wire.readText(in),
                         Wire.readText(in),
                         in.readLong()));

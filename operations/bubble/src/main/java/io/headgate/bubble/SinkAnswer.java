@@ -26,6 +26,6 @@ public record SinkAnswer(String host, String path, int status, String contentTyp
     }
 
     boolean fits(String itsHost, String itsPath) {
-        return (host.equals("*") || host.equalsIgnoreCase(itsHost)) && itsPath.startsWith(path);
+        return (host.equals("*") || Hosts.normalize(host).equalsIgnoreCase(itsHost)) && itsPath.startsWith(path);
     }
 }

@@ -66,8 +66,8 @@ class Http2TalkTest {
         String content = LONG.substring(0, Said.MAX_OCTETS);
         assertThat(asked)
                 .containsExactlyElementsOf(List.of(
-                        new HttpTalk.Request("POST", "127.0.0.1", "/orders?x=1", content, true),
-                        new HttpTalk.Request("POST", "127.0.0.1", "/orders/2", content, true),
-                        new HttpTalk.Request("POST", "127.0.0.1", "/orders/2", content, true)));
+                        new HttpTalk.Request("POST", "127.0.0.1", 0, "/orders?x=1", content, true),
+                        new HttpTalk.Request("POST", "127.0.0.1", 0, "/orders/2", content, true),
+                        new HttpTalk.Request("POST", "127.0.0.1", 0, "/orders/2", content, true)));
     }
 }

@@ -45,7 +45,7 @@ class HttpTalkTest {
     void requestsAreReadHoweverTheyAreCut(TestCase tc) throws Exception {
         var all = new StringBuilder();
         List<Request> requests = tc.draw(lists(integers(0, 900)).minSize(1).maxSize(5), "lengths").stream()
-                .map(length -> new Request("POST", "a.example", "/b?c=" + length, "x".repeat(length), true))
+                .map(length -> new Request("POST", "a.example", 0, "/b?c=" + length, "x".repeat(length), true))
                 .toList();
         for (Request request : requests) {
             all.append(written(request, tc.draw(sampledFrom(true, false), "chunked")));

@@ -27,7 +27,15 @@ class SightingsTest {
                 tc.draw(integers(0, 65_535), "port"));
         List<OutsideCall> calls = tc.draw(lists(text()).maxSize(4), "said").stream()
                 .map(said -> new OutsideCall(
-                        Instant.ofEpochMilli(said.length()), "a", Kind.TCP, "b", address, said, said.repeat(9_000), 1))
+                        Instant.ofEpochMilli(said.length()),
+                        "a",
+                        Kind.TCP,
+                        "b",
+                        address,
+                        443,
+                        said,
+                        said.repeat(9_000),
+                        1))
                 .toList();
         var seen = new Sightings(calls, List.of(new NameQuestion("a", "b", "", true)), List.of(address), 3);
 

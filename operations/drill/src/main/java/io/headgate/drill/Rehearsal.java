@@ -13,6 +13,7 @@ import io.headgate.canary.StepResult;
 import io.headgate.configuration.DnsConfig;
 import io.headgate.configuration.DurationRange;
 import io.headgate.configuration.EndpointConfig;
+import io.headgate.configuration.HealthConfig;
 import io.headgate.configuration.ListenerConfig;
 import io.headgate.configuration.PoolConfig;
 import io.headgate.datastore.CopyEstimate;
@@ -157,10 +158,39 @@ final class Rehearsal {
         }
     }
 
-    /** The front door looks after endpoints at both sites, and expects nothing of them. */
-    private static boolean isHealthCheck(Finding finding) {
-        return finding.subject().equals("applications." + FRONT_DOOR)
-                && (finding.id().equals("calls-other-site") || finding.id().equals("calls-outside"));
+    /**
+     * Returns whether the proxy's health checks, which probe the endpoints of all sites, explain a finding. The kernel
+     * does not record the caller of a refused connection, and the stub cannot identify a caller that has already closed
+     * its socket, so those findings are matched against the checked endpoints of the other sites.
+     */
+    private boolean isHealthCheck(Finding finding) {
+        boolean isCall = finding.id().equals("calls-other-site") || finding.id().equals("calls-outside");
+        if (finding.subject().equals("applications." + FRONT_DOOR)) {
+            return isCall;
+        }
+        boolean isRefused = finding.id().equals("nothing-listens");
+        if (!finding.subject().equals("applications") || !(isCall || isRefused)) {
+            return false;
+        }
+        String to = finding.evidence().getOrDefault("to", "");
+        String host = to.replaceFirst(":\\d+$", "");
+        Set<InetAddress> called = new LinkedHashSet<>();
+        add(host, called);
+        String sent = finding.evidence().getOrDefault("content", "");
+        for (PoolConfig pool : doors.frontDoor().pools()) {
+            boolean isItsRequest =
+                    pool.health() instanceof HealthConfig.Http http && sent.startsWith("GET " + http.path() + " ");
+            boolean isItsEndpoint = pool.endpoints().stream()
+                    .filter(endpoint -> endpoint.site() != null && !plan.to().equals(endpoint.site()))
+                    .map(EndpointConfig::address)
+                    .filter(address -> to.equals(host) || to.endsWith(":" + address.port()))
+                    .anyMatch(address ->
+                            called.stream().map(InetAddress::getHostAddress).anyMatch(address.host()::equals));
+            if (pool.health() != null && isItsEndpoint && (isRefused || isItsRequest)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean hasRoom() {
