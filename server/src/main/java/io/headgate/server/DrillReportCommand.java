@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code headgate drill report}. */
-@Command(name = "report", description = "Show what came of a drill.", mixinStandardHelpOptions = true)
+@Command(name = "report", description = "Show a drill's verdict and report.", mixinStandardHelpOptions = true)
 final class DrillReportCommand implements Callable<Integer> {
     @Mixin
     private StoreClient client = new StoreClient();
@@ -25,10 +25,10 @@ final class DrillReportCommand implements Callable<Integer> {
             index = "0",
             arity = "0..1",
             paramLabel = "DRILL",
-            description = "Its number; the last one unless given.")
+            description = "The drill's number (default: the latest).")
     private @Nullable Long id;
 
-    @Option(names = "--html", paramLabel = "FILE", description = "Write a page with a timeline.")
+    @Option(names = "--html", paramLabel = "FILE", description = "Also write the report as an HTML page.")
     private @Nullable Path page;
 
     @Override
@@ -38,8 +38,8 @@ final class DrillReportCommand implements Callable<Integer> {
             Optional<DrillReport> report =
                     id == null ? drills.reports().stream().findFirst() : drills.report(id);
             if (report.isEmpty()) {
-                return client.failed((id == null ? "no drill" : "drill " + id)
-                        + " has a report (expected: one of headgate drill status)");
+                return client.failed((id == null ? "No drill has a report." : "Drill " + id + " has no report.")
+                        + " Run headgate drill status to list the drills.");
             }
             try {
                 if (page != null) {

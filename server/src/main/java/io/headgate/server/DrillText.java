@@ -3,40 +3,31 @@ package io.headgate.server;
 import static io.headgate.view.TextTable.Column.number;
 import static io.headgate.view.TextTable.Column.text;
 
-import io.headgate.canary.Measurement;
-import io.headgate.canary.Phase;
-import io.headgate.configuration.DurationRange;
+import io.headgate.drill.ClientImpact;
 import io.headgate.drill.DrillReport;
+import io.headgate.drill.DrillVerdict;
+import io.headgate.drill.ReportDetails;
+import io.headgate.drill.ReportTime;
 import io.headgate.drill.RunRecord;
 import io.headgate.view.Finding;
 import io.headgate.view.TextTable;
-import java.time.Duration;
-import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Drills as text for people. Stateless. */
+/** Renders drills for the terminal. Stateless. */
 final class DrillText {
     private DrillText() {}
 
     static String millis(@Nullable Long millis) {
-        if (millis == null) {
-            return "-";
-        }
-        return millis < 10_000
-                ? TextTable.decimal(millis / 1000.0, 1) + "s"
-                : DurationRange.format(Duration.ofSeconds(Math.round(millis / 1000.0)));
+        return ReportTime.format(millis);
     }
 
-    /** {@code drill 3: failover of shop from east to west, done after 42s}. */
+    /** Returns {@code drill 3: failover of shop from east to west, done after 42s}. Scripts depend on this form. */
     static String line(RunRecord run) {
-        String ended = run.ended();
-        String how = ended == null
-                ? "not over"
-                : run.ending() + " after "
-                        + millis(Duration.between(Instant.parse(run.begun()), Instant.parse(ended))
-                                .toMillis());
+        Long took = ReportTime.millisOf(run);
+        String how = took == null ? "not over" : run.ending() + " after " + millis(took);
         return "drill " + run.id() + ": " + run.kind() + " of " + run.plan() + " from " + run.from() + " to " + run.to()
                 + ", " + how + (run.why().isEmpty() ? "" : ", as " + run.why());
     }
@@ -48,12 +39,34 @@ final class DrillText {
                 finding.subject(),
                 finding.message(),
                 finding.expected()));
-        return table.isEmpty() ? "" : table.render();
+        return render(table);
     }
 
+    /** Returns the summary line, the verdict and the evidence, separated by blank lines. */
     static String report(DrillReport report) {
-        var text = new StringBuilder(line(report.run())).append('\n');
-        var services = new TextTable(
+        List<String> sections = new ArrayList<>(List.of(
+                line(report.run()) + "\n",
+                verdict(DrillVerdict.of(report)),
+                services(report),
+                checks(report),
+                rehearsedSteps(report),
+                findings(report.findings().stream()
+                        .map(DrillReport.Found::finding)
+                        .toList())));
+        ReportDetails.notes(report).forEach(note -> sections.add(note + "\n"));
+        sections.removeIf(String::isEmpty);
+        return String.join("\n", sections);
+    }
+
+    private static String verdict(DrillVerdict verdict) {
+        var text = new StringBuilder(verdict.level() + ": " + verdict.headline() + ".\n");
+        verdict.reasons().forEach(reason -> text.append("  " + reason + "\n"));
+        verdict.clients().forEach(sentence -> text.append("  " + sentence + "\n"));
+        return text.append("  Next step: " + verdict.next() + "\n").toString();
+    }
+
+    private static String services(DrillReport report) {
+        var table = new TextTable(
                 text("SERVICE"),
                 number("RTO"),
                 number("PROMISED"),
@@ -62,43 +75,38 @@ final class DrillText {
                 number("LOST"),
                 text("KEPT"),
                 text("SPENT ON"));
-        for (DrillReport.ServiceReport service : report.services()) {
-            Measurement measured = service.measured();
-            services.row(
-                    service.service(),
-                    measured == null ? "-" : millis(measured.rtoMillis()),
-                    millis(service.recoveryTimeMillis()),
-                    measured == null ? "-" : millis(measured.lost().rpoMillis()),
-                    millis(service.recoveryPointMillis()),
-                    measured == null
-                            ? "-"
-                            : Integer.toString(measured.lost().ids().size()),
-                    measured == null ? "-" : service.isKept() ? "yes" : "no",
-                    measured == null ? "not measured: " + service.problem() : phases(measured));
+        for (ClientImpact impact : ClientImpact.of(report)) {
+            table.row(
+                    impact.service().service(),
+                    millis(impact.rtoMillis()),
+                    millis(impact.service().recoveryTimeMillis()),
+                    millis(impact.rpoMillis()),
+                    millis(impact.service().recoveryPointMillis()),
+                    impact.lost(),
+                    impact.kept().word(),
+                    impact.measured() == null ? "not measured: " + impact.problem() : impact.phases());
         }
-        if (!services.isEmpty()) {
-            text.append('\n').append(services.render());
-        }
-        String findings = findings(
-                report.findings().stream().map(DrillReport.Found::finding).toList());
-        if (!findings.isEmpty()) {
-            text.append('\n').append(findings);
-        }
-        report.notes().forEach(note -> text.append('\n').append(note).append('\n'));
-        return text.toString();
+        return render(table);
     }
 
-    private static String phases(Measurement measured) {
-        var text = new StringBuilder();
-        for (Phase phase : Phase.values()) {
-            Long millis = measured.phaseMillis().get(phase);
-            if (millis != null && millis > 0) {
-                text.append(text.isEmpty() ? "" : ", ")
-                        .append(phase.name().toLowerCase(Locale.ROOT).replace('_', ' '))
-                        .append(' ')
-                        .append(millis(millis));
-            }
+    private static String checks(DrillReport report) {
+        var table = new TextTable(text("STORE"), text("CHECK"), text("RESULT"), text("DETAILS"));
+        report.checks()
+                .forEach(check -> table.row(check.store(), check.id(), ReportDetails.result(check), check.detail()));
+        return render(table);
+    }
+
+    /** A real run logs its steps as they happen; a rehearsal also has to show the steps that it left out. */
+    private static String rehearsedSteps(DrillReport report) {
+        var table = new TextTable(text("STEP"), text("RESULT"), number("TOOK"), text("DETAILS"));
+        if (report.run().kind().equals("rehearsal")) {
+            ReportDetails.steps(report)
+                    .forEach(step -> table.row(step.name(), step.result(), step.took(), step.detail()));
         }
-        return text.toString();
+        return render(table);
+    }
+
+    private static String render(TextTable table) {
+        return table.isEmpty() ? "" : table.render();
     }
 }
