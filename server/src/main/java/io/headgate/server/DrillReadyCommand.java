@@ -5,6 +5,7 @@ import io.headgate.drill.DrillPlan;
 import io.headgate.drill.Readiness;
 import io.headgate.view.Finding;
 import io.headgate.view.Finding.Severity;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,8 +21,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "ready",
         description = {
-            "Say what would go wrong if the plan's other site took over now. Changes nothing.",
-            "Fails if something is critical."
+            "Report what would go wrong if the target site took over now. Changes nothing.",
+            "Fails if there is a critical finding."
         },
         mixinStandardHelpOptions = true)
 final class DrillReadyCommand implements Callable<Integer> {
@@ -37,8 +38,15 @@ final class DrillReadyCommand implements Callable<Integer> {
             names = "--every",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description = "Go on, and look again after this time. Nodes show what was found last.")
+            description = "Repeat the check at this interval. Nodes show the latest findings.")
     private @Nullable Duration every;
+
+    @Option(
+            names = "--folder",
+            paramLabel = "DIR",
+            description = "The directory that runs of this plan use. If the plan names a configuration file, read their"
+                    + " journal there (not with --every).")
+    private @Nullable Path folder;
 
     @Override
     public Integer call() throws InterruptedException {
@@ -46,7 +54,7 @@ final class DrillReadyCommand implements Callable<Integer> {
             client.check("--every", every, EVERY);
         }
         while (true) {
-            int exitCode = look();
+            int exitCode = check();
             if (every == null) {
                 return exitCode;
             }
@@ -54,11 +62,11 @@ final class DrillReadyCommand implements Callable<Integer> {
         }
     }
 
-    private int look() throws InterruptedException {
-        return plan.with(valid -> DrillCommand.withStore(valid.plan(), client, store -> {
+    private int check() throws InterruptedException {
+        return plan.with(valid -> withStore(valid.plan(), store -> {
             DrillPlan its = valid.plan();
-            Path folder = plan.file().toAbsolutePath().normalize().getParent();
-            List<Finding> found = Readiness.of(its, store, folder == null ? Path.of("/") : folder);
+            Path directory = plan.file().toAbsolutePath().normalize().getParent();
+            List<Finding> found = Readiness.of(its, store, directory == null ? Path.of("/") : directory);
             boolean isCritical = found.stream().anyMatch(finding -> finding.severity() == Severity.CRITICAL);
             client.print(
                     DrillText.findings(found) + its.to() + (isCritical ? " cannot" : " can") + " take over from "
@@ -66,5 +74,15 @@ final class DrillReadyCommand implements Callable<Integer> {
                     found);
             return isCritical ? CommandLine.ExitCode.SOFTWARE : CommandLine.ExitCode.OK;
         }));
+    }
+
+    /**
+     * Uses the journal of earlier runs if there is one. Only one process can open a journal, so a repeating check never
+     * does: it could keep a real failover from starting.
+     */
+    private int withStore(DrillPlan its, StoreClient.StoreWork work) throws InterruptedException {
+        return folder != null && every == null && Files.isDirectory(folder.resolve("journal"))
+                ? DrillCommand.withJournal(its, folder, client, work)
+                : DrillCommand.withStore(its, client, work);
     }
 }
