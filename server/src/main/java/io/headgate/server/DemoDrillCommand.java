@@ -10,6 +10,7 @@ import io.headgate.canary.Probing;
 import io.headgate.canary.SiteMove;
 import io.headgate.canary.Taking;
 import io.headgate.canary.Vantage;
+import io.headgate.view.Finding;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
@@ -30,9 +31,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code headgate demo drill}: a shop at two sites, of which the second one has a fault that nobody notices while the
- * first one lives. A rehearsal finds it; then the shop moves for real, and the first site is switched off. The nodes
- * and the shops are processes of their own, and the drills are the commands that everybody has.
+ * {@code headgate demo drill}: a shop at two sites, where the standby site has a fault that is invisible while the
+ * primary site is up. A rehearsal finds the fault; then the shop fails over and the primary site is switched off. Nodes
+ * and shops are separate processes, and the drills are the ordinary commands.
  */
 @Command(
         name = "drill",
@@ -40,9 +41,16 @@ import picocli.CommandLine.Spec;
                 + " rehearsal finds.",
         mixinStandardHelpOptions = true)
 final class DemoDrillCommand implements Callable<Integer> {
-    private static final Duration SHOP_PATIENCE = Duration.ofMinutes(2);
-    /** Of each client. */
-    private static final int STEADY_PROBES = 4;
+    private static final Duration SHOP_TIMEOUT = Duration.ofMinutes(2);
+
+    /** On a busy machine a slow response must not count as a client error. */
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
+
+    /** Likewise, a slow shop must not count as down: DNS would send clients to west before the failover. */
+    private static final String HEALTH_SCHEDULE = "interval: 2s, timeout: 2s, unhealthy: 5, healthy: 1";
+
+    /** Consecutive successful probes, of both clients together, that count as steady service. */
+    private static final int STEADY_PROBES = 8;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -50,11 +58,22 @@ final class DemoDrillCommand implements Callable<Integer> {
     @Option(
             names = "--port",
             paramLabel = "PORT",
-            description = "The front door's port, 0 for any free one; unless given 8080, or any if that is taken.")
+            description = "The proxy's port, 0 for any free one (default: 8080, or a free port if that is taken).")
     private @Nullable Integer port;
 
-    /** What is not as the demo promises. */
+    @Option(
+            names = "--reports",
+            paramLabel = "DIR",
+            description = "Directory for the HTML reports (default: a new temporary directory, which is kept).")
+    private @Nullable Path reports;
+
+    private final List<Path> pages = new ArrayList<>();
+
+    /** Deviations from the expected course of the demo. */
     private final List<String> broken = new ArrayList<>();
+
+    /** The number of probes from the start-up phase, whose errors do not count. */
+    private int earlierProbes;
 
     @Override
     public Integer call() throws InterruptedException {
@@ -64,11 +83,15 @@ final class DemoDrillCommand implements Callable<Integer> {
             } catch (IOException e) {
                 broken.add("demo drill: " + e.getMessage());
             }
+            if (!pages.isEmpty()) {
+                say("\nReports to open in a browser:");
+                pages.forEach(page -> say("  " + page));
+            }
             if (broken.isEmpty()) {
                 return CommandLine.ExitCode.OK;
             }
             folder.keep();
-            broken.add("This is not what the demo promises. What everybody said: " + folder.path() + "/*.log");
+            broken.add("The demo did not go as planned. The logs are in " + folder.path() + "/*.log");
             return CommandError.say(spec, broken.toArray(String[]::new));
         } catch (IOException e) {
             return CommandError.say(spec, "demo drill: " + e.getMessage());
@@ -85,12 +108,12 @@ final class DemoDrillCommand implements Callable<Integer> {
         DemoSites sites = DemoSites.find(port, /* hasLayer4= */ false);
         var east = new DemoProcess(
                 DemoDrillFiles.shop(sites, "east", DemoSites.EAST, DemoSites.EAST), folder.resolve("east-shop.log"));
-        // The fault: somebody has copied east's settings.
+        // The fault: west's settings were copied from east, including the address of the price service.
         var faulty = new DemoProcess(
                 DemoDrillFiles.shop(sites, "west", DemoSites.WEST, DemoSites.EAST), folder.resolve("west-shop.log"));
-        var mended = new DemoProcess(
+        var fixed = new DemoProcess(
                 DemoDrillFiles.shop(sites, "west", DemoSites.WEST, DemoSites.WEST), folder.resolve("west-shop.log"));
-        List<DemoNode> nodes = sites.write(folder, new DemoDrillFiles(sites, List.of()).front());
+        List<DemoNode> nodes = sites.write(folder, new DemoDrillFiles(sites, List.of()).front(HEALTH_SCHEDULE));
         Path plan = folder.resolve("shop.yaml");
         say("A shop runs at two sites, east and west. Customers are sent to east, and order there all the time; west is"
                 + " for the day when east fails.");
@@ -101,10 +124,15 @@ final class DemoDrillCommand implements Callable<Integer> {
             started.awaitServing(() -> false);
             Path log = folder.resolve("canary.jsonl");
             try (Canary canary = Canary.start(probing(sites), vantage(sites), log)) {
-                awaitServed(log);
-                rehearse(sites, plan, started, faulty, mended, log);
-                failOver(sites, plan, log);
-                say("\n4. East is switched off, its node and its shop. The shop goes on at west:");
+                awaitServedAt("east", log);
+                earlierProbes = CanaryLog.read(log).probes().size();
+                rehearse(sites, plan, started, faulty, fixed, log);
+                say("\n3. Now for real, while clients order:");
+                if (drill("failover", "failover", plan, sites) != 0) {
+                    throw new IOException("the failover failed, so east stays on. Its report has the cause.");
+                }
+                awaitServedAt("west", log);
+                say("\n4. East is switched off, its node and its shop. The shop keeps serving at west:");
                 nodes.getFirst().stop();
                 east.stop();
                 awaitServedAt("west", log);
@@ -113,11 +141,11 @@ final class DemoDrillCommand implements Callable<Integer> {
                 sumUp(log);
             }
         } finally {
-            List.of(east, faulty, mended).forEach(DemoProcess::stop);
+            List.of(east, faulty, fixed).forEach(DemoProcess::stop);
         }
     }
 
-    /** What the nodes take is another demo's subject, as long as they do. */
+    /** Starts the nodes; their output is shown only if they fail. */
     private void begin(DemoNodes started, Path folder, DemoSites sites) throws IOException, InterruptedException {
         List<String> said = new ArrayList<>();
         try {
@@ -131,7 +159,12 @@ final class DemoDrillCommand implements Callable<Integer> {
     private static Probing probing(DemoSites sites) {
         Probing usual = Probing.of("shop", "http://" + DemoSites.NAME + ":" + sites.web() + "/orders");
         return new Probing(
-                usual.name(), usual.write(), usual.read(), new Taking.Field("site"), usual.interval(), usual.keepers());
+                usual.name(),
+                usual.write().within(PROBE_TIMEOUT),
+                usual.read().within(PROBE_TIMEOUT),
+                new Taking.Field("site"),
+                usual.interval(),
+                usual.keepers());
     }
 
     private static Vantage vantage(DemoSites sites) {
@@ -141,74 +174,69 @@ final class DemoDrillCommand implements Callable<Integer> {
                         new InetSocketAddress(DemoSites.WEST, sites.dns()))));
     }
 
-    /** Only what is measured from then on counts. */
-    private static void awaitServed(Path log) throws IOException, InterruptedException {
-        long deadlineNanos = System.nanoTime() + SHOP_PATIENCE.toNanos();
-        while (CanaryLog.read(log).probes().stream().noneMatch(probe -> probe.passed())) {
-            if (deadlineNanos - System.nanoTime() <= 0) {
-                throw new IOException("the shop has served nobody after " + SHOP_PATIENCE.toSeconds() + " s");
-            }
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
-    }
-
-    /** Waits until each client was served at a site several times in a row; what does not come shows in the end. */
+    /** Waits until new probes succeed at {@code site} several times in a row. */
     private static void awaitServedAt(String site, Path log) throws IOException, InterruptedException {
-        long deadlineNanos = System.nanoTime() + SHOP_PATIENCE.toNanos();
-        int wanted = 2 * STEADY_PROBES;
+        long deadlineNanos = System.nanoTime() + SHOP_TIMEOUT.toNanos();
+        int before = CanaryLog.read(log).probes().size();
         while (deadlineNanos - System.nanoTime() > 0) {
             List<Probe> probes = CanaryLog.read(log).probes();
-            List<Probe> last = probes.subList(Math.max(0, probes.size() - wanted), probes.size());
-            if (last.size() == wanted
-                    && last.stream()
+            if (probes.size() >= before + STEADY_PROBES
+                    && probes.subList(probes.size() - STEADY_PROBES, probes.size()).stream()
                             .allMatch(probe -> probe.passed() && probe.site().equals(site))) {
                 return;
             }
             TimeUnit.MILLISECONDS.sleep(100);
         }
+        throw new IOException(
+                "clients were not served steadily at " + site + " within " + SHOP_TIMEOUT.toSeconds() + " s");
     }
 
-    /** A site's shop takes a while to begin. */
-    private static void awaitShop(String address, DemoSites sites) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + SHOP_PATIENCE.toNanos();
+    /** Waits until west's shop accepts connections. */
+    private static void awaitShop(DemoSites sites) throws IOException, InterruptedException {
+        long deadlineNanos = System.nanoTime() + SHOP_TIMEOUT.toNanos();
         while (deadlineNanos - System.nanoTime() > 0) {
-            try (var _ = new Socket(address, sites.service())) {
+            try (var _ = new Socket(DemoSites.WEST, sites.service())) {
                 return;
             } catch (IOException _) {
                 TimeUnit.MILLISECONDS.sleep(100);
             }
         }
+        throw new IOException("west's shop did not start within " + SHOP_TIMEOUT.toSeconds() + " s");
     }
 
     private void rehearse(
-            DemoSites sites, Path plan, DemoNodes started, DemoProcess faulty, DemoProcess mended, Path log)
+            DemoSites sites, Path plan, DemoNodes started, DemoProcess faulty, DemoProcess fixed, Path log)
             throws IOException, InterruptedException {
-        if (!Bubble.missing().isEmpty()) {
-            say(
-                    "\nThis machine lets nobody make a network of its own, so there is no rehearsal; headgate drill rehearse"
-                            + " says what it needs. The fault that it would find is mended unseen.");
-            Files.writeString(plan, plan(sites, mended));
-            faulty.stop();
-            mended.start();
-        } else {
-            say(
-                    "\n1. Could west take over? Copies of its front door, its shop and its data try it, in a network of their"
-                            + " own:");
+        List<Finding> missing = Bubble.missing();
+        if (missing.isEmpty()) {
+            say("\n1. Could west take over? Copies of its proxy, its shop and its data try it in a sandbox:");
             Files.writeString(plan, plan(sites, faulty));
-            expect(
-                    "the first rehearsal passed (expected: that it finds the fault)",
-                    drill("rehearse", plan, sites) != 0);
-            say("\nIt could not: west's shop asks east for its prices. As long as east is there nobody notices. Clients"
-                    + " have noticed nothing of the rehearsal either: " + errors(log) + " errors.");
-            say("\n2. West's shop gets prices of its own. Again:");
-            faulty.stop();
-            mended.start();
-            Files.writeString(plan, plan(sites, mended));
-            expect("the second rehearsal failed (expected: that it passes)", drill("rehearse", plan, sites) == 0);
+            if (drill("rehearse", "rehearsal-1", plan, sites) == 0) {
+                throw new IOException("the first rehearsal passed, but it should have found the fault");
+            }
+            say("\nIt could not: west's shop gets its prices from east, which goes unnoticed while east is up. Client"
+                    + " errors during the rehearsal: " + errors(log) + ".");
+            say("\n2. West's shop gets its own prices. Again:");
+        } else {
+            say(noRehearsal(missing));
         }
-        awaitShop(DemoSites.WEST, sites);
+        faulty.stop();
+        fixed.start();
+        Files.writeString(plan, plan(sites, fixed));
+        if (missing.isEmpty() && drill("rehearse", "rehearsal-2", plan, sites) != 0) {
+            throw new IOException("the second rehearsal failed although the fault is fixed");
+        }
+        awaitShop(sites);
         started.awaitServing(() -> false);
-        expect("clients had errors before anything moved (expected: none)", errors(log) == 0);
+        expect("clients saw errors before the failover (expected: none)", errors(log) == 0);
+    }
+
+    /** Explains why the rehearsals are skipped, naming each missing program with its package. */
+    static String noRehearsal(List<Finding> missing) {
+        var text = new StringBuilder("\nThere is no rehearsal, because this machine cannot run the sandbox:\n");
+        missing.forEach(finding -> text.append("  " + finding.message() + "; it needs " + finding.expected() + "\n"));
+        return text.append("The demo fixes the fault that a rehearsal would find, and continues.")
+                .toString();
     }
 
     private static String plan(DemoSites sites, DemoProcess shop) {
@@ -217,37 +245,43 @@ final class DemoDrillCommand implements Callable<Integer> {
         return new DemoDrillFiles(sites, words).plan();
     }
 
-    private static long errors(Path log) throws IOException {
-        List<Probe> probes = CanaryLog.read(log).probes();
-        return probes.stream()
-                .dropWhile(probe -> !probe.passed())
+    private long errors(Path log) throws IOException {
+        return CanaryLog.read(log).probes().stream()
+                .skip(earlierProbes)
                 .filter(probe -> !probe.passed())
                 .count();
     }
 
-    private void failOver(DemoSites sites, Path plan, Path log) throws IOException, InterruptedException {
-        say("\n3. Now for real, while clients order:");
-        expect("the failover failed (expected: that it is done)", drill("failover", plan, sites) == 0);
-        awaitServedAt("west", log);
-    }
-
-    /** Types a command, as a person would, and gives its exit code. */
-    private int drill(String what, Path plan, DemoSites sites) {
-        say("$ headgate drill " + what + " " + plan.getFileName());
+    /** Runs a drill command that writes its report to {@code NAME.html}, and returns its exit code. */
+    private int drill(String subcommand, String name, Path plan, DemoSites sites) throws IOException {
+        Path directory =
+                reports == null ? Files.createTempDirectory("headgate-reports-") : Files.createDirectories(reports);
+        reports = directory;
+        Path page = directory.resolve(name + ".html").toAbsolutePath();
+        Files.deleteIfExists(page);
+        say("$ headgate drill " + subcommand + " " + plan.getFileName() + " --report " + page);
         PrintWriter out = spec.commandLine().getOut();
-        return Main.commandLine()
+        int exitCode = Main.commandLine()
                 .setOut(out)
                 .setErr(out)
                 .execute(
                         "drill",
-                        what,
+                        subcommand,
                         plan.toString(),
                         "--endpoints",
                         sites.endpoints(),
+                        "--timeout",
+                        "30s",
                         "--folder",
                         plan.resolveSibling("drills").toString(),
+                        "--report",
+                        page.toString(),
                         "--force",
                         "--yes");
+        if (Files.exists(page)) {
+            pages.add(page);
+        }
+        return exitCode;
     }
 
     private void expect(String otherwise, boolean isSo) {
@@ -259,14 +293,14 @@ final class DemoDrillCommand implements Callable<Integer> {
     private void sumUp(Path log) throws IOException {
         Measurement measured = Measurement.of(CanaryLog.read(log), SiteMove.of("east", "west"));
         Long rto = measured.rtoMillis();
-        expect("clients did not get to west (expected: all)", rto != null);
+        expect("not all clients reached west", rto != null);
         expect(
-                measured.lost().ids().size() + " orders are gone (expected: none)",
+                measured.lost().ids().size() + " orders were lost (expected: none)",
                 measured.lost().ids().isEmpty());
         say(String.format(
                 Locale.ROOT,
-                "%d orders were taken, and %d of them are gone. From the last one at east to the first at west it took"
-                        + " %.1f s; all in all clients had errors in %.0f s.",
+                "%d orders were acknowledged and %d of them were lost. It took %.1f s from the last one at east to the"
+                        + " first at west; clients saw errors for %.0f s in total.",
                 measured.lost().acknowledged(),
                 measured.lost().ids().size(),
                 rto == null ? Double.NaN : rto / 1e3,

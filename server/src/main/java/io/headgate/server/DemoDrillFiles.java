@@ -35,14 +35,24 @@ record DemoDrillFiles(DemoSites sites, List<String> shop) {
                 "http://" + at(prices, sites) + "/prices");
     }
 
-    /** The configuration that the nodes share. */
+    /** Returns the shared configuration with health checks that react quickly. */
     String front() {
+        return front("interval: 500ms");
+    }
+
+    /**
+     * Returns the shared configuration.
+     *
+     * @param schedule the keys of the pool's health check that set its timing
+     */
+    String front(String schedule) {
         return """
                 sites: { east: { addresses: ["%1$s"] }, west: { addresses: ["%2$s"] } }
 
                 dns:
                   bind: ["%1$s:%3$d"]
-                  zones: { demo.example: { name-servers: [east, west], records: { east: { A: %1$s }, west: { A: %2$s } } } }
+                  zones:
+                    demo.example: { name-servers: [east, west], records: { east: { A: %1$s }, west: { A: %2$s } } }
 
                 listeners: { web: { bind: "0.0.0.0:%4$d", protocol: http } }
 
@@ -52,7 +62,7 @@ record DemoDrillFiles(DemoSites sites, List<String> shop) {
 
                 pools:
                   shop:
-                    health: { http: /healthz, interval: 500ms }
+                    health: { http: /healthz, %8$s }
                     endpoints: { east: ["%6$s"], west: ["%7$s"] }
                 """.formatted(
                         DemoSites.EAST,
@@ -61,7 +71,8 @@ record DemoDrillFiles(DemoSites sites, List<String> shop) {
                         sites.web(),
                         DemoSites.NAME,
                         at(DemoSites.EAST, sites),
-                        at(DemoSites.WEST, sites));
+                        at(DemoSites.WEST, sites),
+                        schedule);
     }
 
     /** How the shop moves from east to west. */
@@ -77,22 +88,22 @@ record DemoDrillFiles(DemoSites sites, List<String> shop) {
                   shop:
                     hosts: [%1$s]
                     journeys: [order]
-                    rto: 10s
+                    rto: 30s
                     rpo: 1s
                     canary: { url: "%2$s", site-header: site }
                 name-servers: ["%3$s:%5$d", "%4$s:%5$d"]
 
                 journeys:
                   order:
-                    - { name: order a cup, put: "%2$s/drill", body: a cup }
-                    - { name: see the order, get: "%2$s/drill", expect: { body: a cup } }
+                    - { name: order a cup, put: "%2$s/drill", body: a cup, timeout: 30s }
+                    - { name: see the order, get: "%2$s/drill", expect: { body: a cup }, timeout: 30s }
 
                 stores:
                   orders: { headgate: { endpoints: { east: ["http://%3$s:%6$d"], west: ["http://%4$s:%6$d"] } } }
 
                 steps:
                   promote: { promote: orders }
-                  look: { verify: [order] }
+                  verify: { verify: [order], attempts: 3 }
                   move: { shift: 100%% }
 
                 # What a rehearsal starts copies of, and what it finds at west.
@@ -100,6 +111,7 @@ record DemoDrillFiles(DemoSites sites, List<String> shop) {
                 applications:
                   shop:
                     ready: "http://%7$s/healthz"
+                    patience: 3m
                     command: [%8$s]
                 """.formatted(
                         DemoSites.NAME,

@@ -35,9 +35,11 @@ final class DemoShopCommand implements Callable<Integer> {
     /** Orders are a few words. */
     private static final int MAX_ORDER_BYTES = 4 << 10;
 
-    private static final int PRICE_MILLIS = 2_000;
-    private static final Duration START_PATIENCE = Duration.ofMinutes(2);
-    private static final Duration STORE_PATIENCE = Duration.ofSeconds(3);
+    /** Long enough for a cold JVM on a busy machine; a lost site refuses or resets connections at once. */
+    private static final int PRICE_MILLIS = 10_000;
+
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration STORE_TIMEOUT = Duration.ofSeconds(10);
 
     @Option(names = "--site", required = true, description = "What every answer says in its header Site.")
     private String site = "";
@@ -78,10 +80,10 @@ final class DemoShopCommand implements Callable<Integer> {
 
     /** The site's store may begin at the same time. */
     private Store connect() throws IOException {
-        long deadlineNanos = System.nanoTime() + START_PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + START_TIMEOUT.toNanos();
         while (true) {
             try {
-                return new StoreAccess(List.of(endpoint), null).connect(STORE_PATIENCE);
+                return new StoreAccess(List.of(endpoint), null).connect(STORE_TIMEOUT);
             } catch (Unavailable e) {
                 if (deadlineNanos - System.nanoTime() <= 0) {
                     throw e;

@@ -6,11 +6,27 @@ import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.drill.PlanReader;
 import io.headgate.drill.PlanResult;
+import io.headgate.view.Finding;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class DemoDrillFilesTest {
+    @Test
+    void aSkippedRehearsalNamesTheMissingProgramAndItsPackage() {
+        var missing = new Finding(
+                "program-missing",
+                Finding.Severity.WARNING,
+                "bubble",
+                "there is no program nft",
+                "the package nftables",
+                new LinkedHashMap<>());
+
+        assertThat(DemoDrillCommand.noRehearsal(List.of(missing)))
+                .contains("no program nft; it needs the package nftables");
+    }
+
     @Test
     void whatTheDemoWritesIsAcceptedWithoutAWordOfWarning() throws Exception {
         DemoSites sites = DemoSites.find(0, /* hasLayer4= */ false);
