@@ -210,7 +210,14 @@ public final class Drills {
         }
         Timeline timeline = timeline(run);
         return keep(new DrillReport(
-                over, timeline.parts(), timeline.turns(), services, List.of(), known(plan, found), List.of(), List.of()));
+                over,
+                timeline.parts(),
+                timeline.turns(),
+                services,
+                List.of(),
+                known(plan, found),
+                List.of(),
+                List.of()));
     }
 
     private Timeline timeline(Run run) {
@@ -284,7 +291,7 @@ public final class Drills {
                     whole == null ? List.of() : whole.results(),
                     whole == null ? List.of() : known(plan, whole.found()),
                     whole == null ? List.of() : whole.notes(),
- List.of()));
+                    List.of()));
         });
     }
 
