@@ -202,8 +202,7 @@ public record ClientImpact(RunRecord run, ServiceReport service) {
         if (!isAudited(measured)) {
             return " The canary did not check for lost writes.";
         }
-        String unchecked = lost.unknown() == 0 ? "" : "; " + lost.unknown() + " more were not read back";
-        return " No acknowledged test write was lost (" + (lost.acknowledged() - lost.unknown()) + " checked"
-                + unchecked + ").";
+        return " No acknowledged test write was found missing (" + (lost.acknowledged() - lost.unknown()) + " of "
+                + lost.acknowledged() + " read back).";
     }
 }

@@ -109,7 +109,8 @@ class DrillVerdictTest {
         assertThat(DrillVerdict.of(failover()).clients())
                 .containsExactly(
                         "Clients of shop saw errors for about 2s, on writes only. The slowest was served at west"
-                                + " after 3s (objective: 10s). No acknowledged test write was lost (24 checked).");
+                                + " after 3s (objective: 10s). No acknowledged test write was found missing"
+                                + " (24 of 24 read back).");
         assertThat(verdict("failover", "done", moved(11_000L, new Lost(24, List.of(), 0, 0)))
                         .level())
                 .isEqualTo(Level.WARNING);
