@@ -1,4 +1,4 @@
-# What is done when east is lost, or has to be emptied: the shop moves to west.
+# One plan for failover, disaster and failback: the shop moves from east to west, and back.
 # Try it without touching anything: headgate drill rehearse drill.yaml
 from: east
 to: west
@@ -39,6 +39,11 @@ stores:
         east: { host: 10.0.1.20, data: /var/lib/postgresql/15/main, run-by: [ssh, postgres@10.0.1.20] }
         west: { host: 10.1.1.20, data: /var/lib/postgresql/15/main, run-by: [ssh, postgres@10.1.1.20] }
       login: { user: postgres, password: postgres.password }
+      pgbouncer: # clients wait during a planned failover, and see no errors
+        - host: 10.2.1.30
+          login: { user: pgbouncer, password: pgbouncer.password }
+          databases: [shop]
+          run-by: [ssh, postgres@10.2.1.30]
 
 versions: # what has to be the same at both sites
   shop: { pool: shop, path: /version, take: { json: /version } }
@@ -49,9 +54,11 @@ versions: # what has to be the same at both sites
 steps:
   ask:
     confirm: Is the shop's team there?
-  stop-jobs:
-    command: [ssh, 10.0.1.10, sudo, systemctl, stop, jobs]
-    undo: [ssh, 10.0.1.10, sudo, systemctl, start, jobs]
+    only: [failover, failback]
+  stop-jobs: # it refers to the source site, so a disaster continues if it fails
+    command: [ssh, "${source.jobs}", sudo, systemctl, stop, jobs]
+    undo: [ssh, "${source.jobs}", sudo, systemctl, start, jobs]
+    timeout: 20s
   fence:
     fence: orders
     requires: { lag: { orders: 5s } }
@@ -63,16 +70,21 @@ steps:
     shift: 100%
     ensures: { journeys: [buy], for: 30s }
   start-jobs:
-    command: [ssh, 10.1.1.10, sudo, systemctl, start, jobs]
-    undo: [ssh, 10.1.1.10, sudo, systemctl, stop, jobs]
+    command: [ssh, "${target.jobs}", sudo, systemctl, start, jobs]
+    undo: [ssh, "${target.jobs}", sudo, systemctl, stop, jobs]
+    rehearse: [/srv/shop/bin/jobs, --once] # runs in the sandbox instead
+  rejoin:
+    rejoin: orders
 
 guards: # looked at all through a run; if one does not hold for longer, everything is put back
   - { command: [/usr/local/bin/no-alarm], patience: 2m }
 
-# Only for the rehearsal: what runs at west, and what it finds there.
 sites:
-  east: { networks: [10.0.0.0/16] }
-  west: { networks: [10.1.0.0/16], names: { orders.db.internal: 10.1.1.20 } }
+  east: { variables: { jobs: 10.0.1.10 }, networks: [10.0.0.0/16] }
+  west: { variables: { jobs: 10.1.1.10 }, networks: [10.1.0.0/16], names: { orders.db.internal: 10.1.1.20 } }
+
+# Only for the rehearsal: what runs at west, and what it finds there.
+rehearse-steps: true
 applications:
   shop:
     command: [/srv/shop/bin/shop, --port, "9000"]

@@ -18,7 +18,7 @@ final class LinkedRuntime {
             "java.logging", // Netty, gRPC and protobuf name it
             "java.management",
             "java.naming", // names in certificates
-            "java.net.http", // Prometheus and Kubernetes, for what is scaled
+            "java.net.http", // Prometheus, Kubernetes and Patroni
             "java.scripting", // H2 names it
             "java.security.jgss", // whoever signs in to PostgreSQL by Kerberos
             "java.sql", // H2 and PostgreSQL's driver; Gson and Jackson know its dates

@@ -33,7 +33,7 @@ final class DrillPreviewCommand implements Callable<Integer> {
     @Option(
             names = "--kind",
             paramLabel = "KIND",
-            description = "failover, disaster, failback or practice; failover unless given.")
+            description = "failover, disaster, failback, rejoin or practice (default: failover).")
     private RunKind kind = RunKind.FAILOVER;
 
     @Option(names = "--offline", description = "Ask no store: without the times of earlier drills.")

@@ -21,7 +21,8 @@ final class DrillRunCommand implements Callable<Integer> {
 
     @Option(
             names = "--force",
-            description = "Begin although the other site is not ready, or in a time of the plan's blackouts.")
+            description = "Start despite critical findings or a blackout."
+                    + " For rejoin: stop a former primary that is running again.")
     private boolean isForced;
 
     private DrillRunCommand(RunKind kind) {
@@ -46,6 +47,10 @@ final class DrillRunCommand implements Callable<Integer> {
                         "failback",
                         RunKind.FAILBACK,
                         "Move back, once the old site has what was written since it was left."),
+                named(
+                        "rejoin",
+                        RunKind.REJOIN,
+                        "Make the former primary and all standbys follow the current primary. No clients move."),
                 named(
                         "practice",
                         RunKind.PRACTICE,

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -22,8 +21,6 @@ import picocli.CommandLine.Option;
 
 /** What commands have in common that carry out a drill: options, questions, and what is printed at the end. */
 final class DrillRunner {
-    private static final Set<String> GOOD = Set.of("done", "passed");
-
     @Mixin
     private StoreClient client = new StoreClient();
 
@@ -80,9 +77,7 @@ final class DrillRunner {
                 TextFile.replace(page, DrillPage.html(report, history(drills, report)));
             }
             client.print(DrillText.report(report), report);
-            return GOOD.contains(String.valueOf(report.run().ending()))
-                    ? CommandLine.ExitCode.OK
-                    : CommandLine.ExitCode.SOFTWARE;
+            return report.succeeded() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
         } catch (ConfigRefused refused) {
             return client.failed(refused.reasons().toArray(String[]::new));
         } catch (IOException e) {

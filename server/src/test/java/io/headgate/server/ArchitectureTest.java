@@ -450,12 +450,12 @@ class ArchitectureTest {
         onlyDepends(KUBERNETES, USAGE, SCALE, IDENTITY, "javax.net.ssl..", "tools.jackson..");
     }
 
-    /** So whoever serves without scaling does not load a second client of HTTP. */
+    /** A node that neither scales nor runs a drill does not load a second HTTP client. */
     @Test
-    void onlyUsageSpeaksHttpByTheJdksClient() {
+    void onlyUsageAndDataStoresUseTheJdksHttpClient() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(USAGE, "io.headgate.bench")
+                .resideOutsideOfPackages(USAGE, DATASTORE, "io.headgate.bench")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("java.net.http..")

@@ -2,9 +2,12 @@ package io.headgate.datastore;
 
 import io.headgate.store.Store;
 import io.headgate.view.Finding;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -58,11 +61,24 @@ public interface DataStore extends AutoCloseable {
     /** The newest epoch that was seen, 0 before the first: the next failover's has to be greater. */
     long epoch();
 
+    /** Returns the site that Headgate last made the writer; empty if it has not, or has fenced that site since. */
+    default Optional<String> lastPromoted() {
+        return Optional.empty();
+    }
+
     /** How it stands at a site. A site that cannot be asked is no error but a {@link Standing.Role}. */
     Standing standing(String site);
 
     /** What would go wrong, or surprise, if {@code to} took over from {@code from}, the worst first. */
     List<Finding> findings(String from, String to);
+
+    /**
+     * Returns why a fence or a promotion at a site might be impossible to undo, including what could not be checked.
+     * Changes nothing.
+     */
+    default List<String> undoProblems(String site) {
+        return List.of();
+    }
 
     /**
      * Ends writes at a site and makes sure that none come back, not even when the site's machine starts anew.
@@ -95,6 +111,24 @@ public interface DataStore extends AutoCloseable {
     Done promote(String site, long epoch);
 
     /**
+     * Points further standbys at a site that has been promoted. A standby that fails is reported, not an error.
+     *
+     * @return remarks for the report
+     */
+    default List<String> repointStandbys(String primary) {
+        return List.of();
+    }
+
+    /**
+     * Ends a promotion that may still be in progress, so that the site's role no longer changes by itself.
+     *
+     * @return {@link Standing.Role#STANDBY} if the promotion did not take effect, otherwise the site's role
+     */
+    default Standing.Role settlePromotion(String site, long epoch) {
+        return standing(site).role();
+    }
+
+    /**
      * Whether a site has taken writes of its own since it was promoted. From then on going back would lose them. A
      * false yes is possible, as the store writes for itself at times; a false no is not. A site that was fenced in the
      * meantime can be asked, too: only then the answer stays as it is.
@@ -104,10 +138,30 @@ public interface DataStore extends AutoCloseable {
     boolean hasTakenWrites(String site, Position since);
 
     /**
-     * Makes a site follow another one again. What only it has, since the two parted, is lost: by going back to where
-     * they parted if that is possible, by a new copy otherwise.
+     * Makes a site replicate from the primary again. Writes that only the site has are removed from the data store; the
+     * result says where a copy of them is kept, if there is one.
      */
     Done rejoin(String site, String primary);
+
+    /**
+     * Returns whether {@link #rejoin} has work to do after a rollback even if the other site is running as a standby,
+     * such as restoring settings or repointing further standbys.
+     */
+    default boolean needsRejoinAfterRollback() {
+        return false;
+    }
+
+    /** Returns the unresolved address at which applications reach a site's server; empty if it is not known. */
+    default Optional<InetSocketAddress> clientAddress(String site) {
+        return Optional.empty();
+    }
+
+    /** Checks the state after a run. A failed check is a result, not an exception. */
+    default List<StoreCheck> audit(ExpectedState expected) {
+        var roles = new LinkedHashMap<String, Standing.Role>();
+        sites().forEach(site -> roles.put(site, standing(site).role()));
+        return List.of(WriterCheck.of(name(), roles, site -> site, expected, isGuarded()));
+    }
 
     /** What a copy of a site's data would take in a folder of this machine. */
     CopyEstimate estimate(String site, Path folder);

@@ -14,7 +14,10 @@ final class DataStores {
         spec.sites().forEach(DataStores::checkName);
         var epochs = new Epochs(store, name);
         return switch (spec) {
-            case StoreSpec.Postgres postgres -> new PostgresStore(name, postgres, epochs);
+            case StoreSpec.Postgres postgres ->
+                PooledStore.of(new PostgresStore(name, postgres, epochs), postgres.poolers());
+            case StoreSpec.Patroni patroni ->
+                PooledStore.of(new PatroniStore(name, patroni, epochs), patroni.poolers());
             case StoreSpec.Headgate headgate -> new HeadgateStore(name, headgate, epochs);
             case StoreSpec.Commands commands -> new CommandStore(name, commands, epochs);
         };

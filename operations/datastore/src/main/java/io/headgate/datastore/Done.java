@@ -2,6 +2,7 @@ package io.headgate.datastore;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -16,5 +17,17 @@ import org.jspecify.annotations.Nullable;
 public record Done(boolean wasDone, @Nullable Position position, String said, SequencedMap<String, String> evidence) {
     public Done {
         evidence = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(evidence));
+    }
+
+    /** An action that has changed something, without a position or evidence. */
+    static Done of(String said) {
+        return new Done(/* wasDone= */ false, /* position= */ null, said, new LinkedHashMap<>());
+    }
+
+    /** Appends remarks to the description. */
+    public Done and(List<String> remarks) {
+        return remarks.isEmpty()
+                ? this
+                : new Done(wasDone, position, said + "; " + String.join("; ", remarks), evidence);
     }
 }

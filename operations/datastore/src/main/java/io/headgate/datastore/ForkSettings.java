@@ -124,6 +124,6 @@ record ForkSettings(String text, List<String> differences) {
     }
 
     private static String line(String name, String value) {
-        return name + " = " + PostgresConninfo.value(value);
+        return PostgresSession.configurationLine(name, value).stripTrailing();
     }
 }

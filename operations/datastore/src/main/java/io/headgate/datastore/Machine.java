@@ -1,5 +1,6 @@
 package io.headgate.datastore;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * How programs are run where a server is, as the user that the server runs as.
@@ -16,6 +18,9 @@ import java.util.stream.Collectors;
  *     reads it at the other end
  */
 public record Machine(List<String> by) {
+    /** A machine on which no program can be run. */
+    static final Machine NONE = new Machine(List.of("false"));
+
     /**
      * Takes variables from the input, up to an empty line: passwords would be seen by everybody among the words of a
      * command, and neither {@code ssh} nor {@code runuser} passes variables on.
@@ -38,6 +43,16 @@ public record Machine(List<String> by) {
         return user.equals(System.getProperty("user.name"))
                 ? here()
                 : new Machine(List.of("runuser", "-u", user, "--"));
+    }
+
+    /** Returns whether a program is an executable file here, by its path or on the {@code PATH}. */
+    public static boolean canRun(String program) {
+        Stream<String> directories = program.contains("/")
+                ? Stream.of("")
+                : Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1));
+        return directories
+                .map(directory -> Path.of(directory).resolve(program))
+                .anyMatch(file -> Files.isRegularFile(file) && Files.isExecutable(file));
     }
 
     /** The same, inside of something that is entered by a command, such as a network namespace. */

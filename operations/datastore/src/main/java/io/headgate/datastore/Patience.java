@@ -2,13 +2,18 @@ package io.headgate.datastore;
 
 import io.headgate.datastore.DataStoreException.Kind;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
+import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Waits for what only shows when it is looked at. Stateless. */
 final class Patience {
-    private static final long PAUSE_MILLIS = 50;
+    private static final Duration MIN_PAUSE = Duration.ofMillis(50);
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
+
+    /** A poll often opens a connection, so polls slow down, and add at most this share to the time of a wait. */
+    private static final int PAUSE_DIVISOR = 10;
 
     private Patience() {}
 
@@ -20,17 +25,49 @@ final class Patience {
     static boolean until(Duration limit, BooleanSupplier isSo) {
         long begin = System.nanoTime();
         while (!isSo.getAsBoolean()) {
-            if (System.nanoTime() - begin >= limit.toNanos()) {
+            long elapsedNanos = System.nanoTime() - begin;
+            if (elapsedNanos >= limit.toNanos()) {
                 return false;
             }
-            try {
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-                throw new DataStoreException(Kind.TIME, "interrupted while waiting");
-            }
+            pause(Duration.ofNanos(Math.clamp(elapsedNanos / PAUSE_DIVISOR, MIN_PAUSE.toNanos(), MAX_PAUSE.toNanos())));
         }
         return true;
+    }
+
+    static void pause(Duration time) {
+        try {
+            Thread.sleep(time);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new DataStoreException(Kind.TIME, "interrupted while waiting");
+        }
+    }
+
+    /**
+     * Runs a task for each element at once, and interrupts those that exceed the limit. A task that throws {@link
+     * DataStoreException} has no result; its caller sees that.
+     */
+    static <T> void concurrently(Duration limit, List<T> elements, Consumer<T> task) {
+        List<Thread> threads = elements.stream()
+                .map(element -> Thread.ofVirtual().name("headgate-datastore").start(() -> {
+                    try {
+                        task.accept(element);
+                    } catch (DataStoreException _) {
+                        // No result.
+                    }
+                }))
+                .toList();
+        long deadlineNanos = System.nanoTime() + limit.toNanos();
+        try {
+            for (Thread thread : threads) {
+                boolean _ = thread.join(Duration.ofNanos(deadlineNanos - System.nanoTime()));
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new DataStoreException(Kind.TIME, "interrupted while waiting");
+        } finally {
+            threads.forEach(Thread::interrupt);
+        }
     }
 
     /** Does what has to be done also by a thread that was interrupted, such as cleaning up. */

@@ -10,6 +10,9 @@ import java.util.Map;
  * @param figures empty if there is no data folder
  */
 record PostgresControl(Map<String, String> figures) {
+    /** The content of {@code standby.signal}, which PostgreSQL ignores, on a primary that Headgate has fenced. */
+    static final String FENCE_MARK = "fenced by Headgate";
+
     private static final String RUNNING = "Headgate running";
     private static final String SIGNAL = "Headgate standby signal";
     private static final String LABEL = "Headgate backup label";
@@ -39,6 +42,16 @@ record PostgresControl(Map<String, String> figures) {
     /** Whether it is a standby when it is started. */
     boolean hasSignal() {
         return figures.containsKey(SIGNAL);
+    }
+
+    /** Returns whether it is a fenced primary, even if it has been started since and so runs as a standby. */
+    boolean isFenced() {
+        return FENCE_MARK.equals(figures.get(SIGNAL));
+    }
+
+    /** Returns the position at which replay of the last checkpoint starts. */
+    long redoLsn() {
+        return PostgresPosition.lsn(figures.getOrDefault("Latest checkpoint's REDO location", "0/0"));
     }
 
     String state() {
@@ -93,10 +106,12 @@ record PostgresControl(Map<String, String> figures) {
                 isStandby ? "Minimum recovery ending location" : "Latest checkpoint location", "0/0");
         String timeline = figures.getOrDefault(
                 isStandby ? "Min recovery ending loc's timeline" : "Latest checkpoint's TimeLineID", "0");
-        String transaction = figures.getOrDefault("Latest checkpoint's NextXID", "0:0");
+        // "epoch:xid", where pg_snapshot_xmax returns both in one 64-bit number.
+        String[] transaction =
+                figures.getOrDefault("Latest checkpoint's NextXID", "0:0").split(":", 2);
         return new PostgresPosition(
                 Long.parseLong(timeline),
                 PostgresPosition.lsn(place) + (isStandby ? 0 : 1),
-                Long.parseLong(transaction.substring(transaction.indexOf(':') + 1)));
+                Long.parseLong(transaction[0]) << Integer.SIZE | Long.parseLong(transaction[1]));
     }
 }

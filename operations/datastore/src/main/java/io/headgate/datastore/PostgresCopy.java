@@ -5,6 +5,7 @@ import io.headgate.datastore.Machine.Script;
 import io.headgate.datastore.PostgresSession.Row;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,8 +14,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -95,6 +98,7 @@ final class PostgresCopy {
             { "$2/postgres" -D "$1/data" >"$1/log" 2>&1 </dev/null; echo ended; } &
             cat >/dev/null
             kill_server "$1/data"
+            [ ! -d "$1/source" ] || kill_server "$1/source"
             [ "$3" = keep ] || find "$1" -mindepth 1 -delete
             """;
 
@@ -229,14 +233,19 @@ final class PostgresCopy {
             own("taking a snapshot", spec.copies().snapshot(), folder);
             return;
         }
-        var source = new PostgresConninfo(site, spec.server(site), spec.replication());
+        Conninfo source = Conninfo.of(site, spec.replication())
+                .to(spec.server(site).host(), spec.server(site).port());
+        Path ca = spec.replication().authority();
+        if (ca != null) {
+            source = source.verifiedBy(ca);
+        }
         var arguments = new ArrayList<>(
-                List.of(folder.toString(), spec.copies().programs().toString(), source.text()));
+                List.of(folder.toString(), spec.copies().programs().toString(), source.argument()));
         for (Row tablespace : tablespaces) {
             String from = tablespace.text("place").replace("=", "\\=");
             arguments.add("--tablespace-mapping=" + from + "=" + folder.resolve("space-" + tablespace.text("oid")));
         }
-        var script = new Script(COPYING, arguments, source.variables(), "");
+        var script = new Script(COPYING, arguments, source.environment(), "");
         machine.program("copying " + name + " at " + site, script, COPY, heard -> {
                     Matcher figures = PROGRESS.matcher(heard);
                     if (figures.find()) {
@@ -296,7 +305,7 @@ final class PostgresCopy {
                     .succeed()
                     .output()
                     .strip();
-            return new Served(folder, server, new Position(position), place.address(), port, differences);
+            return new Served(folder, server, new Position(position), place, port, differences);
         } catch (RuntimeException e) {
             server.close();
             throw e;
@@ -347,14 +356,16 @@ final class PostgresCopy {
         private final Kept server;
         private final Position position;
         private final String host;
+        private final Machine inSandbox;
         private final int port;
         private final List<String> differences;
 
-        Served(Path folder, Kept server, Position position, String host, int port, List<String> differences) {
+        Served(Path folder, Kept server, Position position, ForkPlace place, int port, List<String> differences) {
             this.folder = folder;
             this.server = server;
             this.position = position;
-            this.host = host;
+            this.host = place.address();
+            this.inSandbox = machine.within(place.within());
             this.port = port;
             this.differences = List.copyOf(differences);
         }
@@ -381,6 +392,14 @@ final class PostgresCopy {
         @Override
         public List<String> differences() {
             return differences;
+        }
+
+        @Override
+        public Optional<StoreSpec> replicate(
+                String from, String to, int sourcePort, UnaryOperator<InetSocketAddress> entrance) {
+            requireRoom(name, site, estimate(folder), folder);
+            var pair = new PostgresCopyPair(folder, spec.copies().programs(), inSandbox, host, port, spec.login());
+            return Optional.of(pair.build(from, to, sourcePort, entrance));
         }
 
         @Override

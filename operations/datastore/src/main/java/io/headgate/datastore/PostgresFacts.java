@@ -248,7 +248,7 @@ record PostgresFacts(
 
     private static long freeBytes(String site, PostgresServer server, List<String> unseen) {
         try {
-            return new PostgresNode(site, server).freeBytes();
+            return server.hasShell() ? new PostgresNode(site, server).freeBytes() : -1;
         } catch (DataStoreException e) {
             unseen.add("free disk space (" + e.getMessage() + ")");
             return -1;

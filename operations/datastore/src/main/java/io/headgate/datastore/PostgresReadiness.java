@@ -4,51 +4,146 @@ import io.headgate.view.Finding;
 import io.headgate.view.Finding.Severity;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Asks both servers, and the store that keeps who writes, what a failover would meet. */
+/** The readiness checks of PostgreSQL with plain streaming replication. Confined to one thread. */
 final class PostgresReadiness {
     private final String subject;
     private final StoreSpec.Postgres spec;
     private final Epochs epochs;
-    private final List<Finding> findings = new ArrayList<>();
+    private final PostgresCluster cluster;
+    private final PostgresSafety safety;
+    private final FindingList findings;
 
     PostgresReadiness(String name, StoreSpec.Postgres spec, Epochs epochs) {
         subject = "stores." + name;
         this.spec = spec;
         this.epochs = epochs;
+        cluster = PostgresCluster.of(spec);
+        safety = new PostgresSafety(cluster);
+        findings = new FindingList(subject);
     }
 
     List<Finding> findings(String from, String to) {
+        List<Finding> all = new ArrayList<>();
         PostgresFacts standby = facts(to);
         PostgresFacts primary = facts(from);
         if (standby != null && primary != null) {
-            findings.addAll(PostgresFindings.of(subject, primary, standby, List.of()));
+            PostgresFindings.of(subject, primary, standby, followers()).stream()
+                    .filter(finding ->
+                            !(spec.relaxesSynchronous() && finding.id().equals("synchronous-blocks")))
+                    .forEach(all::add);
+            for (PostgresNode node : cluster.nodes()) {
+                if (!node.isMain() || node.name().equals(from) || node.name().equals(to)) {
+                    machine(node, cluster.node(to));
+                }
+            }
+            unlistedStandbys(primary, standby);
         }
         guards(from, to);
-        findings.sort(Comparator.comparing(Finding::severity).reversed());
-        return List.copyOf(findings);
+        all.addAll(findings.toList());
+        return all.stream()
+                .distinct()
+                .sorted(Comparator.comparing(Finding::severity).reversed())
+                .toList();
     }
 
     private @Nullable PostgresFacts facts(String site) {
         try {
             return PostgresFacts.read(site, spec);
         } catch (DataStoreException e) {
-            add("unreachable", Severity.CRITICAL, String.valueOf(e.getMessage()), "a server that answers Headgate");
+            findings.add(
+                    "unreachable", Severity.CRITICAL, String.valueOf(e.getMessage()), "a server that answers Headgate");
             return null;
+        }
+    }
+
+    /** Returns the application names of the additional standbys, which follow a new primary at once. */
+    private List<String> followers() {
+        String query =
+                "SELECT current_setting('primary_conninfo') AS conninfo, current_setting('cluster_name') AS name";
+        List<PostgresNode> additional =
+                cluster.nodes().stream().filter(node -> !node.isMain()).toList();
+        return cluster.queryEach(additional, session -> session.row(query)).values().stream()
+                .map(row -> Stream.of(
+                                Conninfo.ofSetting(row.text("conninfo")).get("application_name"), row.text("name"))
+                        .filter(name -> !name.isEmpty())
+                        .findFirst()
+                        .orElse("walreceiver"))
+                .toList();
+    }
+
+    /** Checks a server's directory, whether it can restart, and whether it can replicate from the target. */
+    private void machine(PostgresNode node, PostgresNode target) {
+        Severity severity = node.isMain() ? Severity.CRITICAL : Severity.WARNING;
+        try {
+            PostgresFiles files = safety.verifyCluster(node);
+            for (String problem : safety.restartProblems(node, files)) {
+                findings.add(
+                        "cannot-restart",
+                        severity,
+                        node.name() + " may not start again after a stop: " + problem,
+                        "a server that Headgate can start, as a rollback does");
+            }
+            if (!node.equals(target)) {
+                new PostgresUpstream(cluster, spec.replication(), node, files, target)
+                        .problem()
+                        .ifPresent(problem -> findings.add(
+                                "cannot-follow",
+                                Severity.WARNING,
+                                node.name() + " cannot open a replication connection to " + target.name()
+                                        + ", so it could not rejoin: " + problem,
+                                "a replication rule for " + node.name() + " in pg_hba.conf at " + target.name()
+                                        + ", and max_wal_senders above 0"));
+            }
+        } catch (DataStoreException e) {
+            String message = String.valueOf(e.getMessage());
+            switch (e.kind()) {
+                case REFUSED ->
+                    findings.add(
+                            "managed-server", Severity.CRITICAL, message, "a store that works through the manager");
+                case SETUP ->
+                    findings.add(
+                            "wrong-server",
+                            severity,
+                            message,
+                            "the plan's host, port, data, configuration and run-by for one server");
+                case UNREACHABLE, TIME, FAILED ->
+                    findings.add(
+                            "cannot-restart",
+                            severity,
+                            "whether " + node.name() + " can start again could not be checked: " + message,
+                            "run-by that reaches its machine as the server's user");
+            }
+        }
+    }
+
+    /** Logical and backup clients are WAL senders too, so this is a note. */
+    private void unlistedStandbys(PostgresFacts primary, PostgresFacts standby) {
+        int unlisted = primary.replicas().size()
+                + standby.replicas().size()
+                - (cluster.nodes().size() - 1);
+        if (unlisted > 0) {
+            findings.add(
+                    "unlisted-standby",
+                    Severity.NOTE,
+                    "the servers have " + unlisted
+                            + " more replication connections than the plan has standbys,"
+                            + " and those will not be repointed",
+                    "every standby under servers.SITE.standbys");
         }
     }
 
     private void guards(String from, String to) {
         if (spec.guardLease() == null) {
-            add(
+            findings.add(
                     "no-guard",
                     Severity.NOTE,
-                    "nothing stops " + from + " when it is cut off: a person has to say that it is dead before " + to
-                            + " takes over",
+                    "nothing stops " + from + " when it is cut off: an operator must confirm that it is down before "
+                            + to + " takes over",
                     "headgate drill guard beside each server");
             return;
         }
@@ -63,15 +158,12 @@ final class PostgresReadiness {
                 missing("the guard beside " + from + " has no right to write for it");
             }
         } catch (DataStoreException e) {
-            add("guard-unknown", Severity.CRITICAL, String.valueOf(e.getMessage()), "Headgate's store, which knows");
+            findings.add(
+                    "guard-unknown", Severity.CRITICAL, String.valueOf(e.getMessage()), "access to Headgate's store");
         }
     }
 
     private void missing(String message) {
-        add("guard-missing", Severity.CRITICAL, message, "headgate drill guard, running beside each server");
-    }
-
-    private void add(String id, Severity severity, String message, String expected) {
-        findings.add(new Finding(id, severity, subject, message, expected, new LinkedHashMap<>()));
+        findings.add("guard-missing", Severity.CRITICAL, message, "headgate drill guard, running beside each server");
     }
 }

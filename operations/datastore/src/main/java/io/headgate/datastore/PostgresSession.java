@@ -2,6 +2,7 @@ package io.headgate.datastore;
 
 import io.headgate.datastore.DataStoreException.Kind;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -53,7 +54,7 @@ final class PostgresSession implements AutoCloseable {
         /** 0 where there is none. */
         long number(String column) {
             String value = text(column);
-            return value.isEmpty() ? 0 : (long) Double.parseDouble(value);
+            return value.isEmpty() ? 0 : new BigDecimal(value).longValue();
         }
     }
 
@@ -95,15 +96,18 @@ final class PostgresSession implements AutoCloseable {
         properties.setProperty("connectTimeout", String.valueOf(CONNECT.toSeconds()));
         properties.setProperty("socketTimeout", String.valueOf(Math.max(1, answer.toSeconds()))); // 0 would be no limit
         properties.setProperty("preferQueryMode", "simple");
+        // Saves a round trip: the application name is sent at start-up instead of with SET.
+        properties.setProperty("assumeMinServerVersion", "13");
         return properties;
     }
 
     /** Null if there is none. */
     static @Nullable String password(String site, PostgresLogin login) {
         Path file = login.password();
-        if (file == null) {
-            return null;
-        }
+        return file == null ? null : readPassword(site, file);
+    }
+
+    static String readPassword(String site, Path file) {
         try {
             return Files.readString(file).strip();
         } catch (IOException e) {
@@ -144,6 +148,20 @@ final class PostgresSession implements AutoCloseable {
         } catch (SQLException e) {
             throw failure(site, e);
         }
+    }
+
+    /** Quotes a string for SQL, whatever {@code standard_conforming_strings} is. */
+    static String literal(String text) {
+        return "E'" + escape(text) + "'";
+    }
+
+    /** Returns a line of {@code postgresql.conf}. */
+    static String configurationLine(String name, String value) {
+        return name + " = '" + escape(value) + "'\n";
+    }
+
+    private static String escape(String text) {
+        return text.replace("\\", "\\\\").replace("'", "''").replace("\n", "\\n");
     }
 
     private static DataStoreException failure(String where, SQLException e) {

@@ -1,57 +1,38 @@
 package io.headgate.datastore;
 
-import static io.headgate.datastore.PostgresPosition.shown;
-
 import io.headgate.datastore.DataStoreException.Kind;
-import io.headgate.datastore.PostgresSession.Row;
 import io.headgate.datastore.Standing.Role;
 import io.headgate.view.Finding;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A PostgreSQL that fails over. Keeps no state of its own: each call looks how things are. */
-final class PostgresStore implements DataStore {
-    private static final Duration ANSWER = Duration.ofSeconds(30);
-
-    /** A checkpoint writes all that is in memory. */
-    private static final Duration CHECKPOINT = Duration.ofMinutes(10);
-
-    private static final Duration PROMOTION = Duration.ofMinutes(2);
-
-    /** A standby that has received everything replays the rest in this time, or is not worth waiting for. */
-    private static final Duration REPLAY = Duration.ofSeconds(10);
-
-    private static final String STANDING = """
-            SELECT pg_is_in_recovery() AS standby,
-              CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END AS lsn,
-              CASE WHEN NOT pg_is_in_recovery() THEN pg_walfile_name(pg_current_wal_lsn()) END AS file,
-              pg_last_wal_receive_lsn() AS received,
-              greatest((SELECT timeline_id FROM pg_control_checkpoint()),
-                (SELECT min_recovery_end_timeline FROM pg_control_recovery()),
-                (SELECT received_tli FROM pg_stat_wal_receiver)) AS timeline,
-              pg_snapshot_xmax(pg_current_snapshot()) AS next,
-              extract(epoch FROM clock_timestamp() - pg_last_xact_replay_timestamp()) AS age
-            """;
-
-    /** In the evidence of a promotion. */
-    static final String LAST_WRITE = "last write from before";
-
-    private static final int HEXADECIMAL = 16;
-    private static final int TIMELINE_DIGITS = 8;
+/**
+ * PostgreSQL with plain streaming replication. Stateless: each call reads the current state. {@link PostgresSafety}
+ * lists the rules that the actions keep.
+ */
+final class PostgresStore implements PostgresBackedStore {
+    private static final Duration PROMOTION_TIMEOUT = Duration.ofMinutes(2);
 
     private final String name;
     private final StoreSpec.Postgres spec;
     private final Epochs epochs;
+    private final PostgresCluster cluster;
+    private final PostgresSafety safety;
+    private final PostgresStandbys standbys;
 
     PostgresStore(String name, StoreSpec.Postgres spec, Epochs epochs) {
         this.name = name;
         this.spec = spec;
         this.epochs = epochs;
+        cluster = PostgresCluster.of(spec);
+        safety = new PostgresSafety(cluster);
+        standbys = new PostgresStandbys(cluster, spec.replication());
     }
 
     @Override
@@ -66,7 +47,12 @@ final class PostgresStore implements DataStore {
 
     @Override
     public boolean isGuarded() {
-        return spec.guardLease() != null && epochs.guarded().containsAll(sites());
+        return hasGuards() && epochs.guarded().containsAll(sites());
+    }
+
+    /** With guards, only they start or promote a primary. */
+    private boolean hasGuards() {
+        return spec.guardLease() != null;
     }
 
     @Override
@@ -74,9 +60,19 @@ final class PostgresStore implements DataStore {
         return epochs.known().writer().epoch();
     }
 
-    private PostgresSession open(String site, Duration answer) {
-        return PostgresSession.open(
-                site, spec.server(site), spec.login(), spec.login().database(), answer);
+    @Override
+    public Optional<String> lastPromoted() {
+        return Optional.ofNullable(epochs.known().writer().site());
+    }
+
+    @Override
+    public boolean isPrimary(String site) {
+        return cluster.isPrimary(node(site));
+    }
+
+    @Override
+    public PostgresServer server(String site) {
+        return spec.server(site);
     }
 
     private PostgresNode node(String site) {
@@ -85,73 +81,7 @@ final class PostgresStore implements DataStore {
 
     @Override
     public Standing standing(String site) {
-        spec.server(site);
-        try (PostgresSession session = open(site, ANSWER)) {
-            Row row = session.row(STANDING);
-            PostgresPosition position = position(row);
-            boolean isStandby = row.is("standby");
-            Standing.Lag lag = isStandby ? lag(site, position, row.number("age")) : null;
-            return new Standing(
-                    site,
-                    isStandby ? Role.STANDBY : Role.PRIMARY,
-                    position.position(),
-                    lag,
-                    position.timeline(),
-                    site + (isStandby ? " follows" : " takes writes") + " at " + shown(position.lsn())
-                            + (lag == null || lag.bytes() == 0 ? "" : ", " + lag.bytes() + " bytes behind"));
-        } catch (DataStoreException e) {
-            return withoutAnswer(site, e);
-        }
-    }
-
-    private static PostgresPosition position(Row row) {
-        String file = row.text("file");
-        long timeline = file.isEmpty()
-                ? row.number("timeline")
-                : Long.parseLong(file.substring(0, TIMELINE_DIGITS), HEXADECIMAL);
-        return new PostgresPosition(timeline, PostgresPosition.lsn(row.text("lsn")), row.number("next"));
-    }
-
-    /** Null if no site that takes writes answers. */
-    private Standing.@Nullable Lag lag(String standby, PostgresPosition position, long ageSeconds) {
-        for (String other : sites()) {
-            if (!other.equals(standby)) {
-                try (PostgresSession session = open(other, ANSWER)) {
-                    Row row = session.row(STANDING);
-                    if (!row.is("standby")) {
-                        long bytes = Math.max(0, position(row).lsn() - position.lsn());
-                        return new Standing.Lag(bytes, Duration.ofSeconds(bytes == 0 ? 0 : Math.max(0, ageSeconds)));
-                    }
-                } catch (DataStoreException _) {
-                    // It cannot say how far it is.
-                }
-            }
-        }
-        return null;
-    }
-
-    /** A server that does not answer has stopped, or only cannot be reached. Its files know. */
-    private Standing withoutAnswer(String site, DataStoreException unanswered) {
-        String why = String.valueOf(unanswered.getMessage());
-        try {
-            PostgresControl control = node(site).look();
-            if (control.isThere() && !control.isRunning()) {
-                return new Standing(
-                        site,
-                        control.hasSignal() ? Role.FENCED : Role.DOWN,
-                        control.isClean() ? control.end().position() : null,
-                        /* lag= */ null,
-                        control.end().timeline(),
-                        site + " has stopped: " + control.state());
-            }
-            return unreachable(site, why);
-        } catch (DataStoreException e) {
-            return unreachable(site, why + "; " + e.getMessage());
-        }
-    }
-
-    private static Standing unreachable(String site, String why) {
-        return new Standing(site, Role.UNREACHABLE, /* position= */ null, /* lag= */ null, /* timeline= */ 0, why);
+        return cluster.standing(node(site));
     }
 
     @Override
@@ -160,249 +90,218 @@ final class PostgresStore implements DataStore {
     }
 
     @Override
+    public List<String> undoProblems(String site) {
+        PostgresNode node = node(site);
+        try {
+            return safety.restartProblems(node, safety.verifyCluster(node));
+        } catch (DataStoreException e) {
+            return List.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Override
     public Done fence(String site, long epoch) {
         PostgresNode node = node(site);
-        requireFiles(node);
-        epochs.decide(writer -> writer.fenced(site, epoch));
-        boolean isLeft = awaitGuard(site);
-        PostgresControl before;
         try {
-            before = node.look();
+            safety.verifyCluster(node);
         } catch (DataStoreException e) {
-            if (isLeft && isGuarded()) {
-                return done(
-                        false, null, site + " cannot be asked; its right to write has ended", new LinkedHashMap<>());
+            if (e.isDefinite()) {
+                throw e;
+            }
+            revoke(site, epoch);
+            if (isGuarded()) {
+                return Done.of(site + " is unreachable, and its lease to write has expired");
             }
             throw e;
         }
+        revoke(site, epoch);
+        PostgresControl before = node.look();
+        if (before.isRunning() && before.isStandby() && !before.isFenced()) {
+            return done(/* wasDone= */ true, null, site + " is a standby and takes no writes", before);
+        }
         if (before.isRunning() && before.isStandby()) {
-            return done(true, null, site + " follows, and takes no writes", before);
+            // It was started after an earlier fence, and has replayed its own WAL.
+            return done(/* wasDone= */ true, cluster.status(node).position(), site + " is fenced", before);
         }
         if (before.isRunning()) {
-            checkpoint(site);
-            node.stop();
+            checkpoint(node);
         }
-        PostgresControl after = before.isRunning() ? node.look() : before;
-        if (after.isRunning()) {
-            throw new DataStoreException(
-                    Kind.FAILED,
-                    site + " runs again after it was stopped (expected: that nothing"
-                            + " starts it, such as Restart=always)");
+        PostgresControl after = node.stopIfRunning();
+        if (after.isStandby()) {
+            node.setSignal(/* isStandby= */ true);
+            return done(before.hasSignal(), null, site + " is a stopped standby", after);
         }
-        node.setSignal(/* isStandby= */ true);
+        node.markFenced();
         return after.isClean()
                 ? done(before.hasSignal(), after.end(), site + " has stopped cleanly", after)
-                : done(
-                        before.hasSignal(),
-                        null,
-                        site + " has crashed: nobody knows what only it has (" + after.state() + ")",
-                        after);
+                : done(before.hasSignal(), null, site + " has crashed (" + after.state() + ")", after);
     }
 
-    /**
-     * What the specification says of a server's files may be wrong, and that has to show before writes have ended. A
-     * machine that cannot be reached is another matter: its guard may do without.
-     */
-    private static void requireFiles(PostgresNode node) {
-        boolean isThere;
-        try {
-            isThere = node.look().isThere();
-        } catch (DataStoreException e) {
-            if (e.kind() == Kind.SETUP) {
-                throw e;
-            }
-            return;
-        }
-        if (!isThere) {
-            throw new DataStoreException(
-                    Kind.SETUP,
-                    node.site() + ": no server has its data in " + node.server().data()
-                            + " (expected: its data folder, on the machine where its commands run)");
-        }
+    /** Records that a site must not write, and waits until its guard has given up or lost its lease. */
+    private void revoke(String site, long epoch) {
+        epochs.decide(writer -> writer.fenced(site, epoch));
+        awaitGuard(site);
     }
 
-    /** Waits until a site's guard has given its right back, or lost it. Returns false if there are no guards. */
-    private boolean awaitGuard(String site) {
+    private void awaitGuard(String site) {
         Duration lease = spec.guardLease();
-        if (lease == null) {
-            return false;
+        if (lease != null) {
+            Patience.require(
+                    PostgresNode.STOP.plus(lease.multipliedBy(2)),
+                    () -> !epochs.known().guards().contains(site),
+                    () -> site + ": its guard still holds the lease to write");
         }
-        Patience.require(
-                PostgresNode.STOP.plus(lease.multipliedBy(2)),
-                () -> !epochs.known().guards().contains(site),
-                () -> site + ": its guard still holds the right to write");
-        return true;
     }
 
-    /** So that stopping takes no longer than it has to. */
-    private void checkpoint(String site) {
-        try (PostgresSession session = open(site, CHECKPOINT)) {
+    /** Shortens the shutdown checkpoint, during which clients have no primary. */
+    private void checkpoint(PostgresNode node) {
+        try (PostgresSession session = cluster.open(node, PostgresCluster.CHECKPOINT_TIMEOUT)) {
             session.run("CHECKPOINT");
         } catch (DataStoreException _) {
-            // It stops without, after a longer time.
+            // The shutdown only takes longer.
         }
     }
 
     private static Done done(
             boolean wasDone, @Nullable PostgresPosition position, String said, PostgresControl control) {
         var evidence = new LinkedHashMap<String, String>();
-        for (String figure :
+        for (String key :
                 List.of("Database cluster state", "Latest checkpoint location", "Latest checkpoint's TimeLineID")) {
-            evidence.put(figure, control.figures().getOrDefault(figure, ""));
+            evidence.put(key, control.figures().getOrDefault(key, ""));
         }
-        return done(wasDone, position, said, evidence);
-    }
-
-    private static Done done(
-            boolean wasDone, @Nullable PostgresPosition position, String said, SequencedMap<String, String> evidence) {
         return new Done(wasDone, position == null ? null : position.position(), said, evidence);
     }
 
     @Override
     public Done unfence(String site, long epoch) {
         PostgresNode node = node(site);
-        refuseOtherPrimary(site);
-        PostgresControl before = node.look();
+        rejectOtherPrimary(node);
         requireOwnGuard(site);
-        if (before.isStandby() || !before.isThere()) {
-            throw new DataStoreException(
-                    Kind.REFUSED, site + " was no primary: " + before.state() + " (expected: one that was fenced)");
+        if (cluster.isPrimary(node)) {
+            // The fence failed before it stopped the server, possibly because the plan names the wrong directory.
+            epochs.decide(writer -> writer.promoted(site, epoch, /* from= */ null));
+            removeTemporarySettings(node);
+            return new Done(
+                    /* wasDone= */ true,
+                    awaitPrimary(node).position(),
+                    site + " takes writes again",
+                    new LinkedHashMap<>());
+        }
+        Writer _ = epochs.known().writer().promoted(site, epoch, /* from= */ null); // Rejects an old epoch.
+        PostgresControl control = awaitShutdown(node);
+        var timeline = new PostgresTimeline(cluster, node, safety.verifyCluster(node));
+        if (control.isStandby() && !control.isFenced()) {
+            throw new DataStoreException(Kind.REFUSED, site + " is a standby (expected: a fenced primary)");
+        }
+        boolean needsPromotion = !isServing(control)
+                && (timeline.adoptAbandonedTimelines(control.end().timeline()) || control.isStandby());
+        if (needsPromotion) {
+            timeline.startAsStandby(control);
         }
         epochs.decide(writer -> writer.promoted(site, epoch, /* from= */ null));
-        if (!isLedByGuard() && !staysPrimary(node)) {
+        if (needsPromotion) {
+            promoteUnlessGuarded(node);
+        } else if (!hasGuards() && !control.isRunning()) {
             node.setSignal(/* isStandby= */ false);
             node.start();
         }
-        return done(before.isRunning(), awaitPrimary(site), site + " takes writes again", before);
+        PostgresPosition position = awaitPrimary(node);
+        timeline.finish();
+        String said = site + " takes writes again" + (needsPromotion ? ", on timeline " + position.timeline() : "");
+        return done(/* wasDone= */ false, position, said, control);
     }
 
-    /** Whoever was interrupted while fencing has left a server that still stops: it has to be started again. */
-    private boolean staysPrimary(PostgresNode node) {
+    private static boolean isServing(PostgresControl control) {
+        return control.isRunning() && !control.isStandby();
+    }
+
+    /** An earlier call may have died between the promotion and this. */
+    private void removeTemporarySettings(PostgresNode node) {
+        try {
+            new PostgresTimeline(cluster, node, safety.verifyCluster(node)).finish();
+        } catch (DataStoreException _) {
+            // The settings have no effect on a primary, and a rejoin removes them.
+        }
+    }
+
+    /** An interrupted fence leaves a server that is still shutting down. */
+    private PostgresControl awaitShutdown(PostgresNode node) {
         Patience.require(
                 PostgresNode.STOP,
-                () -> standing(node.site()).role() != Role.UNREACHABLE,
-                () -> node.site() + " neither answers nor stops: "
-                        + standing(node.site()).said());
-        return standing(node.site()).role() == Role.PRIMARY;
+                () -> !isServing(node.look()) || cluster.isPrimary(node),
+                () -> node.name() + " is running, but does not accept connections");
+        return node.look();
     }
 
-    private boolean isLedByGuard() {
-        return spec.guardLease() != null;
-    }
-
-    /** Where guards stand, only they make a primary. */
     private void requireOwnGuard(String site) {
-        if (isLedByGuard() && !epochs.guarded().contains(site)) {
+        if (hasGuards() && !epochs.guarded().contains(site)) {
             throw new DataStoreException(
                     Kind.REFUSED, "no guard was ever started beside " + site + " (expected: one, which promotes it)");
         }
     }
 
-    private void refuseOtherPrimary(String site) {
-        for (String other : sites()) {
-            if (!other.equals(site) && standing(other).role() == Role.PRIMARY) {
-                throw new DataStoreException(
-                        Kind.REFUSED,
-                        other + " takes writes (expected: that it is fenced before " + site + " takes any)");
-            }
+    private void rejectOtherPrimary(PostgresNode node) {
+        cluster.primary(cluster.others(node)).ifPresent(other -> {
+            throw new DataStoreException(
+                    Kind.REFUSED,
+                    other.getKey().name() + " takes writes. It must be fenced before " + node.name() + " takes any.");
+        });
+    }
+
+    private void promoteUnlessGuarded(PostgresNode node) {
+        if (!hasGuards()) {
+            // The caller waits, so that it can be interrupted.
+            cluster.query(node, session -> session.rows("SELECT pg_promote(false) WHERE pg_is_in_recovery()"));
         }
     }
 
-    private PostgresPosition awaitPrimary(String site) {
+    private PostgresPosition awaitPrimary(PostgresNode node) {
         Patience.require(
-                PROMOTION,
-                () -> standing(site).role() == Role.PRIMARY,
-                () -> site + " does not take writes: " + standing(site).said()
-                        + (isLedByGuard() ? " (expected: a guard beside it, which makes it the primary)" : ""));
-        try (PostgresSession session = open(site, ANSWER)) {
-            return position(session.row(STANDING));
-        }
+                PROMOTION_TIMEOUT,
+                () -> cluster.isPrimary(node),
+                () -> node.name() + " does not take writes: "
+                        + cluster.standingAlone(node).said()
+                        + (hasGuards() ? ". Check that its guard is running." : ""));
+        return cluster.status(node).position();
     }
 
     @Override
     public Done await(String site, Position position, Duration patience) {
-        PostgresPosition wanted = PostgresPosition.of(position);
-        try (PostgresSession session = open(site, CHECKPOINT)) {
-            boolean wasThere = hasCome(session, wanted);
-            if (!wasThere && !Patience.until(patience, () -> hasCome(session, wanted))) {
-                PostgresPosition now = position(session.row(STANDING));
-                throw new DataStoreException(
-                        Kind.TIME,
-                        site + " is at " + now.position() + " after "
-                                + patience.toSeconds() + " s, " + Math.max(0, wanted.lsn() - now.lsn())
-                                + " bytes behind (expected: " + position + ")");
-            }
-            PostgresPosition now = position(session.row(STANDING));
-            var evidence = new LinkedHashMap<String, String>();
-            evidence.put("replayed", shown(now.lsn()));
-            evidence.put("timeline", String.valueOf(now.timeline()));
-            evidence.put("wanted", position.text());
-            return done(wasThere, now, site + " has everything up to " + shown(wanted.lsn()), evidence);
-        }
-    }
-
-    /**
-     * Places of two timelines cannot be compared. What a standby says of its timeline may be old; a checkpoint, which
-     * writes it down anew, is worth its time only when the place fits.
-     */
-    private static boolean hasCome(PostgresSession session, PostgresPosition wanted) {
-        PostgresPosition now = position(session.row(STANDING));
-        if (now.lsn() < wanted.lsn()) {
-            return false;
-        }
-        if (now.timeline() < wanted.timeline()) {
-            session.run("CHECKPOINT");
-            return position(session.row(STANDING)).timeline() >= wanted.timeline();
-        }
-        return true;
+        return cluster.awaitReplay(node(site), position, patience);
     }
 
     @Override
     public Done promote(String site, long epoch) {
-        Standing now = standing(site);
-        if (now.role() != Role.PRIMARY && now.role() != Role.STANDBY) {
-            throw new DataStoreException(Kind.REFUSED, now.said() + " (expected: a standby that answers)");
+        PostgresNode node = node(site);
+        Standing before = cluster.standingAlone(node);
+        if (before.role() != Role.PRIMARY && before.role() != Role.STANDBY) {
+            throw new DataStoreException(Kind.REFUSED, before.said() + " (expected: a running standby)");
         }
+        safety.verifyServer(node);
         requireOwnGuard(site);
-        refuseOtherPrimaryUnlessGuarded(site, epoch);
-        Position here = settled(site);
-        Writer decided = epochs.decide(writer -> writer.promoted(site, epoch, here));
-        if (now.role() == Role.STANDBY && !isLedByGuard()) {
-            try (PostgresSession session = open(site, PROMOTION)) {
-                session.row("SELECT pg_promote(true, " + ANSWER.toSeconds() + ") AS promoted");
+        if (hasGuards()) {
+            revokeOthers(site, epoch);
+        } else {
+            rejectOtherPrimary(node);
+        }
+        List<String> remarks = new ArrayList<>();
+        if (before.role() == Role.STANDBY) {
+            standbys.catchUp(node).ifPresent(remarks::add);
+        }
+        Position start = cluster.query(node, Promotion::start);
+        Writer decided = epochs.decide(writer -> writer.promoted(site, epoch, start));
+        promoteUnlessGuarded(node);
+        awaitPrimary(node);
+        try (PostgresSession session = cluster.open(node)) {
+            if (spec.relaxesSynchronous() && SynchronousSuspension.suspendIfBlocked(session)) {
+                remarks.add("synchronous replication is suspended until its standbys are back");
             }
-        }
-        PostgresPosition after = awaitPrimary(site);
-        var evidence = new LinkedHashMap<String, String>();
-        evidence.put("timeline", String.valueOf(after.timeline()));
-        String last = lastWrite(site);
-        if (!last.isEmpty()) {
-            evidence.put(LAST_WRITE, last);
-        }
-        Position since = decided.since();
-        String place =
-                since == null ? "" : " at " + shown(PostgresPosition.of(since).lsn());
-        return new Done(
-                now.role() == Role.PRIMARY,
-                since,
-                site + " takes the writes; it has what others wrote up to its promotion" + place
-                        + (last.isEmpty() ? "" : ", the last of " + last),
-                evidence);
-    }
-
-    /** When the newest transaction was committed that a site has applied as a standby; empty if it applied none. */
-    private String lastWrite(String site) {
-        try (PostgresSession session = open(site, ANSWER)) {
-            return session.row("SELECT pg_last_xact_replay_timestamp() AS last").text("last");
+            return Promotion.describe(session, site, decided.since(), before.role() == Role.PRIMARY)
+                    .and(remarks);
         }
     }
 
-    /** With guards it is enough to take the right away from all others, and to wait until they have lost it. */
-    private void refuseOtherPrimaryUnlessGuarded(String site, long epoch) {
-        if (!isLedByGuard()) {
-            refuseOtherPrimary(site);
-            return;
-        }
+    private void revokeOthers(String site, long epoch) {
         Writer before = epochs.decide(writer -> {
             String other = writer.site();
             return other == null || other.equals(site) ? writer : writer.fenced(other, epoch);
@@ -412,40 +311,64 @@ final class PostgresStore implements DataStore {
         }
     }
 
-    /** Where a standby is when it has replayed all that it has received. */
-    private Position settled(String site) {
-        try (PostgresSession session = open(site, ANSWER)) {
-            Patience.until(REPLAY, () -> {
-                Row row = session.row(STANDING);
-                String received = row.text("received");
-                return !row.is("standby")
-                        || received.isEmpty()
-                        || PostgresPosition.lsn(row.text("lsn")) >= PostgresPosition.lsn(received);
-            });
-            return position(session.row(STANDING)).position();
-        }
+    @Override
+    public List<String> repointStandbys(String primary) {
+        return standbys.repoint(node(primary));
     }
 
-    /** Each transaction that writes takes a number. A site that was fenced has written down the next one. */
+    /**
+     * A standby that was told to promote reports that it is in recovery until it has finished, and the request cannot
+     * be withdrawn. So it is stopped, and its control file shows how far it came.
+     */
+    @Override
+    public Role settlePromotion(String site, long epoch) {
+        PostgresNode node = node(site);
+        Role role = cluster.standingAlone(node).role();
+        if (role == Role.PRIMARY) {
+            return role;
+        }
+        if (!site.equals(epochs.known().writer().site())) {
+            // No promotion was decided, unless the server has been fenced since.
+            return role == Role.FENCED && !node.look().isStandby() ? role : Role.STANDBY;
+        }
+        safety.verifyCluster(node);
+        if (hasGuards()) {
+            revoke(site, epoch);
+        }
+        PostgresControl control = node.stopIfRunning();
+        node.run("withdrawing the promotion", node.script("rm -f \"$data/promote\""), PostgresNode.SHORT);
+        if (control.isStandby()) {
+            node.setSignal(/* isStandby= */ true);
+        } else {
+            node.markFenced();
+        }
+        revoke(site, epoch);
+        return control.isStandby() ? Role.STANDBY : Role.FENCED;
+    }
+
     @Override
     public boolean hasTakenWrites(String site, Position since) {
-        PostgresPosition from = PostgresPosition.of(since);
-        try (PostgresSession session = open(site, ANSWER)) {
-            Row row = session.row(STANDING);
-            return !row.is("standby") && position(row).nextTransaction() > from.nextTransaction();
+        PostgresNode node = node(site);
+        try {
+            return Promotion.hasWrites(cluster.status(node).position(), since);
         } catch (DataStoreException e) {
-            // One that was fenced says nothing any more, and its files do.
-            PostgresControl stopped = node(site).look();
+            // Only after a clean shutdown does the control file have the last transaction ID.
+            PostgresControl stopped = node.look();
             if (stopped.isRunning() || !stopped.isClean()) {
                 throw e;
             }
-            return !stopped.isStandby() && stopped.end().nextTransaction() > from.nextTransaction();
+            return Promotion.hasWrites(stopped.end(), since);
         }
     }
 
     @Override
     public Done rejoin(String site, String primary) {
-        return new PostgresRejoin(node(site), spec, primary).run();
+        return standbys.rejoin(node(site), node(primary));
+    }
+
+    @Override
+    public List<StoreCheck> audit(ExpectedState expected) {
+        return new PostgresAudit(name, cluster, expected).run(isGuarded());
     }
 
     @Override

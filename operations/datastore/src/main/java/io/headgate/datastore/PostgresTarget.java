@@ -1,16 +1,12 @@
 package io.headgate.datastore;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.net.InetSocketAddress;
-import java.net.URLDecoder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -31,11 +27,6 @@ public record PostgresTarget(
     private static final int DEFAULT_PORT = 5432;
     private static final int MAX_PORT = 65_535;
 
-    private static final Pattern URI =
-            Pattern.compile("postgres(?:ql)?://(?:([^:/?]*)(?::([^/?]*))?@)?([^/?@]*)(?:/([^?@]*))?(?:\\?(.*))?");
-    private static final Pattern URI_HOST = Pattern.compile("(?:\\[([^]]+)]|([^:]*))(?::(\\d*))?");
-    private static final Pattern PAIR =
-            Pattern.compile("\\s*(\\w+)\\s*=\\s*(?:'((?:\\\\.|[^'\\\\])*+)'|((?!')(?:\\\\.|[^\\s\\\\])*+))\\s*");
     private static final Pattern HOST = Pattern.compile("[\\w.-]+|[0-9A-Fa-f:.]+");
     private static final Set<String> MANDATORY_TLS = Set.of("require", "verify-ca", "verify-full");
 
@@ -51,7 +42,7 @@ public record PostgresTarget(
      *     enforce
      */
     public static PostgresTarget parse(String text) {
-        Map<String, String> values = text.matches("(?s)postgres(ql)?://.*") ? readUri(text) : readPairs(text);
+        Map<String, String> values = new HashMap<>(Conninfo.parse(text).keywords());
         values.values().removeIf(String::isBlank);
         String authority = values.get("sslrootcert");
         if ("system".equals(authority)
@@ -67,61 +58,6 @@ public record PostgresTarget(
                 values.getOrDefault("dbname", "postgres"),
                 values.get("password"),
                 authority == null ? null : Path.of(authority).toAbsolutePath());
-    }
-
-    private static Map<String, String> readUri(String text) {
-        Matcher uri = URI.matcher(text);
-        if (!uri.matches()) {
-            throw invalid();
-        }
-        List<String> hosts = new ArrayList<>();
-        List<String> ports = new ArrayList<>();
-        for (String each : uri.group(3).split(",", -1)) {
-            Matcher host = URI_HOST.matcher(each);
-            if (!host.matches()) {
-                throw invalid();
-            }
-            hosts.add(decode(host.group(1)) + decode(host.group(2)));
-            ports.add(decode(host.group(3)));
-        }
-        Map<String, String> values = new HashMap<>();
-        values.put("user", decode(uri.group(1)));
-        values.put("password", decode(uri.group(2)));
-        values.put("host", String.join(",", hosts));
-        values.put("port", String.join(",", ports));
-        values.put("dbname", decode(uri.group(4)));
-        if (uri.group(5) != null) {
-            for (String parameter : uri.group(5).split("&", -1)) {
-                String[] pair = parameter.split("=", 2);
-                if (pair.length != 2) {
-                    throw invalid();
-                }
-                values.put(decode(pair[0]), decode(pair[1]));
-            }
-        }
-        return values;
-    }
-
-    private static String decode(@Nullable String text) {
-        try {
-            // Unlike in an HTML form, a plus sign is not a space.
-            return text == null ? "" : URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
-        } catch (IllegalArgumentException _) {
-            throw invalid();
-        }
-    }
-
-    private static Map<String, String> readPairs(String text) {
-        Map<String, String> values = new HashMap<>();
-        Matcher pair = PAIR.matcher(text);
-        for (int at = 0; at < text.length(); at = pair.end()) {
-            if (!pair.region(at, text.length()).lookingAt()) {
-                throw invalid();
-            }
-            String value = pair.group(2) == null ? pair.group(3) : pair.group(2);
-            values.put(pair.group(1), value.replaceAll("\\\\(.)", "$1"));
-        }
-        return values;
     }
 
     private static List<InetSocketAddress> hosts(String hostList, String portList) {
@@ -149,11 +85,6 @@ public record PostgresTarget(
                     "The connection string has an invalid port (expected: 1.." + MAX_PORT + ").");
         }
         return port;
-    }
-
-    private static IllegalArgumentException invalid() {
-        return new IllegalArgumentException("The connection string is invalid (expected:"
-                + " postgresql://USER@HOST:PORT/DATABASE or 'host=HOST port=PORT user=USER dbname=DATABASE').");
     }
 
     @Override

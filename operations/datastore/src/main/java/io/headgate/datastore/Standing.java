@@ -18,6 +18,10 @@ public record Standing(
         @Nullable Lag lag,
         long timeline,
         String said) {
+    static Standing unreachable(String site, String reason) {
+        return new Standing(site, Role.UNREACHABLE, /* position= */ null, /* lag= */ null, /* timeline= */ 0, reason);
+    }
+
     /** What a site does. */
     public enum Role {
         /** Takes writes. */

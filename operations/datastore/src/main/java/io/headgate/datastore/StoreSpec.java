@@ -4,10 +4,12 @@ import io.headgate.etcd.EtcdClientTls;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** How a data store is reached, at each of its sites. Immutable; valid once it is made. */
@@ -16,29 +18,67 @@ public sealed interface StoreSpec {
     List<String> sites();
 
     /**
-     * PostgreSQL: a primary and its streaming standbys, a server at each site.
+     * PostgreSQL with plain streaming replication.
      *
-     * @param login a superuser; {@link PostgresLogin} says what works with less
-     * @param replication the role by which servers copy from one another
-     * @param copies the programs on this machine by which copies are made and served
-     * @param guardLease how long a site that is cut off may go on, where a {@link PostgresGuard} stands beside each
-     *     server; null where none does
+     * @param servers the server of each site that can become the primary
+     * @param login a superuser; {@link PostgresLogin} lists what works with fewer privileges
+     * @param replication the role with which servers copy from one another
+     * @param copies the programs on this machine that make and serve rehearsal copies
+     * @param guardLease how long a site that is cut off may continue, if a {@link PostgresGuard} runs beside each
+     *     server; otherwise null
+     * @param standbys further standbys, which follow whichever server is the primary
+     * @param relaxesSynchronous whether a promotion suspends {@code synchronous_standby_names} while commits would
+     *     block
+     * @param poolers are paused and repointed when the primary changes
      */
     record Postgres(
             SequencedMap<String, PostgresServer> servers,
             PostgresLogin login,
             PostgresLogin replication,
             PostgresCopies copies,
-            @Nullable Duration guardLease)
+            @Nullable Duration guardLease,
+            List<Standby> standbys,
+            boolean relaxesSynchronous,
+            List<PgBouncer> poolers)
             implements StoreSpec {
+        /** A further standby. Its name differs from those of all sites and other standbys. */
+        public record Standby(String name, String site, PostgresServer server) {}
+
         private static final Duration LEAST_LEASE = Duration.ofSeconds(2);
         private static final Duration MOST_LEASE = Duration.ofMinutes(10);
 
         public Postgres {
             servers = ordered(servers);
+            standbys = List.copyOf(standbys);
+            poolers = List.copyOf(poolers);
+            Set<String> names = new HashSet<>(servers.keySet());
+            for (Standby standby : standbys) {
+                if (!names.add(standby.name())) {
+                    throw new IllegalArgumentException(
+                            "standbys: " + standby.name() + " (expected: a name that no site or other standby has)");
+                }
+            }
             if (guardLease != null && (guardLease.compareTo(LEAST_LEASE) < 0 || guardLease.compareTo(MOST_LEASE) > 0)) {
                 throw new IllegalArgumentException("guardLease: " + guardLease + " (expected: 2s..10m)");
             }
+        }
+
+        /** One server at each site, and no pooler. */
+        public Postgres(
+                SequencedMap<String, PostgresServer> servers,
+                PostgresLogin login,
+                PostgresLogin replication,
+                PostgresCopies copies,
+                @Nullable Duration guardLease) {
+            this(
+                    servers,
+                    login,
+                    replication,
+                    copies,
+                    guardLease,
+                    List.of(),
+                    /* relaxesSynchronous= */ false,
+                    List.of());
         }
 
         @Override
@@ -52,6 +92,49 @@ public sealed interface StoreSpec {
                 throw unknown(site, sites());
             }
             return server;
+        }
+    }
+
+    /**
+     * PostgreSQL under Patroni. Headgate changes it only through Patroni's REST API.
+     *
+     * @param members the URL of each member's REST API, by site and then by the member's name in Patroni
+     * @param hasStandbyCluster false if one cluster spans the sites; true if each site has its own, and all but one are
+     *     standby clusters
+     * @param login as in {@link Postgres}, for reading the state and for the checks after a run
+     */
+    record Patroni(
+            SequencedMap<String, SequencedMap<String, URI>> members,
+            boolean hasStandbyCluster,
+            PatroniAccess access,
+            PostgresLogin login,
+            PostgresLogin replication,
+            PostgresCopies copies,
+            List<PgBouncer> poolers)
+            implements StoreSpec {
+        public Patroni {
+            var copy = new LinkedHashMap<String, SequencedMap<String, URI>>();
+            members.forEach((site, its) -> {
+                if (its.isEmpty()) {
+                    throw new IllegalArgumentException(site + ": no member (expected: NAME: http://HOST:8008)");
+                }
+                copy.put(site, ordered(its));
+            });
+            members = ordered(copy);
+            poolers = List.copyOf(poolers);
+        }
+
+        @Override
+        public List<String> sites() {
+            return List.copyOf(members.sequencedKeySet());
+        }
+
+        SequencedMap<String, URI> members(String site) {
+            SequencedMap<String, URI> its = members.get(site);
+            if (its == null) {
+                throw unknown(site, sites());
+            }
+            return its;
         }
     }
 

@@ -14,9 +14,9 @@
  * }
  *
  * <p>{@link io.headgate.datastore.DataStore} is what every data store does, {@link io.headgate.datastore.StoreSpec}
- * says how one is reached: PostgreSQL, Headgate's own store, or commands for anything else. docs/drills-databases.md
- * says what people have to prepare. Tests of others get two real servers from {@code PostgresPair}, in the module's
- * test jar.
+ * says how one is reached: PostgreSQL with or without Patroni, Headgate's own store, or commands for anything else.
+ * docs/drills-databases.md says what people have to prepare, and {@code PostgresSafety} lists the rules that every
+ * action on PostgreSQL keeps. Tests of others get two real servers from {@code PostgresPair}, in the module's test jar.
  *
  * <h2>What must stay true</h2>
  *

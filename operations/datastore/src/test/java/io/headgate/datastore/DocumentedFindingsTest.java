@@ -34,6 +34,8 @@ class DocumentedFindingsTest {
                 "PostgresAccessFindings",
                 "PostgresSlotFindings",
                 "PostgresReadiness",
+                "PatroniReadiness",
+                "PooledStore",
                 "HeadgateStore")) {
             made.addAll(found(MADE, Path.of("src/main/java/io/headgate/datastore", type + ".java")));
         }

@@ -57,7 +57,7 @@ class PostgresFailoverTest {
             }
             assertThat(store.standing("east").role()).isEqualTo(Role.DOWN);
             Done promoted = store.promote("west", epoch);
-            String newest = requireNonNull(promoted.evidence().get(PostgresStore.LAST_WRITE));
+            String newest = requireNonNull(promoted.evidence().get(Promotion.LAST_WRITE));
             try (Connection west = pair.connect("west")) {
                 assertThat(orders("west")).isEqualTo(expected);
                 assertThat(isEmpty(west, "SELECT 1 FROM orders WHERE at > '" + newest + "'"))
@@ -98,19 +98,19 @@ class PostgresFailoverTest {
             store.fence("west", 3);
             assertThat(store.hasTakenWrites("west", since)).isFalse();
             store.unfence("east", 3);
-            assertThat(store.rejoin("west", "east").said()).contains("went back to where it parted");
+            assertThat(store.rejoin("west", "east").said()).contains("after pg_rewind");
             assertThat(store.rejoin("west", "east")).matches(Done::wasDone);
 
             Position again = service.failOver("east", "west", 4);
             pair.run("west", "INSERT INTO orders VALUES (4999999)");
             service.expected().add("4999999");
             assertThat(store.hasTakenWrites("west", again)).isTrue();
-            assertThat(store.rejoin("east", "west").said()).contains("which has all that it had");
+            assertThat(store.rejoin("east", "west").said()).matches("\\w+ streams from \\w+");
             service.failOver("west", "east", 5);
             assertThat(store.hasTakenWrites("west", again)).isTrue();
             store.rejoin("west", "east");
 
-            assertThat(service.loseEast(6)).contains("went back to where it parted");
+            assertThat(service.loseEast(6)).contains("after pg_rewind");
             service.failOver("west", "east", 7);
             store.rejoin("west", "east");
 
@@ -118,7 +118,7 @@ class PostgresFailoverTest {
             pair.run("east", "ALTER SYSTEM SET wal_log_hints = off");
             store.fence("east", 8);
             store.unfence("east", 8);
-            assertThat(service.loseEast(9)).contains("new copy");
+            assertThat(service.loseEast(9)).contains("new base backup");
             service.failOver("west", "east", 10);
         }
     }
@@ -142,11 +142,13 @@ class PostgresFailoverTest {
                     west.machine(),
                     /* start= */ List.of("false"),
                     west.stop());
-            var interrupted = new PostgresRejoin(new PostgresNode("west", unwilling), pair.spec(), "east");
-            assertThatThrownBy(interrupted::run).hasMessageContaining("after a new copy");
+            PostgresCluster cluster = PostgresCluster.of(pair.spec());
+            var interrupted = new PostgresRejoin(
+                    cluster, pair.login(), new PostgresNode("west", unwilling), cluster.node("east"));
+            assertThatThrownBy(interrupted::run).hasMessageContaining("after a new base backup");
             pair.run("east", WritingClient.TABLE, "INSERT INTO orders VALUES (1)");
 
-            assertThat(store.rejoin("west", "east").said()).contains("which has all that it had");
+            assertThat(store.rejoin("west", "east").said()).matches("\\w+ streams from \\w+");
 
             pair.run("east", "INSERT INTO orders VALUES (2)");
             store.await("west", requireNonNull(store.standing("east").position()), PATIENCE);

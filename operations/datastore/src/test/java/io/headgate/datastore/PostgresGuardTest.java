@@ -15,6 +15,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -93,7 +94,7 @@ class PostgresGuardTest {
             assertThat(store.standing("east").role()).isEqualTo(Role.FENCED);
 
             wire.cut(false);
-            assertThat(store.rejoin("east", "west").said()).contains("went back to where it parted");
+            assertThat(store.rejoin("east", "west").said()).contains("after pg_rewind");
             try (var client = new WritingClient(pair.connect("west"), 1_000_000).writesMany()) {
                 store.await("east", requireNonNull(store.fence("west", 2).position()), PATIENCE);
                 store.promote("east", 2);
@@ -107,6 +108,37 @@ class PostgresGuardTest {
             east.join();
             west.join();
             assertThat(store.standing("east").role()).as("%s", said).isEqualTo(Role.FENCED);
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void aGuardPromotesTheOldPrimaryPastTheTimelineThatARollbackAbandons() throws Exception {
+        try (PostgresPair pair = PostgresPair.start();
+                var member = new EphemeralMember()) {
+            var everybody = new MemberStore(member, PATIENCE);
+            List<Thread> guards = List.of(guard(pair, "east", everybody), guard(pair, "west", everybody));
+            try {
+                DataStore store = DataStore.open("orders", pair.spec(LEASE), everybody);
+                Patience.require(
+                        PATIENCE,
+                        () -> store.isGuarded() && said.contains("east: east has the right to write, in epoch 0"),
+                        () -> "no guard has the right to write: " + said);
+                store.await("west", requireNonNull(store.fence("east", 1).position()), PATIENCE);
+                store.promote("west", 1);
+
+                store.fence("west", 2);
+                assertThat(store.unfence("east", 2).said()).endsWith("on timeline 3");
+                store.rejoin("west", "east");
+
+                assertThat(store.audit(new ExpectedState("east", Set.of("west"), null)))
+                        .allMatch(check -> check.result() == StoreCheck.Result.PASSED);
+            } finally {
+                guards.forEach(Thread::interrupt);
+                for (Thread guard : guards) {
+                    guard.join();
+                }
+            }
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,28 +60,50 @@ public final class PostgresPair implements AutoCloseable {
             wal_log_hints = on
             wal_keep_size = 64MB
             min_wal_size = 32MB
-            archive_mode = on
             wal_receiver_status_interval = 1s
             wal_retrieve_retry_interval = 100ms
             """;
 
+    /**
+     * The variable parts of a set-up.
+     *
+     * @param programs the directory with {@code initdb}; null for Debian's newest
+     * @param isSynchronous whether each server has the other in {@code synchronous_standby_names}
+     * @param hasTls whether the servers accept only TLS, with a certificate that {@link #login} verifies
+     */
+    public record Setup(@Nullable Path programs, boolean isSynchronous, boolean hasArchive, boolean hasTls) {
+        public static final Setup DEFAULT =
+                new Setup(null, /* isSynchronous= */ false, /* hasArchive= */ true, /* hasTls= */ false);
+    }
+
     private final Path folder;
     private final Path programs;
     private final Machine machine;
+    private final Setup setup;
     private final LinkedHashMap<String, PostgresServer> servers = new LinkedHashMap<>();
 
-    private PostgresPair(Path folder, Path programs, Machine machine) {
+    private PostgresPair(Path folder, Machine machine, Setup setup) throws IOException {
         this.folder = folder;
-        this.programs = programs;
+        this.programs = setup.programs() == null ? newest() : setup.programs();
         this.machine = machine;
+        this.setup = setup;
     }
 
     /** Starts both, in about three seconds; skips the test where {@code verify} could not install PostgreSQL. */
     public static PostgresPair start() throws IOException {
-        PostgresPair pair = empty();
+        return start(Setup.DEFAULT);
+    }
+
+    /** As {@link #start()}, with another set-up. */
+    public static PostgresPair start(Setup setup) throws IOException {
+        PostgresPair pair = empty(setup);
         try {
             pair.makePrimary();
-            pair.makeStandby();
+            pair.makeStandby("west");
+            if (setup.isSynchronous()) {
+                pair.configure("east", "synchronous_standby_names = 'west'");
+                pair.configure("west", "synchronous_standby_names = 'east'");
+            }
             return pair;
         } catch (IOException | RuntimeException e) {
             pair.close();
@@ -88,13 +111,15 @@ public final class PostgresPair implements AutoCloseable {
         }
     }
 
-    private static PostgresPair empty() throws IOException {
+    /** A directory, a password file and a user for servers that another program, such as Patroni, creates. */
+    public static PostgresPair empty(Setup setup) throws IOException {
         Counterparts.require(PROGRAM);
         // Another user than this one has to reach it, so it is in no folder of JUnit's.
         Path folder = Files.createTempDirectory("headgate-postgres");
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxrwxrwx"));
+        Files.writeString(folder.resolve("password"), PASSWORD + "\n");
         boolean isRoot = "root".equals(System.getProperty("user.name"));
-        return new PostgresPair(folder, newest(), isRoot ? Machine.as("nobody") : Machine.here());
+        return new PostgresPair(folder, isRoot ? Machine.as("nobody") : Machine.here(), setup);
     }
 
     private static Path newest() throws IOException {
@@ -108,46 +133,144 @@ public final class PostgresPair implements AutoCloseable {
     }
 
     private void makePrimary() throws IOException {
-        Files.writeString(folder.resolve("password"), PASSWORD + "\n");
-        Files.createDirectory(
-                archive(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-xr-x")));
-        Files.setPosixFilePermissions(archive(), PosixFilePermissions.fromString("rwxrwxrwx"));
+        Files.setPosixFilePermissions(Files.createDirectory(archive()), PosixFilePermissions.fromString("rwxrwxrwx"));
         PostgresServer east = server("east");
+        String settings = SETTINGS + "port = " + east.port() + "\n";
+        if (setup.hasArchive()) {
+            // As in PostgreSQL's manual, a file that is already in the archive is an error.
+            settings += "archive_mode = on\narchive_command = 'test ! -f " + archive() + "/%f && cp %p " + archive()
+                    + "/tmp.$$ && mv " + archive() + "/tmp.$$ " + archive() + "/%f'\n";
+        }
+        if (setup.hasTls()) {
+            make("""
+                    cd "$1" && openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes \\
+                      -subj /CN=127.0.0.1 -addext subjectAltName=IP:127.0.0.1 -keyout server.key -out server.pem
+                    """, "", folder.toString());
+            settings += "ssl = on\nssl_cert_file = '" + folder + "/server.pem'\nssl_key_file = '" + folder
+                    + "/server.key'\n";
+        }
         make(
                 """
-                "$2/initdb" -D "$1" -U "$4" --pwfile="$3/password" -A scram-sha-256 --no-sync --locale=C.UTF-8 || exit 1
+                "$2/initdb" -D "$1" -U "$4" --pwfile="$3/password" -A scram-sha-256 --no-sync --locale=C.UTF-8 \\
+                  --wal-segsize=1 || exit 1
                 cat >> "$1/postgresql.conf"
-                printf '%s\\n' 'host all all 127.0.0.1/32 scram-sha-256' \\
-                  'host replication all 127.0.0.1/32 scram-sha-256' > "$1/pg_hba.conf"
+                printf '%s\\n' "$5 all all 127.0.0.1/32 scram-sha-256" \\
+                  "$5 replication all 127.0.0.1/32 scram-sha-256" > "$1/pg_hba.conf"
                 """,
-                SETTINGS + "archive_command = 'cp %p " + archive() + "/%f'\nport = " + east.port() + "\n",
+                settings,
                 east.data().toString(),
                 programs.toString(),
                 folder.toString(),
-                USER);
+                USER,
+                setup.hasTls() ? "hostssl" : "host");
         new PostgresNode("east", east).start();
     }
 
-    private void makeStandby() throws IOException {
-        PostgresServer west = server("west");
-        var source = new PostgresConninfo("east", server("east"), login());
+    private Conninfo toEast() throws IOException {
+        Conninfo conninfo =
+                Conninfo.of("east", login()).to("127.0.0.1", server("east").port());
+        return setup.hasTls() ? conninfo.verifiedBy(folder.resolve("server.pem")) : conninfo;
+    }
+
+    /** Adds a standby of east, which has its name as {@code application_name}. */
+    public PostgresServer makeStandby(String name) throws IOException {
+        PostgresServer standby = server(name);
+        backUp(standby.data());
         make(
                 """
-                export PGPASSWORD="$4"
-                "$2/pg_basebackup" -D "$1" -d "$3" -X stream -c fast --no-sync --no-manifest || exit 1
-                mkdir "$5" && mv "$1/postgresql.conf" "$1/pg_hba.conf" "$1/pg_ident.conf" "$5/" || exit 1
-                printf '%s\n' "data_directory = '$1'" "hba_file = '$5/pg_hba.conf'" "ident_file = '$5/pg_ident.conf'" \
-                  >> "$5/postgresql.conf"
-                cat >> "$5/postgresql.conf"
+                if [ "$1" != "$2" ]; then
+                  mkdir "$2" && mv "$1/postgresql.conf" "$1/pg_hba.conf" "$1/pg_ident.conf" "$2/" || exit 1
+                  printf '%s\\n' "data_directory = '$1'" "hba_file = '$2/pg_hba.conf'" \\
+                    "ident_file = '$2/pg_ident.conf'" >> "$2/postgresql.conf"
+                fi
+                cat >> "$2/postgresql.conf"
                 : > "$1/standby.signal"
                 """,
-                "port = " + west.port() + "\n" + source.setting(),
-                west.data().toString(),
+                "port = " + standby.port() + "\n"
+                        + PostgresSession.configurationLine(
+                                "primary_conninfo",
+                                toEast().with("application_name", name).text()),
+                standby.data().toString(),
+                standby.configuration().toString());
+        var node = new PostgresNode(name, standby);
+        node.start();
+        var cluster = new PostgresCluster(List.of(node), login());
+        Patience.require(LIMIT, () -> cluster.status(node).isStreaming(1), () -> name + " does not stream");
+        return standby;
+    }
+
+    /** Takes a base backup of east. */
+    public void backUp(Path directory) throws IOException {
+        make(
+                "PGPASSWORD=$4 \"$2/pg_basebackup\" -D \"$1\" -d \"$3\" -X stream -c fast --no-sync --no-manifest",
+                "",
+                directory.toString(),
                 programs.toString(),
-                source.text(),
-                PASSWORD,
-                west.configuration().toString());
-        new PostgresNode("west", west).start();
+                toEast().argument(),
+                PASSWORD);
+    }
+
+    /**
+     * Restores the base backup in {@code directory()/name} from the archive, with PostgreSQL's defaults, and returns
+     * when it is a primary. The caller has had the last WAL archived.
+     */
+    public void restore(String name) throws IOException {
+        PostgresServer restored = server(name);
+        make(
+                "cat >> \"$1/postgresql.conf\" && : > \"$1/recovery.signal\"",
+                "port = " + restored.port()
+                        + "\narchive_mode = off\nsynchronous_standby_names = ''\nrestore_command = 'cp " + archive()
+                        + "/%f %p'\n",
+                restored.data().toString());
+        var node = new PostgresNode(name, restored);
+        node.start();
+        var cluster = new PostgresCluster(List.of(node), login());
+        Patience.require(LIMIT, () -> cluster.isPrimary(node), () -> "the restore does not end");
+    }
+
+    /** Has a primary archive all its WAL. */
+    public void archiveAll(String site) throws SQLException, IOException {
+        try (Connection connection = connect(site)) {
+            String segment = column(connection, "SELECT pg_walfile_name(pg_switch_wal())")
+                    .getFirst();
+            Patience.require(LIMIT, () -> Files.exists(archive().resolve(segment)), () -> segment + " is not archived");
+        }
+    }
+
+    /** Appends a line to a server's {@code postgresql.conf}, and reloads it. */
+    public void configure(String name, String line) throws IOException {
+        PostgresServer server = server(name);
+        make(
+                "cat >> \"$1/postgresql.conf\" && \"$2/pg_ctl\" reload -D \"$3\"",
+                line + "\n",
+                server.configuration().toString(),
+                programs.toString(),
+                server.data().toString());
+    }
+
+    /** Suspends a standby's WAL sender on east, so that the standby falls behind as it does across a cut link. */
+    public void stallReplication(String standby) throws SQLException, IOException {
+        try (Connection connection = connect("east")) {
+            String pid = column(
+                            connection,
+                            "SELECT pid FROM pg_stat_replication WHERE application_name = '" + standby + "'")
+                    .getFirst();
+            make("kill -STOP \"$1\"", "", pid);
+        }
+    }
+
+    /** The directory of all files, which the servers' user can write. */
+    public Path directory() {
+        return folder;
+    }
+
+    public Path programs() {
+        return programs;
+    }
+
+    /** Runs programs as the servers' user. */
+    public Machine machine() {
+        return machine;
     }
 
     private void make(String script, String input, String... arguments) {
@@ -196,7 +319,8 @@ public final class PostgresPair implements AutoCloseable {
 
     /** By which Headgate asks them, and they one another. */
     public PostgresLogin login() {
-        return new PostgresLogin(USER, "postgres", folder.resolve("password"), /* authority= */ null);
+        return new PostgresLogin(
+                USER, "postgres", folder.resolve("password"), setup.hasTls() ? folder.resolve("server.pem") : null);
     }
 
     /** Both sites, without guards. */
@@ -206,7 +330,9 @@ public final class PostgresPair implements AutoCloseable {
 
     /** Both sites, with guards that the test starts. */
     public StoreSpec.Postgres spec(@Nullable Duration guardLease) {
-        return new StoreSpec.Postgres(servers, login(), login(), PostgresCopies.of(programs, machine), guardLease);
+        var sites = new LinkedHashMap<>(servers);
+        sites.keySet().retainAll(Set.of("east", "west"));
+        return new StoreSpec.Postgres(sites, login(), login(), PostgresCopies.of(programs, machine), guardLease);
     }
 
     /** Connects to a site. */
@@ -245,6 +371,13 @@ public final class PostgresPair implements AutoCloseable {
     public void crash(String site) throws IOException {
         new PostgresNode(site, server(site)).kill();
         new PostgresNode(site, server(site)).setSignal(/* isStandby= */ false);
+    }
+
+    /** Starts a stopped server as a primary, as the boot of a machine does on which it could not be fenced. */
+    public void restartAsPrimary(String site) throws IOException {
+        var node = new PostgresNode(site, server(site));
+        node.setSignal(/* isStandby= */ false);
+        node.start();
     }
 
     /** Ends both, and removes their files. */

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * @param applications as they are started for a rehearsal, at the site that takes over
  * @param answers what others outside would answer in a rehearsal
  * @param steps each behind all that it is after
+ * @param failbackSteps the same steps with the variables of the two sites swapped
+ * @param rehearsesSteps whether a rehearsal runs the steps against a primary and a standby made from the copies
  * @param guards looked at all through a run
  * @param mostPercent of the old site's clients that may move at once
  * @param blackouts when no planned run begins
@@ -55,6 +57,8 @@ public record DrillPlan(
         List<Application> applications,
         List<SinkAnswer> answers,
         List<Step> steps,
+        List<Step> failbackSteps,
+        boolean rehearsesSteps,
         List<Guard> guards,
         int mostPercent,
         List<Hours> blackouts,
@@ -70,6 +74,7 @@ public record DrillPlan(
         applications = List.copyOf(applications);
         answers = List.copyOf(answers);
         steps = List.copyOf(steps);
+        failbackSteps = List.copyOf(failbackSteps);
         guards = List.copyOf(guards);
         blackouts = List.copyOf(blackouts);
     }

@@ -51,8 +51,9 @@ public record DrillReport(
      * A part of a step.
      *
      * @param endMillis null: it was never over, as its runner died
-     * @param result {@code done}, {@code failed} or {@code too-late}; in a rehearsal also {@code not-run}, with the
-     *     reason in {@code words}; empty if {@code endMillis} is null
+     * @param result {@code done}, {@code failed} or {@code too-late}; in a disaster also {@code ignored}, for a failure
+     *     that the run continued after; in a rehearsal also {@code not-run}; empty if {@code endMillis} is null
+     * @param action the step's key in the plan, such as {@code promote}; null in reports of earlier releases
      */
     public record PartTime(
             String step,
@@ -61,7 +62,23 @@ public record DrillReport(
             long beginMillis,
             @Nullable Long endMillis,
             String result,
-            String words) {
+            String words,
+            @Nullable String action) {
+        static final String NOT_RUN = "not-run";
+        static final String IGNORED = "ignored";
+
+        /** A part of a step whose action is unknown. */
+        public PartTime(
+                String step,
+                String part,
+                int attempt,
+                long beginMillis,
+                @Nullable Long endMillis,
+                String result,
+                String words) {
+            this(step, part, attempt, beginMillis, endMillis, result, words, /* action= */ null);
+        }
+
         /** 0 if it was never over. */
         public long tookMillis() {
             return endMillis == null ? 0 : endMillis - beginMillis;

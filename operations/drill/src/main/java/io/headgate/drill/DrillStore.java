@@ -167,7 +167,8 @@ public final class DrillStore {
                             run.by(),
                             null,
                             null,
-                            "")));
+                            "",
+                            run.forced())));
             transaction.put(key(TEXTS, next), Bytes.of(text));
             return next;
         });

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -27,8 +26,6 @@ public record DrillVerdict(Level level, String headline, List<String> reasons, L
 
     /** Findings that show that the target site uses an address of the source site. */
     private static final Set<String> DEPENDENCIES = Set.of("calls-other-site", "pinned-name");
-
-    private static final Pattern FOLLOWS = Pattern.compile("\\b(follows|rejoined)\\b");
 
     /** The overall result. */
     public enum Level {
@@ -142,9 +139,13 @@ public record DrillVerdict(Level level, String headline, List<String> reasons, L
             case "rejoin" -> ": the former primary follows again";
             default -> "";
         };
-        List<String> reasons = run.kind().equals("disaster")
-                ? List.of("Writes that " + run.from() + " had not replicated before the run are not measured here.")
-                : List.of();
+        List<String> reasons = new ArrayList<>();
+        if (run.kind().equals("disaster")) {
+            reasons.add("Writes that " + run.from() + " had not replicated before the run are not measured here.");
+        }
+        report.parts().stream()
+                .filter(part -> part.result().equals(PartTime.IGNORED))
+                .forEach(part -> reasons.add(sentence("Step " + part.step() + " " + part.words())));
         return verdict(report, Level.SUCCESS, title(run) + " succeeded" + outcome, reasons, next);
     }
 
@@ -159,7 +160,7 @@ public record DrillVerdict(Level level, String headline, List<String> reasons, L
                 + command("rejoin", run) + " so that any data store at " + run.from() + " follows " + run.to()
                 + " again.";
         return switch (run.kind()) {
-            case "failover", "disaster" -> hasRejoined(report) ? failback : rejoin;
+            case "failover", "disaster" -> hasRejoined(report) || hasNothingToRejoin(report) ? failback : rejoin;
             case "failback" ->
                 "Run " + command("ready", run) + " to confirm that " + run.from() + " can take over again.";
             case "rejoin" -> failback;
@@ -167,19 +168,24 @@ public record DrillVerdict(Level level, String headline, List<String> reasons, L
         };
     }
 
-    /** A report does not record a step's action, so a rejoin is recognized by the step's name or its result. */
+    /** Only a fenced data store rejoins. Reports of earlier releases do not have the actions. */
+    private static boolean hasNothingToRejoin(DrillReport report) {
+        return !report.parts().isEmpty()
+                && report.parts().stream()
+                        .allMatch(
+                                part -> part.action() != null && !part.action().equals("fence"));
+    }
+
     private static boolean hasRejoined(DrillReport report) {
         return report.parts().stream()
                 .filter(part -> part.part().equals("act") && part.result().equals("done"))
-                .anyMatch(part -> part.step().contains("rejoin")
-                        || FOLLOWS.matcher(part.words()).find());
+                .anyMatch(part -> "rejoin".equals(part.action()));
     }
 
     private static DrillVerdict notDone(DrillReport report) {
         RunRecord run = report.run();
-        String headline = "put back".equals(run.ending())
-                ? title(run) + " was rolled back"
-                        + (run.kind().equals("rejoin") ? "" : ": " + run.to() + " has not taken over")
+        String headline = "put back".equals(run.ending()) && !run.kind().equals("rejoin")
+                ? title(run) + " was rolled back: " + run.to() + " has not taken over"
                 : title(run) + " did not complete";
         String first = ClientImpact.of(report).stream().anyMatch(ClientImpact::isUnserved)
                 ? "Restore the service first: clients were still failing. "

@@ -4,6 +4,9 @@ import io.headgate.bubble.Bubble;
 import io.headgate.configuration.ConfigRefused;
 import io.headgate.configuration.Problem;
 import io.headgate.datastore.DataStore;
+import io.headgate.datastore.DataStoreException;
+import io.headgate.datastore.Standing;
+import io.headgate.datastore.StoreCheck;
 import io.headgate.datastore.StoreSpec;
 import io.headgate.drill.DrillReport.Found;
 import io.headgate.drill.DrillReport.ServiceReport;
@@ -24,7 +27,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -86,9 +91,13 @@ public final class Drills {
         boolean isBack = kind == RunKind.FAILBACK;
         String from = isBack ? its.to() : its.from();
         String to = isBack ? its.from() : its.to();
-        List<Finding> found = kind == RunKind.DISASTER || kind == RunKind.REHEARSAL
-                ? List.of()
-                : Readiness.of(its, from, to, around.store(), folder(file));
+        if (isBack && !isForced) {
+            rejoinBeforeFailback(plan, file);
+        }
+        List<Finding> found = switch (kind) {
+            case DISASTER, REHEARSAL, REJOIN -> List.of();
+            case FAILOVER, FAILBACK, PRACTICE -> Readiness.of(its, from, to, around.store(), folder(file));
+        };
         refuse(kind, its, found, isForced);
         var record = new RunRecord(
                 0,
@@ -101,7 +110,8 @@ public final class Drills {
                 around.user(),
                 null,
                 null,
-                "");
+                "",
+                isForced);
         if (kind == RunKind.DISASTER) {
             drills.endRehearsal(clock.instant(), "a disaster began, by " + around.user())
                     .ifPresent(ended -> around.told()
@@ -119,6 +129,30 @@ public final class Drills {
         return kind == RunKind.REHEARSAL ? rehearse(begun, its, file) : carryOut(begun, its, file, found);
     }
 
+    /** The readiness of a site can be checked only while it runs, so a stopped one is rejoined in a run of its own. */
+    private void rejoinBeforeFailback(PlanResult.Valid valid, Path file) throws IOException, InterruptedException {
+        DrillPlan plan = valid.plan();
+        if (Runbook.promotedStores(plan).stream().anyMatch(store -> isStopped(plan, store))) {
+            refuse(RunKind.FAILBACK, plan, List.of(), /* isForced= */ false);
+            around.told().accept(plan.from() + " is stopped, so it rejoins first");
+            DrillReport rejoin = run(RunKind.REJOIN, valid, file, /* isForced= */ false);
+            if (!"done".equals(rejoin.run().ending())) {
+                throw new ConfigRefused(
+                        List.of(plan.from() + " did not rejoin: " + rejoin.run().why()));
+            }
+        }
+    }
+
+    private boolean isStopped(DrillPlan plan, String name) {
+        try (DataStore store =
+                DataStore.open(name, Objects.requireNonNull(plan.stores().get(name)), around.store())) {
+            return Set.of(Standing.Role.FENCED, Standing.Role.DOWN)
+                    .contains(store.standing(plan.from()).role());
+        } catch (DataStoreException _) {
+            return false; // The readiness checks report it.
+        }
+    }
+
     /** A rehearsal whose process is gone is over: what it had went with it. */
     private void sweep(Turn turn) {
         drills.active()
@@ -129,7 +163,11 @@ public final class Drills {
 
     private void refuse(RunKind kind, DrillPlan plan, List<Finding> found, boolean isForced) {
         List<String> reasons = new ArrayList<>();
+        if (kind == RunKind.REJOIN && Runbook.promotedStores(plan).isEmpty()) {
+            throw new ConfigRefused(List.of("the plan promotes no data store, so there is nothing to rejoin"));
+        }
         boolean isMoving = kind != RunKind.REHEARSAL
+                && kind != RunKind.REJOIN
                 && (kind == RunKind.PRACTICE
                         || plan.steps().stream().anyMatch(step -> "where clients go".equals(StepGraph.target(step))));
         if (isMoving && plan.configuration() != null) {
@@ -141,6 +179,7 @@ public final class Drills {
         }
         if (kind != RunKind.DISASTER
                 && kind != RunKind.REHEARSAL
+                && kind != RunKind.REJOIN
                 && plan.blackouts().stream().anyMatch(hours -> hours.contain(clock.instant()))) {
             reasons.add("this is a time of the plan's blackouts (expected: another time, or --force)");
         }
@@ -183,7 +222,38 @@ public final class Drills {
 
     private DrillReport carryOut(RunRecord record, DrillPlan plan, Path file, List<Finding> found)
             throws IOException, InterruptedException {
-        var run = new Run(
+        Run run = run(record, plan);
+        List<ServiceReport> services;
+        List<StoreCheck> checks;
+        RunRecord over;
+        try (Canaries canaries = Canaries.start(plan, around.folder());
+                PlanExecutor executor = new PlanExecutor(
+                        plan, folder(file), around.store(), around.asked(), Boolean.TRUE.equals(record.forced()))) {
+            // A site that is gone serves nobody, and one who goes on with a run has no time to lose.
+            if (run.kind() != RunKind.DISASTER
+                    && run.kind() != RunKind.REJOIN
+                    && drills.journal(run.id()).isEmpty()) {
+                canaries.meet();
+            }
+            over = new Runner(around.store(), executor, runner(), clock, around.told()).run(run, record);
+            Timeline timeline = timeline(run);
+            checks = RunAudit.of(
+                    run, Runbook.of(run), timeline.parts(), "done".equals(over.ending()), executor.stores());
+            canaries.settle();
+            Supplier<List<ServiceReport>> measured = () -> canaries.measured(
+                    run.from(), run.to(), timeline.phases(Runbook.of(run), run.begun()), addresses(plan, file));
+            // Who was put back stays where they were, and after a practice everybody comes home.
+            boolean hasMoved =
+                    run.kind() != RunKind.PRACTICE && run.kind() != RunKind.REJOIN && "done".equals(over.ending());
+            services = hasMoved ? Canaries.arrived(measured) : measured.get();
+        }
+        Timeline timeline = timeline(run);
+        return keep(new DrillReport(
+                over, timeline.parts(), timeline.turns(), services, List.of(), known(plan, found), notes(run), checks));
+    }
+
+    private static Run run(RunRecord record, DrillPlan plan) {
+        return new Run(
                 record.id(),
                 RunKind.of(record.kind()),
                 plan,
@@ -191,33 +261,19 @@ public final class Drills {
                 record.to(),
                 Instant.parse(record.begun()),
                 record.by());
-        List<ServiceReport> services;
-        RunRecord over;
-        try (Canaries canaries = Canaries.start(plan, around.folder());
-                PlanExecutor executor = new PlanExecutor(plan, folder(file), around.store(), around.asked())) {
-            // A site that is gone serves nobody, and one who goes on with a run has no time to lose.
-            if (run.kind() != RunKind.DISASTER && drills.journal(run.id()).isEmpty()) {
-                canaries.meet();
-            }
-            over = new Runner(around.store(), executor, runner(), clock, around.told()).run(run, record);
-            canaries.settle();
-            Timeline timeline = timeline(run);
-            Supplier<List<ServiceReport>> measured = () -> canaries.measured(
-                    run.from(), run.to(), timeline.phases(Runbook.of(run), run.begun()), addresses(plan, file));
-            // Who was put back stays where they were, and after a practice everybody comes home.
-            boolean hasMoved = run.kind() != RunKind.PRACTICE && "done".equals(over.ending());
-            services = hasMoved ? Canaries.arrived(measured) : measured.get();
+    }
+
+    /** Names what a disaster leaves out. */
+    private static List<String> notes(Run run) {
+        if (run.kind() != RunKind.DISASTER) {
+            return List.of();
         }
-        Timeline timeline = timeline(run);
-        return keep(new DrillReport(
-                over,
-                timeline.parts(),
-                timeline.turns(),
-                services,
-                List.of(),
-                known(plan, found),
-                List.of(),
-                List.of()));
+        List<String> notes = new ArrayList<>(List.of("Not checked in a disaster: the readiness of " + run.to()
+                + ", the replication lag unless the primary answered, and whether a rollback could work."));
+        run.plan().steps().stream()
+                .filter(step -> !step.scope().includes(RunKind.DISASTER))
+                .forEach(step -> notes.add("Step " + step.name() + " is not part of a disaster and was not run."));
+        return notes;
     }
 
     private Timeline timeline(Run run) {
@@ -265,7 +321,7 @@ public final class Drills {
             var eviction = new Eviction(turn);
             try (eviction) {
                 rehearsal = new Rehearsal(
-                        plan,
+                        run(record, plan),
                         FrontDoors.read(plan, around.store(), folder(file)),
                         around.store(),
                         around.folder(),
@@ -285,13 +341,13 @@ public final class Drills {
             @Nullable Rehearsal whole = eviction.hasCome() ? null : rehearsal;
             return keep(new DrillReport(
                     over,
-                    List.of(),
+                    whole == null ? List.of() : whole.parts(),
                     List.of(),
                     List.of(),
                     whole == null ? List.of() : whole.results(),
                     whole == null ? List.of() : known(plan, whole.found()),
                     whole == null ? List.of() : whole.notes(),
-                    List.of()));
+                    whole == null ? List.of() : whole.checks()));
         });
     }
 

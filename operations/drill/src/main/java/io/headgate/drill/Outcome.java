@@ -6,6 +6,9 @@ import java.util.TreeMap;
 
 /** What came of an {@link Order}. */
 public sealed interface Outcome {
+    /** The fact that marks a failure after which a disaster continues. */
+    String IGNORED = "ignored";
+
     /** For people, one line. */
     String words();
 

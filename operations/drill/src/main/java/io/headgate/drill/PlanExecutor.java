@@ -9,7 +9,6 @@ import io.headgate.configuration.DurationRange;
 import io.headgate.configuration.SiteDrain;
 import io.headgate.datastore.DataStore;
 import io.headgate.datastore.DataStoreException;
-import io.headgate.datastore.Standing;
 import io.headgate.fleet.ConfigChange;
 import io.headgate.store.Store;
 import java.io.IOException;
@@ -18,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,10 +44,15 @@ final class PlanExecutor implements Executor, AutoCloseable {
     private final Store store;
     private final DrillStore drills;
     private final Drills.Asked asked;
+    private final boolean isForced;
     private final Map<String, DataStore> stores = new TreeMap<>();
 
-    /** @param folder of the plan's file */
-    PlanExecutor(DrillPlan plan, Path folder, Store store, Drills.Asked asked) {
+    /**
+     * @param folder of the plan's file
+     * @param isForced whether steps run even if their rollback might fail
+     */
+    PlanExecutor(DrillPlan plan, Path folder, Store store, Drills.Asked asked, boolean isForced) {
+        this.isForced = isForced;
         this.plan = plan;
         this.folder = folder;
         this.store = store;
@@ -63,6 +68,21 @@ final class PlanExecutor implements Executor, AutoCloseable {
     @Override
     public Outcome carryOut(Order order) throws InterruptedException {
         Step step = order.step();
+        RunKind kind = order.run().kind();
+        boolean isBestEffort = step.scope().isBestEffort(kind)
+                && StepGraph.target(step) == null
+                && !(step.action() instanceof Action.Confirm);
+        boolean needsLostSite = kind == RunKind.DISASTER && step.action() instanceof Action.Rejoin;
+        Outcome outcome = attempt(order);
+        return outcome instanceof Outcome.Failed(var words) && (isBestEffort || needsLostSite)
+                ? new Outcome.Done(
+                        "failed, which is ignored because " + order.run().from() + " is lost: " + words,
+                        Map.of(Outcome.IGNORED, step.name()))
+                : outcome;
+    }
+
+    private Outcome attempt(Order order) throws InterruptedException {
+        Step step = order.step();
         try {
             return switch (order.part()) {
                 case CHECK -> await(order, step.requires());
@@ -75,6 +95,15 @@ final class PlanExecutor implements Executor, AutoCloseable {
         }
     }
 
+    /** The readiness checks may be hours old by now, so the rollback is checked again while the primary is still up. */
+    private Outcome fence(Order order, String store) {
+        Run run = order.run();
+        StoreMoves moves = moves(run, store);
+        boolean isDisaster = run.kind() == RunKind.DISASTER;
+        String problem = isForced || isDisaster || !moves.isSourceWriting() ? null : moves.undoProblem();
+        return problem == null ? moves.fence(order.epoch(), isDisaster) : new Outcome.Failed(problem);
+    }
+
     private Outcome act(Order order) throws IOException, InterruptedException {
         Run run = order.run();
         return switch (order.step().action()) {
@@ -84,11 +113,12 @@ final class PlanExecutor implements Executor, AutoCloseable {
                 TimeUnit.MILLISECONDS.sleep(time.toMillis());
                 yield new Outcome.Done(DurationRange.format(time) + " have passed");
             }
-            case Action.Fence(var name) -> moves(run, name).fence(order.epoch(), run.kind() == RunKind.DISASTER);
+            case Action.Fence(var name) -> fence(order, name);
             case Action.Promote(var name) ->
                 moves(run, name)
                         .promote(order.epoch(), order.facts(), order.step().timeout());
-            case Action.Rejoin(var name) -> moves(run, name).rejoin();
+            case Action.Rejoin(var name) ->
+                moves(run, name).rejoin(order.epoch(), isForced && run.kind() == RunKind.REJOIN);
             case Action.Verify(var journeys) -> verify(run, journeys);
             case Action.Command(var words) -> command(order, words);
             case Action.Call(var request) -> call(request);
@@ -106,7 +136,8 @@ final class PlanExecutor implements Executor, AutoCloseable {
         return switch (order.step().action()) {
             case Action.Drain _ -> shift(order, 0);
             case Action.Shift(var _, var before) -> shift(order, before);
-            case Action.Fence(var name) -> moves(run, name).unfence(order.epoch(), run.kind() == RunKind.DISASTER);
+            case Action.Fence(var name) ->
+                moves(run, name).unfence(order.epoch(), run.kind() == RunKind.DISASTER, order.facts());
             case Action.Promote(var name) -> moves(run, name).demote(order.epoch(), order.facts());
             default -> new Outcome.Done("nothing to put back");
         };
@@ -193,11 +224,20 @@ final class PlanExecutor implements Executor, AutoCloseable {
     }
 
     private static Outcome command(Order order, List<String> words) throws IOException, InterruptedException {
-        Map<String, String> environment = new HashMap<>(variables(order.run()));
-        environment.put("HEADGATE_STEP", order.step().name());
-        environment.put("HEADGATE_EPOCH", Long.toString(order.epoch()));
-        Programs.Result result = Programs.run(words, environment);
+        // With its own timeout, a command that hangs fails like any other, which a disaster may ignore.
+        Programs.Result result = Programs.run(
+                words,
+                environment(order.run(), order.step(), order.epoch()),
+                order.step().timeout());
         return result.exitCode() == 0 ? new Outcome.Done(result.words()) : new Outcome.Failed(result.words());
+    }
+
+    /** Returns the environment variables of a step's command. */
+    static Map<String, String> environment(Run run, Step step, long epoch) {
+        Map<String, String> environment = new HashMap<>(variables(run));
+        environment.put("HEADGATE_STEP", step.name());
+        environment.put("HEADGATE_EPOCH", Long.toString(epoch));
+        return environment;
     }
 
     private static Map<String, String> variables(Run run) {
@@ -264,7 +304,7 @@ final class PlanExecutor implements Executor, AutoCloseable {
             }
         }
         for (Map.Entry<String, Duration> lag : gate.lag().entrySet()) {
-            String trouble = lag(run, lag.getKey(), lag.getValue());
+            String trouble = moves(run, lag.getKey()).lagProblem(lag.getValue(), run.kind() == RunKind.DISASTER);
             if (trouble != null) {
                 return trouble;
             }
@@ -280,20 +320,9 @@ final class PlanExecutor implements Executor, AutoCloseable {
         }
     }
 
-    /** Whichever site follows must not be further behind. */
-    private @Nullable String lag(Run run, String name, Duration most) {
-        DataStore data = Objects.requireNonNull(stores.get(name), name);
-        for (String site : List.of(run.to(), run.from())) {
-            Standing standing = data.standing(site);
-            Standing.Lag lag = standing.lag();
-            if (standing.role() == Standing.Role.STANDBY && lag != null) {
-                return lag.time().compareTo(most) <= 0
-                        ? null
-                        : name + " at " + site + " is " + lag.time().toSeconds() + "s behind (expected: at most "
-                                + DurationRange.format(most) + ")";
-            }
-        }
-        return name + ": no site follows the one that takes writes (expected: a standby)";
+    /** Returns the data stores by name. They are closed with this. */
+    Map<String, DataStore> stores() {
+        return Collections.unmodifiableMap(stores);
     }
 
     @Override

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -82,13 +83,13 @@ public final class PlanReader {
         YamlNode root = YamlReader.read(name, text, problems);
         DrillPlan plan = root == null
                 ? null
-                : new Value(root, "", problems).object(top -> new PlanReader(folder).plan(top, name));
+                : new Value(root, "", problems).object(top -> new PlanReader(folder).plan(top, name, problems));
         return plan == null || problems.refused()
                 ? new PlanResult.Invalid(problems.sorted())
                 : new PlanResult.Valid(plan, text, problems.sorted());
     }
 
-    private @Nullable DrillPlan plan(Section top, String file) {
+    private @Nullable DrillPlan plan(Section top, String file, Problems problems) {
         String name = top.read("name", usualName(file), Text::name);
         String from = top.require("from", Text::name);
         String to = top.require("to", Text::name);
@@ -113,38 +114,56 @@ public final class PlanReader {
         var journeyNames = new Names("journey", named(top, "journeys"));
         var storeNames = new Names("data store", named(top, "stores"));
         var stepNames = new Names("step", named(top, "steps"));
-        var reader = new StepReader(stepNames, journeyNames, storeNames);
+        var variables =
+                new SiteVariables(Objects.requireNonNullElse(from, ""), Objects.requireNonNullElse(to, ""), sites);
+        var reader = new StepReader(stepNames, journeyNames, storeNames, variables);
         List<Service> services = List.copyOf(Text.map(top.find("services"), entry -> service(entry, journeyNames))
                 .values());
         int mostPercent = top.percent("blast-radius", 100);
-        List<Step> steps = StepGraph.read(top, reader, mostPercent, fenced(stores));
+        List<Named> written = named(top, "steps");
+        if (written.isEmpty()) {
+            top.require("steps", value -> value.<Object>wrong("at least one step"));
+        }
+        List<Step> steps = StepGraph.read(written, reader, mostPercent, fenced(stores));
+        // The second reading can only add problems with the other site's variables.
+        var reversed = new StepReader(stepNames, journeyNames, storeNames, variables.reversed());
+        List<Step> failbackSteps =
+                problems.refused() ? steps : StepGraph.read(written, reversed, mostPercent, fenced(stores));
+        boolean rehearsesSteps = top.flag("rehearse-steps", /* otherwise= */ false);
         List<Guard> guards = top.list("guards", value -> guard(value, reader));
         List<Hours> blackouts = top.list("blackouts", CalendarReader::hours);
         Practice practice = top.read("practice", CalendarReader::practice);
         journeyNames.warnOfUnused();
         storeNames.warnOfUnused();
-        return from == null || to == null
-                ? null
-                : new DrillPlan(
-                        name,
-                        from,
-                        to,
-                        configuration,
-                        sites,
-                        services,
-                        authority,
-                        nameServers,
-                        secrets,
-                        journeys,
-                        stores,
-                        versions,
-                        List.copyOf(applications.values()),
-                        answers,
-                        steps,
-                        guards,
-                        mostPercent,
-                        blackouts,
-                        practice);
+        if (from == null || to == null) {
+            return null;
+        }
+        var plan = new DrillPlan(
+                name,
+                from,
+                to,
+                configuration,
+                sites,
+                services,
+                authority,
+                nameServers,
+                secrets,
+                journeys,
+                stores,
+                versions,
+                List.copyOf(applications.values()),
+                answers,
+                steps,
+                failbackSteps,
+                rehearsesSteps,
+                guards,
+                mostPercent,
+                blackouts,
+                practice);
+        Value writtenGuards = top.find("guards");
+        new FixedHosts(plan)
+                .check(written, writtenGuards == null || guards.isEmpty() ? List.of() : writtenGuards.items());
+        return plan;
     }
 
     /** Of {@code plans/shop.yaml} that is {@code shop}. */

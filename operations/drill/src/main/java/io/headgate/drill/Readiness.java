@@ -4,6 +4,7 @@ import io.headgate.configuration.Attempt;
 import io.headgate.configuration.ConfigRefused;
 import io.headgate.datastore.DataStore;
 import io.headgate.datastore.DataStoreException;
+import io.headgate.datastore.Machine;
 import io.headgate.datastore.StoreSpec;
 import io.headgate.fleet.NodeReport;
 import io.headgate.store.Store;
@@ -61,8 +62,33 @@ public final class Readiness {
                             "a data store that can be asked"));
             }
         }
+        undoCommands(plan, from.equals(plan.from()) ? RunKind.FAILOVER : RunKind.FAILBACK, from, found);
         history(plan, store, found);
         return sorted(found);
+    }
+
+    /** Finds steps whose rollback cannot even start. */
+    private static void undoCommands(DrillPlan plan, RunKind kind, String from, List<Finding> found) {
+        for (Step step : Runbook.of(plan, kind, from)) {
+            if (step.undo() instanceof Undo.By(Action.Command(var command)) && !Machine.canRun(command.getFirst())) {
+                found.add(DoorReadiness.finding(
+                        "cannot-undo",
+                        Severity.CRITICAL,
+                        "steps." + step.name(),
+                        "the undo command " + command.getFirst() + " is not an executable file on this machine",
+                        "a command that a rollback can run, or undo: nothing"));
+            }
+            if (step.action() instanceof Action.Fence(var name)
+                    && plan.stores().get(name) instanceof StoreSpec.Commands commands
+                    && !commands.commands().containsKey(io.headgate.datastore.Action.UNFENCE)) {
+                found.add(DoorReadiness.finding(
+                        "cannot-undo",
+                        Severity.WARNING,
+                        "steps." + step.name(),
+                        "a rollback cannot return the writes of " + name + " to " + from,
+                        "an unfence command for the store"));
+            }
+        }
     }
 
     /** The worst first, otherwise as they were found. */

@@ -3,42 +3,35 @@ package io.headgate.drill;
 import io.headgate.bubble.Application;
 import io.headgate.bubble.ApplicationState;
 import io.headgate.bubble.Bubble;
-import io.headgate.bubble.BubbleSettings;
-import io.headgate.bubble.Network;
-import io.headgate.bubble.ReadyCheck;
 import io.headgate.canary.Journey;
 import io.headgate.canary.JourneyResult;
 import io.headgate.canary.Names;
 import io.headgate.canary.StepResult;
-import io.headgate.configuration.DnsConfig;
 import io.headgate.configuration.DurationRange;
-import io.headgate.configuration.EndpointConfig;
-import io.headgate.configuration.HealthConfig;
-import io.headgate.configuration.ListenerConfig;
-import io.headgate.configuration.PoolConfig;
 import io.headgate.datastore.CopyEstimate;
 import io.headgate.datastore.DataStore;
 import io.headgate.datastore.DataStoreException;
 import io.headgate.datastore.Fork;
 import io.headgate.datastore.ForkPlace;
+import io.headgate.datastore.StoreCheck;
 import io.headgate.datastore.StoreSpec;
+import io.headgate.drill.DrillReport.PartTime;
+import io.headgate.store.EphemeralMember;
+import io.headgate.store.MemberStore;
 import io.headgate.store.Store;
 import io.headgate.view.Finding;
 import io.headgate.view.Finding.Severity;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.SequencedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,18 +41,23 @@ import org.jspecify.annotations.Nullable;
  * read, and nothing else. Confined to one thread.
  */
 final class Rehearsal {
-    private static final String FRONT_DOOR = "front-door";
-    private static final Duration STARTED = Duration.ofMinutes(1);
+    /** In the sandbox, the primaries that stand for the source site listen on this port and the following ones. */
+    private static final int FIRST_SOURCE_PORT = 25_432;
 
+    private final Run run;
     private final DrillPlan plan;
     private final FrontDoors doors;
     private final Store store;
+    private final SandboxNetwork network;
     private final Path folder;
     private final List<String> headgate;
     private final Consumer<String> told;
 
     private final List<Finding> found = new ArrayList<>();
     private final List<JourneyResult> results = new ArrayList<>();
+    private final List<PartTime> parts = new ArrayList<>();
+    private final List<StoreCheck> checks = new ArrayList<>();
+    private boolean hasStartedApplications;
     private final List<String> notes = new ArrayList<>();
 
     /**
@@ -69,11 +67,12 @@ final class Rehearsal {
      * @param folder for bubbles and copies
      * @param headgate the words that run this program
      */
-    Rehearsal(
-            DrillPlan plan, FrontDoors doors, Store store, Path folder, List<String> headgate, Consumer<String> told) {
-        this.plan = plan;
+    Rehearsal(Run run, FrontDoors doors, Store store, Path folder, List<String> headgate, Consumer<String> told) {
+        this.run = run;
+        this.plan = run.plan();
         this.doors = doors;
         this.store = store;
+        network = new SandboxNetwork(plan, doors, store);
         this.folder = folder;
         this.headgate = List.copyOf(headgate);
         this.told = told;
@@ -93,9 +92,20 @@ final class Rehearsal {
         return List.copyOf(notes);
     }
 
+    /** Returns each step of the plan as run or not run; empty unless the plan has them rehearsed. */
+    List<PartTime> parts() {
+        return List.copyOf(parts);
+    }
+
+    List<StoreCheck> checks() {
+        return List.copyOf(checks);
+    }
+
     /** Whether everything that there was to try has worked. */
     boolean hasPassed() {
-        return !results.isEmpty()
+        return (!results.isEmpty()
+                        || parts.stream().anyMatch(part -> part.result().equals("done")))
+                && checks.stream().noneMatch(check -> check.result() == StoreCheck.Result.FAILED)
                 && results.stream().allMatch(JourneyResult::passed)
                 && found.stream().noneMatch(finding -> finding.severity() == Severity.CRITICAL);
     }
@@ -118,21 +128,109 @@ final class Rehearsal {
             notes.add("The plan has no journey: copies were started, and nobody has tried what they do.");
         }
         long begin = System.nanoTime();
-        try (Bubble bubble = Bubble.open(settings())) {
+        try (Bubble bubble = Bubble.open(network.settings(folder))) {
             told.accept("the bubble is open after " + (System.nanoTime() - begin) / 1_000_000 + " ms");
-            List<Fork> forks = new ArrayList<>();
+            SequencedMap<String, Fork> forks = new LinkedHashMap<>();
             try {
                 fork(bubble, forks);
-                start(bubble);
+                var proxy = new SandboxProxy(plan, doors, bubble);
+                if (plan.rehearsesSteps()) {
+                    rehearseSteps(bubble, forks, proxy);
+                } else {
+                    notes.add(
+                            "The plan's steps were not run. Set rehearse-steps: true to run them against the copies.");
+                }
+                start(bubble, proxy);
                 for (Journey journey : plan.journeys().values()) {
-                    judge(take(journey, bubble.entrance(at(PlanExecutor.port(journey)))));
+                    judge(take(journey, bubble.entrance(network.at(PlanExecutor.port(journey)))));
                 }
                 bubble.findings().stream()
-                        .filter(finding -> !isHealthCheck(finding))
+                        .filter(finding -> !proxy.isHealthCheck(finding))
                         .forEach(found::add);
             } finally {
-                forks.reversed().forEach(Fork::close);
+                forks.sequencedValues().reversed().forEach(Fork::close);
             }
+        }
+    }
+
+    private void rehearseSteps(Bubble bubble, Map<String, Fork> forks, SandboxProxy proxy) throws InterruptedException {
+        Map<String, DataStore> pairs = new LinkedHashMap<>();
+        // The copies' epochs must not get among production's.
+        try (var member = new EphemeralMember();
+                var epochs = new MemberStore(member, Duration.ofSeconds(20))) {
+            forks.forEach((name, fork) -> {
+                try {
+                    fork.replicate(
+                                    plan.from(),
+                                    plan.to(),
+                                    FIRST_SOURCE_PORT + pairs.size(),
+                                    inside -> entrance(bubble, inside))
+                            .ifPresent(spec -> pairs.put(name, DataStore.open(name, spec, epochs)));
+                } catch (DataStoreException e) {
+                    found.add(notCopied(name, e));
+                }
+            });
+            pairs.keySet()
+                    .forEach(name -> notes.add("stores." + name + ": the steps ran against two copies with asynchronous"
+                            + " replication, without production's manager, guards, poolers and further standbys."));
+            parts.addAll(new RunbookRehearsal(run, pairs, new StepSandbox(bubble, proxy), told).run());
+            List<PartTime> failed = parts.stream()
+                    .filter(part -> part.result().equals("failed"))
+                    .toList();
+            failed.forEach(part -> found.add(DoorReadiness.finding(
+                    "step-failed", Severity.CRITICAL, "steps." + part.step(), part.words(), "a step that succeeds")));
+            if (failed.isEmpty()) {
+                checks.addAll(RunAudit.of(run, plan.steps(), parts, /* isDone= */ true, pairs));
+            }
+        } finally {
+            pairs.values().forEach(DataStore::close);
+        }
+    }
+
+    private static InetSocketAddress entrance(Bubble bubble, InetSocketAddress inside) {
+        try {
+            return bubble.entrance(inside);
+        } catch (IOException e) {
+            throw new IllegalStateException("the sandbox has no entrance to " + inside + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Applications start when a step first needs them, which in most runbooks is after the promotion. */
+    private final class StepSandbox implements RunbookRehearsal.Sandbox {
+        private final Bubble bubble;
+        private final SandboxProxy proxy;
+
+        StepSandbox(Bubble bubble, SandboxProxy proxy) {
+            this.bubble = bubble;
+            this.proxy = proxy;
+        }
+
+        @Override
+        public @Nullable String journeyProblem(String name) throws IOException, InterruptedException {
+            start(bubble, proxy);
+            Journey journey = Objects.requireNonNull(plan.journeys().get(name));
+            return Journeys.trouble(take(journey, bubble.entrance(network.at(PlanExecutor.port(journey)))));
+        }
+
+        @Override
+        public void drain(int percent) throws IOException, InterruptedException {
+            proxy.drain(percent);
+        }
+
+        @Override
+        public Programs.Result run(List<String> command, Map<String, String> environment, Duration timeout)
+                throws IOException, InterruptedException {
+            List<String> inside = new ArrayList<>(bubble.prefix(""));
+            inside.add("env");
+            bubble.environment().forEach((name, value) -> inside.add(name + "=" + value));
+            environment.forEach((name, value) -> inside.add(name + "=" + value));
+            inside.addAll(List.of(
+                    "sh",
+                    "-c",
+                    "cd \"$0\" && exec \"$@\"",
+                    Path.of("").toAbsolutePath().toString()));
+            inside.addAll(command);
+            return Programs.run(inside, Map.of(), timeout);
         }
     }
 
@@ -156,41 +254,6 @@ final class Rehearsal {
                     String.valueOf(e.getMessage()),
                     "a front door that serves it, with files that this user can read"));
         }
-    }
-
-    /**
-     * Returns whether the proxy's health checks, which probe the endpoints of all sites, explain a finding. The kernel
-     * does not record the caller of a refused connection, and the stub cannot identify a caller that has already closed
-     * its socket, so those findings are matched against the checked endpoints of the other sites.
-     */
-    private boolean isHealthCheck(Finding finding) {
-        boolean isCall = finding.id().equals("calls-other-site") || finding.id().equals("calls-outside");
-        if (finding.subject().equals("applications." + FRONT_DOOR)) {
-            return isCall;
-        }
-        boolean isRefused = finding.id().equals("nothing-listens");
-        if (!finding.subject().equals("applications") || !(isCall || isRefused)) {
-            return false;
-        }
-        String to = finding.evidence().getOrDefault("to", "");
-        String host = to.replaceFirst(":\\d+$", "");
-        Set<InetAddress> called = new LinkedHashSet<>();
-        add(host, called);
-        String sent = finding.evidence().getOrDefault("content", "");
-        for (PoolConfig pool : doors.frontDoor().pools()) {
-            boolean isItsRequest =
-                    pool.health() instanceof HealthConfig.Http http && sent.startsWith("GET " + http.path() + " ");
-            boolean isItsEndpoint = pool.endpoints().stream()
-                    .filter(endpoint -> endpoint.site() != null && !plan.to().equals(endpoint.site()))
-                    .map(EndpointConfig::address)
-                    .filter(address -> to.equals(host) || to.endsWith(":" + address.port()))
-                    .anyMatch(address ->
-                            called.stream().map(InetAddress::getHostAddress).anyMatch(address.host()::equals));
-            if (pool.health() != null && isItsEndpoint && (isRefused || isItsRequest)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private boolean hasRoom() {
@@ -229,103 +292,14 @@ final class Rehearsal {
                 "a data store that can be copied at the new site");
     }
 
-    private BubbleSettings settings() {
-        Map<String, List<InetAddress>> names =
-                new HashMap<>(plan.site(plan.to()).names());
-        List<InetAddress> clients = doors.addresses(plan.to());
-        plan.services().forEach(service -> service.hosts().forEach(host -> names.put(host, clients)));
-        return new BubbleSettings(
-                folder,
-                names,
-                List.copyOf(addresses()),
-                Map.of(plan.from(), gone()),
-                plan.answers(),
-                List.of(copies(folder)));
-    }
-
     /** Where copies of data stores are. */
     static Path copies(Path folder) {
         return folder.resolve("copies");
     }
 
-    /** What is not there any more after a failover. */
-    private List<Network> gone() {
-        Set<InetAddress> there = new LinkedHashSet<>(doors.addresses(plan.from()));
-        endpoints(plan.from(), there);
-        there.removeAll(addresses());
-        List<Network> all = new ArrayList<>(plan.site(plan.from()).networks());
-        there.forEach(address -> all.add(Network.of(address)));
-        return all;
-    }
-
-    private void endpoints(String site, Set<InetAddress> all) {
-        for (PoolConfig pool : doors.frontDoor().pools()) {
-            for (EndpointConfig endpoint : pool.endpoints()) {
-                if (Objects.equals(endpoint.site(), site)) {
-                    add(endpoint.address().host(), all);
-                }
-            }
-        }
-    }
-
-    /** Everything that listens at the new site in production. */
-    private Set<InetAddress> addresses() {
-        Set<InetAddress> all = new LinkedHashSet<>(doors.addresses(plan.to()));
-        for (ListenerConfig listener : doors.frontDoor().listeners()) {
-            all.add(listener.bind().getAddress());
-        }
-        DnsConfig dns = doors.frontDoor().dns();
-        if (dns != null) {
-            dns.bind().forEach(bind -> all.add(bind.getAddress()));
-        }
-        endpoints(plan.to(), all);
-        plan.stores().values().forEach(spec -> add(place(spec).getHostString(), all));
-        all.removeIf(address -> address.isAnyLocalAddress() || address.isLoopbackAddress());
-        return all;
-    }
-
-    private static void add(String host, Set<InetAddress> all) {
-        try {
-            all.add(InetAddress.ofLiteral(host));
-        } catch (IllegalArgumentException _) {
-            // A name, which the plan says the address of.
-        }
-    }
-
-    /** Where applications at the new site find a data store. */
-    private InetSocketAddress place(StoreSpec spec) {
-        return switch (spec) {
-            case StoreSpec.Postgres postgres -> {
-                var server = postgres.servers().get(plan.to());
-                yield server == null
-                        ? new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)
-                        : numeric(server.host(), server.port());
-            }
-            case StoreSpec.Headgate headgate -> {
-                List<URI> there = headgate.endpoints().getOrDefault(plan.to(), List.of());
-                yield there.isEmpty()
-                        ? new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)
-                        : numeric(there.getFirst().getHost(), there.getFirst().getPort());
-            }
-            case StoreSpec.Commands _ -> new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        };
-    }
-
-    private InetSocketAddress numeric(String host, int port) {
-        List<InetAddress> named = plan.site(plan.to()).names().get(host);
-        if (named != null && !named.isEmpty()) {
-            return new InetSocketAddress(named.getFirst(), port);
-        }
-        try {
-            return new InetSocketAddress(InetAddress.ofLiteral(host), port);
-        } catch (IllegalArgumentException _) {
-            return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-        }
-    }
-
-    private void fork(Bubble bubble, List<Fork> forks) throws IOException {
+    private void fork(Bubble bubble, Map<String, Fork> forks) throws IOException {
         for (Map.Entry<String, StoreSpec> each : plan.stores().entrySet()) {
-            InetSocketAddress place = place(each.getValue());
+            InetSocketAddress place = network.place(each.getKey());
             try (DataStore data = DataStore.open(each.getKey(), each.getValue(), store)) {
                 Fork fork = data.fork(
                         plan.to(),
@@ -335,7 +309,7 @@ final class Rehearsal {
                                 place.getAddress().getHostAddress(),
                                 place.getPort()),
                         progress -> {});
-                forks.add(fork);
+                forks.put(each.getKey(), fork);
                 told.accept(each.getKey() + " is copied, and answers at " + fork.address());
                 fork.differences().forEach(difference -> notes.add("stores." + each.getKey() + ": " + difference));
             } catch (DataStoreException e) {
@@ -344,62 +318,23 @@ final class Rehearsal {
         }
     }
 
-    private void start(Bubble bubble) throws IOException, InterruptedException {
+    /** Starts the applications and the proxy, unless they are running. */
+    private void start(Bubble bubble, SandboxProxy proxy) throws IOException, InterruptedException {
+        if (hasStartedApplications) {
+            return;
+        }
+        hasStartedApplications = true;
         for (Application application : plan.applications()) {
             bubble.start(application);
         }
-        InetSocketAddress door = door();
+        InetSocketAddress door = network.door();
         if (door != null) {
-            bubble.start(frontDoor(bubble, door));
+            proxy.start(headgate, door);
         }
         for (ApplicationState state : bubble.awaitReady()) {
             told.accept(state.name() + (state.ready() ? " is ready after " : " is not ready after ")
                     + state.after().toMillis() + " ms");
         }
-    }
-
-    /** Null: it has no listener for requests. */
-    private @Nullable InetSocketAddress door() {
-        return doors.frontDoor().listeners().stream()
-                .filter(ListenerConfig.Http.class::isInstance)
-                .map(listener -> at(listener.bind().getPort()))
-                .findFirst()
-                .orElse(null);
-    }
-
-    /** The front door as clients of the new site find it. */
-    private InetSocketAddress at(int port) {
-        List<InetAddress> there = doors.addresses(plan.to());
-        return new InetSocketAddress(there.isEmpty() ? InetAddress.getLoopbackAddress() : there.getFirst(), port);
-    }
-
-    private Application frontDoor(Bubble bubble, InetSocketAddress ready) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(headgate);
-        command.addAll(List.of(
-                "run", file(bubble).toString(), "--site", plan.to(), "--data", bubble.folder() + "/front-door-data"));
-        return new Application(
-                FRONT_DOOR, command, doors.folder(), Map.of(), "", new ReadyCheck.Connects(ready), STARTED);
-    }
-
-    /**
-     * The configuration, beside the files that it names. What nodes share has no file: the bubble gets one that exists
-     * nowhere else, as whatever is written in it.
-     */
-    private Path file(Bubble bubble) throws IOException, InterruptedException {
-        Path own = plan.configuration();
-        if (own != null) {
-            return own;
-        }
-        Path text = bubble.folder().resolve("front-door.yaml");
-        Files.writeString(text, doors.text());
-        Path beside = doors.folder().resolve("headgate-rehearsal.yaml");
-        List<String> copy = new ArrayList<>(bubble.prefix(""));
-        copy.addAll(List.of("cp", text.toString(), beside.toString()));
-        Programs.Result result = Programs.run(copy, Map.of());
-        if (result.exitCode() != 0) {
-            throw new IOException(beside + ": " + result.words());
-        }
-        return beside;
     }
 
     private JourneyResult take(Journey journey, InetSocketAddress entrance) throws IOException, InterruptedException {

@@ -61,7 +61,8 @@ record RehearsalReader(Path folder) {
                             .map(RehearsalReader::address)
                             .filter(Objects::nonNull)
                             .toList());
-            return new SitePlan(networks, names);
+            return new SitePlan(
+                    networks, names, Text.map(section.find("variables"), variable -> Text.scalar(variable.value())));
         });
     }
 

@@ -13,7 +13,9 @@ public enum RunKind {
     /** A failover the other way round, once the old site follows the new one. */
     FAILBACK,
     /** A small share of the clients goes to the new site for a while. */
-    PRACTICE;
+    PRACTICE,
+    /** The site that takes no writes follows the one that does again. No clients move. */
+    REJOIN;
 
     /** @throws IllegalArgumentException if a newer release has another one */
     static RunKind of(String word) {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param ending {@code done} or {@code put back}; of a rehearsal {@code passed} or {@code failed}; null with
  *     {@code ended}
  * @param why it has ended so; empty if there is nothing to say
+ * @param forced whether it was begun with {@code --force}; null in records of earlier releases
  */
 public record RunRecord(
         long id,
@@ -27,9 +28,26 @@ public record RunRecord(
         String by,
         @Nullable String ended,
         @Nullable String ending,
-        String why) {
+        String why,
+        @Nullable Boolean forced) {
+    /** A run that was not forced. */
+    public RunRecord(
+            long id,
+            String kind,
+            String plan,
+            String file,
+            String from,
+            String to,
+            String begun,
+            String by,
+            @Nullable String ended,
+            @Nullable String ending,
+            String why) {
+        this(id, kind, plan, file, from, to, begun, by, ended, ending, why, /* forced= */ false);
+    }
+
     /** The same, ended. */
     RunRecord ended(String when, String how, String reason) {
-        return new RunRecord(id, kind, plan, file, from, to, begun, by, when, how, reason);
+        return new RunRecord(id, kind, plan, file, from, to, begun, by, when, how, reason, forced);
     }
 }

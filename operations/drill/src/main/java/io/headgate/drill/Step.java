@@ -24,7 +24,8 @@ public record Step(
         Gate ensures,
         Duration timeout,
         int attempts,
-        Undo undo) {
+        Undo undo,
+        StepScope scope) {
     public Step {
         after = Collections.unmodifiableSequencedSet(new LinkedHashSet<>(after));
         if (attempts < 1) {
@@ -42,11 +43,12 @@ public record Step(
                 Gate.OPEN,
                 timeout,
                 /* attempts= */ 1,
-                new Undo.Usual());
+                new Undo.Usual(),
+                StepScope.ALWAYS);
     }
 
     /** The same behind these steps. */
     public Step after(List<String> names) {
-        return new Step(name, new LinkedHashSet<>(names), action, requires, ensures, timeout, attempts, undo);
+        return new Step(name, new LinkedHashSet<>(names), action, requires, ensures, timeout, attempts, undo, scope);
     }
 }

@@ -1,7 +1,6 @@
 package io.headgate.drill;
 
 import io.headgate.configuration.Problem.Kind;
-import io.headgate.configuration.Section;
 import io.headgate.configuration.Value.Named;
 import io.headgate.drill.StepReader.Read;
 import java.util.ArrayList;
@@ -38,17 +37,13 @@ final class StepGraph {
      * @param mostPercent of the clients that may move at once
      * @param fenced data stores that have to be fenced before they are promoted
      */
-    static List<Step> read(Section top, StepReader reader, int mostPercent, Set<String> fenced) {
+    static List<Step> read(List<Named> entries, StepReader reader, int mostPercent, Set<String> fenced) {
         List<Read> written = new ArrayList<>();
         String last = null;
-        for (Named entry : PlanReader.named(top, "steps")) {
+        for (Named entry : entries) {
             Read read = reader.read(entry, last);
             written.add(read);
             last = entry.name();
-        }
-        if (written.isEmpty()) {
-            top.require("steps", value -> value.<Object>wrong("at least one step"));
-            return List.of();
         }
         var graph = new StepGraph(written);
         graph.order();

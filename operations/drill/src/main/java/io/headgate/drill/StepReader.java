@@ -13,8 +13,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  * @param journeys names of the plan's journeys
  * @param stores names of its data stores
  */
-record StepReader(Names steps, Names journeys, Names stores) {
+record StepReader(Names steps, Names journeys, Names stores, SiteVariables variables) {
+    private static final List<RunKind> LIMITABLE = List.of(RunKind.FAILOVER, RunKind.DISASTER, RunKind.FAILBACK);
+
     private static final String[] ACTIONS = {
         "drain", "shift", "wait", "fence", "promote", "rejoin", "verify", "command", "http", "confirm"
     };
@@ -57,7 +62,7 @@ record StepReader(Names steps, Names journeys, Names stores) {
 
     /** @param before the step that stands before it in the file; null: it is the first */
     Read read(Named entry, @Nullable String before) {
-        List<Step> parts = entry.value().object(section -> parts(section, entry, before));
+        List<Step> parts = variables.expand(entry.value()).object(section -> parts(section, entry, before));
         return new Read(entry, parts == null ? List.of() : parts);
     }
 
@@ -79,6 +84,8 @@ record StepReader(Names steps, Names journeys, Names stores) {
         Gate ensures = section.read("ensures", Gate.OPEN, this::gate);
         int attempts = section.integer("attempts", 1, ATTEMPTS);
         Undo undo = undo(section, key);
+        var scope = new StepScope(
+                only(section, key), SiteVariables.usesSource(entry.value().node()), rehearsal(section, key, actions));
         List<Step> parts = new ArrayList<>();
         for (Action action : actions) {
             Duration timeout = section.duration("timeout", usual(action), Text.TIME);
@@ -93,9 +100,45 @@ record StepReader(Names steps, Names journeys, Names stores) {
                     ensures,
                     timeout,
                     attempts,
-                    undo));
+                    undo,
+                    scope));
         }
         return parts;
+    }
+
+    private static Set<RunKind> only(Section section, @Nullable String key) {
+        Value value = section.find("only");
+        if (value == null) {
+            return Set.of();
+        }
+        if ("fence".equals(key) || "promote".equals(key)) {
+            section.conflict(
+                    "only", "beside " + key + " (expected: no limit, because every kind of run needs this step)");
+        }
+        if (value.isEmptyList()) {
+            value.<Object>wrong("at least one of failover, disaster and failback");
+        }
+        return Text.some(value).stream()
+                .map(each -> each.oneOf(LIMITABLE, RunKind::word))
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
+    }
+
+    private static List<String> rehearsal(Section section, @Nullable String key, List<Action> actions) {
+        Value value = section.find("rehearse");
+        if (value == null) {
+            return List.of();
+        }
+        if (!"command".equals(key) && !"http".equals(key)) {
+            section.conflict("rehearse", "beside " + key + " (expected: only beside command or http)");
+            return List.of();
+        }
+        if (value.isWord("same") && "command".equals(key)) {
+            return !actions.isEmpty() && actions.getFirst() instanceof Action.Command(var arguments)
+                    ? arguments
+                    : List.of();
+        }
+        return Objects.requireNonNullElse(Text.command(value), List.of());
     }
 
     private static String share(Action action) {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One discovered PostgreSQL cluster as an entry of a draft plan's {@code stores}. Confined to one thread. */
@@ -69,23 +70,26 @@ final class StoreDraft {
     void write(DraftYaml yaml, @Nullable Path passwordFile, boolean hasPassword) {
         yaml.line(1, scalar(name) + ":");
         warn(yaml);
-        yaml.line(2, "postgres:");
-        programs(yaml);
-        yaml.line(3, "servers:");
-        server(yaml, from);
-        server(yaml, to);
+        if (isUnderPatroni()) {
+            patroni(yaml);
+        } else {
+            yaml.line(2, "postgres:");
+            programs(yaml);
+            yaml.line(3, "servers:");
+            site(yaml, from);
+            site(yaml, to);
+        }
         others(yaml);
         login(yaml, passwordFile, hasPassword);
         yaml.comment(3, "PostgreSQL does not run as root. To rehearse as root, add: copies: { user: postgres }");
     }
 
+    private boolean isUnderPatroni() {
+        return cluster.servers().stream().anyMatch(server -> server.patroni() == Patroni.YES);
+    }
+
     private void warn(DraftYaml yaml) {
-        if (cluster.servers().stream().anyMatch(server -> server.patroni() == Patroni.YES)) {
-            yaml.todo(
-                    2,
-                    "Patroni manages this cluster and would undo a fence or promotion made behind its back. See"
-                            + " docs/drills-databases.md before running this plan.");
-        } else if (cluster.servers().stream().anyMatch(server -> server.patroni() == Patroni.UNKNOWN)) {
+        if (cluster.servers().stream().anyMatch(server -> server.patroni() == Patroni.UNKNOWN)) {
             yaml.todo(2, "Check whether Patroni manages this cluster; the role may not look for its files.");
         }
         long primaries = cluster.servers().stream().filter(Server::isPrimary).count();
@@ -112,7 +116,34 @@ final class StoreDraft {
         yaml.line(3, "programs: " + scalar(known.isEmpty() ? debian : known.getFirst()));
     }
 
-    private void server(DraftYaml yaml, String site) {
+    private void patroni(DraftYaml yaml) {
+        yaml.line(2, "patroni:");
+        programs(yaml);
+        yaml.todo(3, "Set the names that patronictl list shows, and check the URLs of the REST APIs.");
+        yaml.comment(3, "If each site has its own Patroni cluster, add: standby-cluster: true");
+        yaml.comment(3, "If the API has authentication, add: api: { user: patroni, password: patroni.password }");
+        yaml.line(3, "members:");
+        for (String site : List.of(from, to)) {
+            yaml.line(4, scalar(site) + ":");
+            List<String> hosts = Stream.concat(Stream.ofNullable(bySite.get(site)), standbys(site).stream())
+                    .map(server -> server.host().contains(":") ? "[" + server.host() + "]" : server.host())
+                    .toList();
+            for (int i = 0; i < Math.max(1, hosts.size()); i++) {
+                String url = "http://" + (hosts.isEmpty() ? "TODO.invalid" : hosts.get(i)) + ":8008";
+                yaml.line(5, scalar(site + "-" + (i + 1)) + ": " + scalar(url));
+            }
+        }
+    }
+
+    /** Returns the servers at a site other than its main one. */
+    private List<Server> standbys(String site) {
+        return cluster.servers().stream()
+                .filter(server -> !bySite.containsValue(server)
+                        && siteOf(server).filter(site::equals).isPresent())
+                .toList();
+    }
+
+    private void site(DraftYaml yaml, String site) {
         Server server = bySite.get(site);
         if (server == null) {
             yaml.todo(4, "No server was reached at " + site + ". Fill it in, or name it with another --postgres.");
@@ -123,22 +154,35 @@ final class StoreDraft {
         if (siteOf(server).isEmpty()) {
             yaml.todo(5, "Confirm that this server is at " + site + "; its address does not identify a site.");
         }
+        server(yaml, 5, server);
+        List<Server> standbys = standbys(site);
+        if (!standbys.isEmpty()) {
+            yaml.line(5, "standbys:");
+        }
+        for (int i = 0; i < standbys.size(); i++) {
+            yaml.line(6, scalar(site + "-" + (i + 2)) + ":");
+            server(yaml, 7, standbys.get(i));
+        }
+    }
+
+    private void server(DraftYaml yaml, int depth, Server server) {
         if (server.port() != server.ownPort()) {
             yaml.todo(
-                    5,
+                    depth,
                     "The server listens on port " + server.ownPort() + ". Name the server itself, not a pooler"
                             + " or load balancer.");
         }
-        yaml.line(5, "host: " + scalar(server.host()));
-        yaml.line(5, "port: " + server.port());
-        yaml.line(5, "data: " + scalar(server.data()));
+        yaml.line(depth, "host: " + scalar(server.host()));
+        yaml.line(depth, "port: " + server.port());
+        yaml.line(depth, "data: " + scalar(server.data()));
         if (!server.configuration().equals(server.data())) {
-            yaml.line(5, "configuration: " + scalar(server.configuration()));
+            yaml.line(depth, "configuration: " + scalar(server.configuration()));
         }
-        yaml.todo(5, "Set how to run commands as this server's OS user. Add `start` and `stop` if systemd runs it.");
+        yaml.todo(
+                depth, "Set how to run commands as this server's OS user. Add `start` and `stop` if systemd runs it.");
         boolean isLocal = addresses.resolve(server.host()).stream().anyMatch(InetAddress::isLoopbackAddress);
         yaml.line(
-                5,
+                depth,
                 isLocal
                         ? "# run-by: [sudo, -u, postgres]"
                         : "run-by: " + list(List.of("ssh", "postgres@" + server.host())));
@@ -146,7 +190,8 @@ final class StoreDraft {
 
     private void others(DraftYaml yaml) {
         for (Server server : cluster.servers()) {
-            if (!bySite.containsValue(server)) {
+            if (!bySite.containsValue(server)
+                    && siteOf(server).filter(List.of(from, to)::contains).isEmpty()) {
                 yaml.todo(
                         4,
                         "A further " + role(server) + " is not in this plan: " + server.host() + " port "

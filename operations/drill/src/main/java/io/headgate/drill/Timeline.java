@@ -29,6 +29,8 @@ record Timeline(List<PartTime> parts, List<Moment> turns) {
 
     static Timeline of(List<Step> steps, List<Entry> journal) {
         var machine = new RunMachine(steps);
+        Map<String, String> actions = new HashMap<>();
+        steps.forEach(step -> actions.put(step.name(), step.action().word()));
         Map<String, PartTime> open = new HashMap<>();
         List<PartTime> parts = new ArrayList<>();
         List<Moment> turns = new ArrayList<>();
@@ -50,8 +52,9 @@ record Timeline(List<PartTime> parts, List<Moment> turns) {
                                         begun.attempt(),
                                         begun.beginMillis(),
                                         entry.millis(),
-                                        entry.result(),
-                                        entry.words()));
+                                        entry.facts().containsKey(Outcome.IGNORED) ? PartTime.IGNORED : entry.result(),
+                                        entry.words(),
+                                        begun.action()));
                     }
                 }
                 case Input.Skipped(var step, var by) ->
@@ -67,7 +70,14 @@ record Timeline(List<PartTime> parts, List<Moment> turns) {
             for (Effect effect : effects) {
                 if (effect instanceof Effect.Begin(var step, var part, var attempt)) {
                     var begun = new PartTime(
-                            step, part.name().toLowerCase(Locale.ROOT), attempt, entry.millis(), null, "", "");
+                            step,
+                            part.name().toLowerCase(Locale.ROOT),
+                            attempt,
+                            entry.millis(),
+                            null,
+                            "",
+                            "",
+                            actions.get(step));
                     open.put(step + " " + attempt, begun);
                     parts.add(begun);
                 }

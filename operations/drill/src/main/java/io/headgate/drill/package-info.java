@@ -29,7 +29,7 @@
  * <ol>
  *   <li>A record in {@link io.headgate.drill.Action}; the compiler then names all places that have to think about it.
  *   <li>Its word in {@code StepReader}, and in {@code drill.schema.json}: {@code PlanSchemaTest} compares the two.
- *   <li>What it does, and how it is put back, in {@code PlanExecutor}.
+ *   <li>What it does, and how it is put back, in {@code PlanExecutor}, and its rehearsal in {@code RunbookRehearsal}.
  * </ol>
  *
  * <h2>What must stay true</h2>
@@ -50,8 +50,8 @@
  * <ul>
  *   <li><b>Everything is put back until the first write.</b> A promotion alone loses nothing when it is taken back. A
  *       write does: whoever goes back then has to choose between two histories, at the worst moment of the year.
- *   <li><b>A rehearsal does not run the runbook.</b> Its commands name production's machines. What applications do at
- *       the other site is what surprises people, and that is what copies of them show.
+ *   <li><b>A rehearsal runs a command only in the form that the plan gives for it.</b> A runbook's commands name
+ *       production's machines. Database and traffic steps run against the copies: {@code RunbookRehearsal}.
  *   <li><b>A rehearsal gives way to a disaster.</b> It touches nothing of production, so its turn is taken away without
  *       asking, and its process cleans up when it notices.
  *   <li><b>Practice ends by itself.</b> The configuration says how long clients are away, so nobody has to be there to

@@ -4,7 +4,6 @@ import static io.headgate.drill.SampleReports.failover;
 import static io.headgate.drill.SampleReports.finding;
 import static io.headgate.drill.SampleReports.moved;
 import static io.headgate.drill.SampleReports.outage;
-import static io.headgate.drill.SampleReports.part;
 import static io.headgate.drill.SampleReports.rehearsal;
 import static io.headgate.drill.SampleReports.report;
 import static io.headgate.drill.SampleReports.rolledBack;
@@ -15,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.canary.Measurement.Lost;
 import io.headgate.datastore.StoreCheck;
 import io.headgate.drill.ClientImpact.Kept;
+import io.headgate.drill.DrillReport.PartTime;
 import io.headgate.drill.DrillReport.ServiceReport;
 import io.headgate.drill.DrillVerdict.Level;
 import io.headgate.view.Finding.Severity;
@@ -60,7 +60,7 @@ class DrillVerdictTest {
         for (String kind : REAL_KINDS) {
             DrillVerdict rolledBack = verdict(kind, "put back", stayed());
             assertThat(rolledBack.level()).isEqualTo(Level.FAILURE);
-            assertThat(rolledBack.headline()).contains("was rolled back");
+            assertThat(rolledBack.headline()).contains(kind.equals("rejoin") ? "did not complete" : "was rolled back");
             assertThat(rolledBack.next()).contains("drill " + kind + " ");
             assertThat(verdict(kind, "failed", stayed()).headline()).endsWith("did not complete");
             assertThat(verdict(kind, null, stayed()).headline()).endsWith("has not finished");
@@ -70,8 +70,10 @@ class DrillVerdictTest {
 
     @Test
     void afterARejoinStepTheNextStepIsTheFailback() {
-        var rejoined = List.of(part("follow", "act", 0, 1, "done", "east: it follows west"));
-        var failed = List.of(part("rejoin", "act", 0, 1, "failed", "east does not respond"));
+        var rejoined = List.of(new PartTime("follow", "act", 1, 0, 1L, "done", "", "rejoin"));
+        var failed = List.of(
+                new PartTime("fence", "act", 1, 0, 0L, "done", "", "fence"),
+                new PartTime("follow", "act", 1, 0, 1L, "ignored", "east does not respond", "rejoin"));
 
         assertThat(DrillVerdict.of(report(run("failover", "done", ""), rejoined, moved()))
                         .next())

@@ -78,7 +78,7 @@ class PlanDraftTest {
                 List.of(),
                 server("10.0.2.21", false, Patroni.NO),
                 server("10.1.2.20", false, Patroni.NO),
-                server("db.east.example", true, Patroni.YES)));
+                server("db.east.example", true, Patroni.NO)));
         DrillPlan plan = checked(text);
 
         assertThat(List.of(plan.from(), plan.to())).containsExactly("east", "west");
@@ -102,9 +102,21 @@ class PlanDraftTest {
         assertThat(plan.site("east").networks())
                 .containsExactly(Network.parse("10.0.1.0/24"), Network.parse("10.0.2.0/24"));
         assertThat(plan.site("west").names()).containsOnlyKeys("api.west.example", "db.east.example");
-        assertThat(text)
-                .contains("further standby is not in this plan: 10.0.2.21", "Patroni manages")
-                .doesNotContain("hunter2");
+        assertThat(text).doesNotContain("hunter2");
+        assertThat(((StoreSpec.Postgres) plan.stores().firstEntry().getValue()).standbys())
+                .extracting(standby -> standby.name() + " " + standby.server().host())
+                .containsExactly("east-2 10.0.2.21");
+    }
+
+    @Test
+    void aClusterUnderPatroniIsDraftedWithItsRestApis() {
+        DrillPlan plan = checked(draft(
+                cluster(List.of(), server("10.0.2.20", true, Patroni.YES), server("10.1.2.20", false, Patroni.YES))));
+
+        assertThat(((StoreSpec.Patroni) plan.stores().firstEntry().getValue())
+                        .members()
+                        .get("west"))
+                .containsValue(URI.create("http://10.1.2.20:8008"));
     }
 
     @Test

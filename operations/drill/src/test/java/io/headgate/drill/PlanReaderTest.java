@@ -39,7 +39,7 @@ final class PlanReaderTest {
         DrillPlan plan = example();
         assertThat(plan.name()).isEqualTo("drill");
         assertThat(plan.steps().stream().map(Step::name))
-                .containsExactly("ask", "stop-jobs", "fence", "promote", "look", "move", "start-jobs");
+                .containsExactly("ask", "stop-jobs", "fence", "promote", "look", "move", "start-jobs", "rejoin");
         assertThat(plan.steps().get(3).after()).containsExactly("fence");
         assertThat(plan.steps().get(5).ensures().lasting()).isEqualTo(Duration.ofSeconds(30));
         assertThat(plan.services().getFirst().canary()).isNotNull();

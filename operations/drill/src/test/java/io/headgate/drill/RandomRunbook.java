@@ -61,6 +61,7 @@ final class RandomRunbook {
                 tc.draw(booleans(), "ensures") ? gate : Gate.OPEN,
                 TIMEOUT,
                 tc.draw(integers(1, 3), "attempts"),
-                action instanceof Action.Command ? new Undo.By(action) : new Undo.Usual()));
+                action instanceof Action.Command ? new Undo.By(action) : new Undo.Usual(),
+                StepScope.ALWAYS));
     }
 }

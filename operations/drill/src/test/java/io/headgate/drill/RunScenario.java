@@ -324,7 +324,7 @@ final class RunScenario implements Scenario<String, RunScenario.Deed, Boolean> {
 
         private Outcome undo(Step step, long mine) {
             return switch (step.action()) {
-                case Action.Fence(var store) -> moves(store).unfence(mine, /* isPresumedGone= */ false);
+                case Action.Fence(var store) -> moves(store).unfence(mine, /* isPresumedGone= */ false, facts);
                 case Action.Promote(var store) -> moves(store).demote(mine, facts);
                 case Action.Shift(var _, var before) -> {
                     fence(mine);

@@ -58,7 +58,8 @@ final class RunnerTest {
             var moves = new StoreMoves(orders, "east", "west");
             boolean isUndo = order.part() == Part.UNDO;
             return switch (order.step().action()) {
-                case Action.Fence _ -> isUndo ? moves.unfence(order.epoch(), false) : moves.fence(order.epoch(), false);
+                case Action.Fence _ ->
+                    isUndo ? moves.unfence(order.epoch(), false, order.facts()) : moves.fence(order.epoch(), false);
                 case Action.Promote _ ->
                     isUndo
                             ? moves.demote(order.epoch(), order.facts())

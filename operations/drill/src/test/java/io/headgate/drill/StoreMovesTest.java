@@ -27,7 +27,7 @@ class StoreMovesTest {
     void aPromotionOfWhichNobodyHasHeardIsPutBack() {
         promote();
         done(moves.demote(Runner.epoch(1, 3), Map.of()));
-        done(moves.unfence(Runner.epoch(1, 4), /* isPresumedGone= */ false));
+        done(moves.unfence(Runner.epoch(1, 4), /* isPresumedGone= */ false, facts));
         assertThat(orders.roles()).isEqualTo(Map.of("east", Role.PRIMARY, "west", Role.STANDBY));
     }
 
@@ -45,7 +45,7 @@ class StoreMovesTest {
         var wrong = new StoreMoves(orders, "west", "east");
         assertThat(wrong.fence(Runner.epoch(1, 1), /* isPresumedGone= */ false).words())
                 .contains("headgate drill failback");
-        done(wrong.unfence(Runner.epoch(1, 2), /* isPresumedGone= */ false));
+        done(wrong.unfence(Runner.epoch(1, 2), /* isPresumedGone= */ false, facts));
         assertThat(orders.roles()).isEqualTo(Map.of("east", Role.PRIMARY, "west", Role.STANDBY));
     }
 }
