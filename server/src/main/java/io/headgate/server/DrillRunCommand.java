@@ -3,12 +3,16 @@ package io.headgate.server;
 import io.headgate.drill.RunKind;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code headgate drill rehearse}, {@code failover}, {@code disaster}, {@code failback} and {@code practice}. */
+/**
+ * {@code headgate drill rehearse}, {@code failover}, {@code disaster}, {@code failback}, {@code rejoin} and {@code
+ * practice}.
+ */
 @Command(mixinStandardHelpOptions = true)
 final class DrillRunCommand implements Callable<Integer> {
     private final RunKind kind;
@@ -21,9 +25,21 @@ final class DrillRunCommand implements Callable<Integer> {
 
     @Option(
             names = "--force",
-            description = "Start despite critical findings or a blackout."
-                    + " For rejoin: stop a former primary that is running again.")
+            description =
+                    "Start despite critical findings or a blackout." + " For disaster: abandon a run that is not over."
+                            + " For rejoin: stop a former primary that is running again.")
     private boolean isForced;
+
+    private final LostSite lost = new LostSite();
+
+    /** The option that only {@code disaster} has. */
+    static final class LostSite {
+        @Option(
+                names = "--lost",
+                paramLabel = "SITE",
+                description = "The site that is lost (default: the plan's from).")
+        private @Nullable String site;
+    }
 
     private DrillRunCommand(RunKind kind) {
         this.kind = kind;
@@ -59,7 +75,11 @@ final class DrillRunCommand implements Callable<Integer> {
     }
 
     private static CommandLine named(String name, RunKind kind, String description) {
-        var command = new CommandLine(new DrillRunCommand(kind));
+        var run = new DrillRunCommand(kind);
+        var command = new CommandLine(run);
+        if (kind == RunKind.DISASTER) {
+            command.addMixin("lost", run.lost);
+        }
         command.getCommandSpec().name(name).usageMessage().description(description);
         return command;
     }
@@ -67,7 +87,9 @@ final class DrillRunCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         return plan.with(valid -> {
-            DrillRunner.Work work = drills -> drills.run(kind, valid, plan.file(), isForced);
+            DrillRunner.Work work = drills -> lost.site == null
+                    ? drills.run(kind, valid, plan.file(), isForced)
+                    : drills.disaster(valid, plan.file(), lost.site, isForced);
             return kind == RunKind.REHEARSAL ? runner.runHere(valid.plan(), work) : runner.runKept(valid.plan(), work);
         });
     }

@@ -80,9 +80,11 @@ final class DatabaseDrill {
                 directory.resolve("plan.yaml").toString(),
                 "--folder",
                 directory.resolve("state").toString(),
-                "--yes",
                 "-o",
                 "json"));
+        if (!command.equals("ready")) {
+            arguments.add("--yes");
+        }
         arguments.addAll(List.of(options));
         return RunningStore.headgate(arguments.toArray(String[]::new));
     }

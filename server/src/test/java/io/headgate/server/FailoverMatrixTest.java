@@ -94,11 +94,31 @@ class FailoverMatrixTest {
             List<LedgerClient.Write> lost = scenario.loseEast();
             scenario.pair.restartAsPrimary("east");
 
+            assertThat(scenario.drill.execute("ready").out())
+                    .contains("two-primaries")
+                    .doesNotContain("not-a-standby");
             assertThat(scenario.drill.execute("rejoin").err()).contains("Headgate promoted west last");
             scenario.drill.run("rejoin", "done", "--force");
 
             scenario.client.awaitWritesAt(scenario.west);
             scenario.assertNothingElseLost("west", lost);
+        }
+    }
+
+    @Test
+    void theSamePlanRecoversFromTheLossOfTheSecondSite() throws Exception {
+        var setup =
+                new PostgresPair.Setup(null, /* isSynchronous= */ true, /* hasArchive= */ false, /* hasTls= */ false);
+        try (var scenario = new FailoverScenario(directory, setup, /* hasPooler= */ false)) {
+            scenario.startLoad();
+            scenario.move("failover", scenario.west);
+            scenario.pair.crash("west");
+
+            assertThat(scenario.drill.execute("disaster").err()).contains("add --lost west");
+            scenario.drill.run("disaster", "done", "--lost", "west");
+
+            scenario.client.awaitWritesAt(scenario.east);
+            scenario.assertNothingElseLost("east", List.of());
         }
     }
 

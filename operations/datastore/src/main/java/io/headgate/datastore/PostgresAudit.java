@@ -148,6 +148,17 @@ record PostgresAudit(String store, PostgresCluster cluster, ExpectedState expect
                 return abandoned(primary, timeline, other.site() + " is on timeline " + other.timeline());
             }
         }
+        for (Standing other : standings) {
+            int backlog = other.timeline() == 0 ? 0 : backlog(cluster.node(other.site()), primary);
+            if (backlog > 0) {
+                return new Verdict(
+                        Result.UNKNOWN,
+                        other.site() + " has not archived " + backlog + " WAL segments from its time as the"
+                                + " primary, so the archive may have a gap. Fix its archive_command"
+                                + " and run headgate drill rejoin,"
+                                + " or take a new base backup.");
+            }
+        }
         WalArchive archive = primary.server().hasShell() ? new WalArchive(primary, PostgresFiles.read(primary)) : null;
         if (archive != null && archive.canRestore() && archive.contains(segment)) {
             return contents(archive, primary, timeline);
@@ -164,6 +175,15 @@ record PostgresAudit(String store, PostgresCluster cluster, ExpectedState expect
             return new Verdict(Result.UNKNOWN, archives + ", but " + doubt + ". Take a new base backup.");
         }
         return new Verdict(Result.PASSED, archives + ", and no server is on a later one.");
+    }
+
+    /** Counts the unarchived segments of a former primary that are part of the current primary's history. */
+    private int backlog(PostgresNode node, PostgresNode primary) {
+        if (node.equals(primary) || !node.isMain() || !node.server().hasShell()) {
+            return 0;
+        }
+        long promotion = cluster.query(primary, TimelineHistory::read).lastPromotion();
+        return new WalArchive(node, PostgresFiles.read(node)).backlog(promotion).size();
     }
 
     private static boolean hasArchived(Row archiver, String segment) {

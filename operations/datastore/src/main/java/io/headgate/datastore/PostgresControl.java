@@ -72,6 +72,10 @@ record PostgresControl(Map<String, String> figures) {
         return !isRunning() && hasSignal() && figures.containsKey(LABEL);
     }
 
+    boolean isStopping() {
+        return runs("stopping");
+    }
+
     private boolean runs(String phase) {
         return phase.equals(figures.get(RUNNING));
     }

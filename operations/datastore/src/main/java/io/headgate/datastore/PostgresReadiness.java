@@ -31,7 +31,17 @@ final class PostgresReadiness {
         List<Finding> all = new ArrayList<>();
         PostgresFacts standby = facts(to);
         PostgresFacts primary = facts(from);
-        if (standby != null && primary != null) {
+        if (standby != null
+                && primary != null
+                && !standby.server().is("standby")
+                && !primary.server().is("standby")
+                && standby.server().text("system").equals(primary.server().text("system"))) {
+            findings.add(
+                    "two-primaries",
+                    Severity.CRITICAL,
+                    from + " and " + to + " both take writes",
+                    "headgate drill rejoin --force, which stops the one that Headgate did not promote last");
+        } else if (standby != null && primary != null) {
             PostgresFindings.of(subject, primary, standby, followers()).stream()
                     .filter(finding ->
                             !(spec.relaxesSynchronous() && finding.id().equals("synchronous-blocks")))
@@ -42,6 +52,7 @@ final class PostgresReadiness {
                 }
             }
             unlistedStandbys(primary, standby);
+            archiveBacklog(cluster.node(from));
         }
         guards(from, to);
         all.addAll(findings.toList());
@@ -119,6 +130,21 @@ final class PostgresReadiness {
                             "run-by that reaches its machine as the server's user");
             }
         }
+    }
+
+    /** An archive command that hangs does not count as failing. */
+    private void archiveBacklog(PostgresNode primary) {
+        String query = "SELECT count(*) AS files FROM pg_ls_archive_statusdir()"
+                + " WHERE name LIKE '%.ready' AND modification < now() - interval '10 s'";
+        cluster.queryEach(List.of(primary), session -> session.row(query).number("files")).values().stream()
+                .filter(files -> files > 0)
+                .forEach(files -> findings.add(
+                        "archive-behind",
+                        Severity.WARNING,
+                        primary.name() + " has " + files
+                                + " WAL files that have waited more than 10 s to be archived, so a"
+                                + " failover would leave a gap in the archive",
+                        "an archive_command that keeps up"));
     }
 
     /** Logical and backup clients are WAL senders too, so this is a note. */

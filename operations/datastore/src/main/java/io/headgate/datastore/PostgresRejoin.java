@@ -177,6 +177,7 @@ final class PostgresRejoin {
      */
     private boolean starts(LibpqConnection connection) {
         upstream.configure(connection);
+        new WalArchive(node, files).retireTimelinesBefore(upstream.timeline());
         try {
             node.start();
             if (awaitStreaming()) {

@@ -126,7 +126,7 @@ final class PostgresStore implements PostgresBackedStore {
         if (before.isRunning()) {
             checkpoint(node);
         }
-        PostgresControl after = node.stopIfRunning();
+        PostgresControl after = new PostgresShutdown(cluster, node).stop();
         if (after.isStandby()) {
             node.setSignal(/* isStandby= */ true);
             return done(before.hasSignal(), null, site + " is a stopped standby", after);
@@ -188,8 +188,8 @@ final class PostgresStore implements PostgresBackedStore {
                     new LinkedHashMap<>());
         }
         Writer _ = epochs.known().writer().promoted(site, epoch, /* from= */ null); // Rejects an old epoch.
-        PostgresControl control = awaitShutdown(node);
         var timeline = new PostgresTimeline(cluster, node, safety.verifyCluster(node));
+        PostgresControl control = new PostgresShutdown(cluster, node).awaitEnd();
         if (control.isStandby() && !control.isFenced()) {
             throw new DataStoreException(Kind.REFUSED, site + " is a standby (expected: a fenced primary)");
         }
@@ -222,15 +222,6 @@ final class PostgresStore implements PostgresBackedStore {
         } catch (DataStoreException _) {
             // The settings have no effect on a primary, and a rejoin removes them.
         }
-    }
-
-    /** An interrupted fence leaves a server that is still shutting down. */
-    private PostgresControl awaitShutdown(PostgresNode node) {
-        Patience.require(
-                PostgresNode.STOP,
-                () -> !isServing(node.look()) || cluster.isPrimary(node),
-                () -> node.name() + " is running, but does not accept connections");
-        return node.look();
     }
 
     private void requireOwnGuard(String site) {

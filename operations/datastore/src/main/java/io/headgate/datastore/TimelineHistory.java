@@ -39,6 +39,13 @@ record TimelineHistory(Map<Long, Long> ends) {
         return lsn <= ends.getOrDefault(timeline, -1L);
     }
 
+    /** Returns the position at which the current timeline begins; 0 for the first. */
+    long lastPromotion() {
+        var ancestors = new TreeMap<>(ends);
+        ancestors.pollLastEntry();
+        return ancestors.isEmpty() ? 0 : ancestors.lastEntry().getValue();
+    }
+
     /** Returns the last complete segment before the newest promotion, if one timeline has all of it. */
     Optional<String> lastSegmentBeforePromotion(long segmentBytes) {
         var ancestors = new TreeMap<>(ends);

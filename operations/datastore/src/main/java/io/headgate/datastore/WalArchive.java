@@ -16,6 +16,13 @@ record WalArchive(PostgresNode node, PostgresFiles files) {
             cd pg_wal/archive_status && : > "$1.done" && rm -f "$1.ready"
             """;
 
+    private static final String RETIRE = """
+            cd "$data/pg_wal" || exit 1
+            for name in $(ls | awk -v first="$1" 'length($0) == 24 && $0 "" < first ""'); do
+              [ -e "archive_status/$name.ready" ] || : >> "archive_status/$name.done" || exit 1
+            done
+            """;
+
     private static final String RESTORE = """
             cd "$data" || exit 1
             sh -c "$WAL_COMMAND" </dev/null && [ -s "$1" ]
@@ -37,17 +44,41 @@ record WalArchive(PostgresNode node, PostgresFiles files) {
      * @return the number of segments archived
      */
     int archiveBacklog(long beforeLsn) {
+        int archived = 0;
+        try {
+            for (String segment : backlog(beforeLsn)) {
+                archived += archive(segment) ? 1 : 0;
+            }
+        } catch (DataStoreException e) {
+            // A stalled archive must not hold up the rejoin. The checks after the run report what is left.
+            if (Thread.currentThread().isInterrupted()) {
+                throw e;
+            }
+        }
+        return archived;
+    }
+
+    /** Returns the segments before a position that the server has yet to archive. */
+    List<String> backlog(long beforeLsn) {
         if (!files.isArchiving()) {
-            return 0;
+            return List.of();
         }
         String end = WalFiles.number(WalFiles.segment(0, beforeLsn, files.segmentBytes()));
         Script list = node.script("ls \"$data/pg_wal/archive_status\" | sed -n 's/[.]ready$//p'");
-        List<String> backlog = node.run("listing unarchived WAL", list, PostgresNode.SHORT)
+        return node.run("listing unarchived WAL", list, PostgresNode.SHORT)
                 .lines()
                 .filter(name ->
                         WalFiles.isSegment(name) && WalFiles.number(name).compareTo(end) < 0)
                 .toList();
-        return (int) backlog.stream().filter(this::archive).count();
+    }
+
+    /**
+     * Marks the segments of earlier timelines that have no archive status, such as those that {@code pg_rewind} has
+     * restored. After its next promotion, the server would otherwise try to archive them a second time, and fail.
+     */
+    void retireTimelinesBefore(long timeline) {
+        String first = WalFiles.segment(timeline, 0, files.segmentBytes());
+        node.run("marking old WAL as archived", node.script(RETIRE, first), PostgresNode.SHORT);
     }
 
     boolean canRestore() {

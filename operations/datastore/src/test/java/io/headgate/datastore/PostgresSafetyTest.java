@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -194,6 +195,41 @@ class PostgresSafetyTest {
                     .extracting(StoreCheck::detail)
                     .contains(
                             "Streaming from west: east-2. Not rejoined by this run: east. Run headgate drill rejoin.");
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void aStalledArchiverNeitherHoldsUpTheFenceNorLeavesAGapAfterTheRejoin() throws Exception {
+        try (PostgresPair pair = PostgresPair.start();
+                DataStore store = open(pair.spec())) {
+            pair.run(
+                    "east",
+                    "ALTER SYSTEM SET archive_command = 'sleep 1000'",
+                    "SELECT pg_reload_conf()",
+                    WritingClient.TABLE);
+            String segment = query(pair, "east", "SELECT pg_walfile_name(pg_switch_wal())")
+                    .getFirst();
+            Patience.require(
+                    TIMEOUT,
+                    () -> store.findings("east", "west").stream()
+                            .anyMatch(finding -> finding.id().equals("archive-behind")),
+                    () -> "the backlog is not found");
+
+            failOver(store, 1);
+
+            var promoted = new ExpectedState("west", Set.of(), null);
+            assertThat(store.audit(promoted).getLast().detail()).contains("east has not archived");
+            Files.writeString(pair.server("east").data().resolve("postgresql.auto.conf"), "");
+            store.rejoin("east", "west");
+            assertThat(pair.archive().resolve(segment)).exists();
+            assertThat(store.audit(promoted)).allMatch(check -> check.result() == StoreCheck.Result.PASSED);
+            Path wal = pair.server("east").data().resolve("pg_wal");
+            try (Stream<Path> files = Files.list(wal)) {
+                assertThat(files.map(file -> file.getFileName().toString())
+                                .filter(name -> name.matches("00000001[0-9A-F]{16}")))
+                        .allMatch(name -> Files.exists(wal.resolve("archive_status/" + name + ".done")));
+            }
         }
     }
 

@@ -225,25 +225,25 @@ public final class DrillStore {
     }
 
     /**
-     * Ends the rehearsal that is under way, if there is one, and takes the turn from it. Nothing of production depends
-     * on it, and its process cleans up when it notices.
+     * Ends the active run for a disaster, and takes the lease from its runner, which stops when it notices. The newer
+     * epochs of the disaster keep it from changing the writer in the meantime.
      *
-     * @param why for whoever rehearses
-     * @return the rehearsal as it was
+     * @param isForced whether any run is ended; otherwise only a rehearsal, on which nothing in production depends
+     * @return the run as it was
      */
-    Optional<RunRecord> endRehearsal(Instant now, String why) {
+    Optional<RunRecord> supersede(Instant now, String why, boolean isForced) {
         return store.run(IsolationLevel.SERIALIZABLE, transaction -> {
-            Optional<RunRecord> rehearsal = transaction
+            Optional<RunRecord> ended = transaction
                     .get(ACTIVE)
                     .flatMap(active -> transaction.get(
                             key(RUNS, Long.parseLong(active.value().text()))))
                     .map(found -> read(found, RunRecord.class))
-                    .filter(run -> run.kind().equals(RunKind.REHEARSAL.word()));
-            rehearsal.ifPresent(run -> {
+                    .filter(run -> isForced || run.kind().equals(RunKind.REHEARSAL.word()));
+            ended.ifPresent(run -> {
                 end(transaction, run.ended(now.toString(), "failed", why));
                 Turn.end(transaction, Runner.TURN);
             });
-            return rehearsal;
+            return ended;
         });
     }
 

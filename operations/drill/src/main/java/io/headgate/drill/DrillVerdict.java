@@ -163,7 +163,9 @@ public record DrillVerdict(Level level, String headline, List<String> reasons, L
             case "failover", "disaster" -> hasRejoined(report) || hasNothingToRejoin(report) ? failback : rejoin;
             case "failback" ->
                 "Run " + command("ready", run) + " to confirm that " + run.from() + " can take over again.";
-            case "rejoin" -> failback;
+            case "rejoin" ->
+                "If the primary is still at " + run.to() + ", " + command("failback", run) + " returns it to "
+                        + run.from() + ".";
             default -> "No further step is needed.";
         };
     }

@@ -5,7 +5,7 @@ import io.headgate.configuration.ConfigRefused;
 import io.headgate.configuration.Problem;
 import io.headgate.datastore.DataStore;
 import io.headgate.datastore.DataStoreException;
-import io.headgate.datastore.Standing;
+import io.headgate.datastore.Standing.Role;
 import io.headgate.datastore.StoreCheck;
 import io.headgate.datastore.StoreSpec;
 import io.headgate.drill.DrillReport.Found;
@@ -87,11 +87,30 @@ public final class Drills {
      */
     public DrillReport run(RunKind kind, PlanResult.Valid plan, Path file, boolean isForced)
             throws IOException, InterruptedException {
+        return run(kind, plan, file, isForced, /* isReversed= */ kind == RunKind.FAILBACK);
+    }
+
+    /**
+     * Recovers from the loss of either site of a plan, as {@link #run} does.
+     *
+     * @param isForced whether a run that is not over is ended for this
+     */
+    public DrillReport disaster(PlanResult.Valid plan, Path file, String lostSite, boolean isForced)
+            throws IOException, InterruptedException {
         DrillPlan its = plan.plan();
-        boolean isBack = kind == RunKind.FAILBACK;
-        String from = isBack ? its.to() : its.from();
-        String to = isBack ? its.from() : its.to();
-        if (isBack && !isForced) {
+        if (!List.of(its.from(), its.to()).contains(lostSite)) {
+            throw new ConfigRefused(
+                    List.of("--lost " + lostSite + " (expected: " + its.from() + " or " + its.to() + ")"));
+        }
+        return run(RunKind.DISASTER, plan, file, isForced, /* isReversed= */ lostSite.equals(its.to()));
+    }
+
+    private DrillReport run(RunKind kind, PlanResult.Valid plan, Path file, boolean isForced, boolean isReversed)
+            throws IOException, InterruptedException {
+        DrillPlan its = plan.plan();
+        String from = isReversed ? its.to() : its.from();
+        String to = isReversed ? its.from() : its.to();
+        if (kind == RunKind.FAILBACK && !isForced) {
             rejoinBeforeFailback(plan, file);
         }
         List<Finding> found = switch (kind) {
@@ -113,9 +132,7 @@ public final class Drills {
                 "",
                 isForced);
         if (kind == RunKind.DISASTER) {
-            drills.endRehearsal(clock.instant(), "a disaster began, by " + around.user())
-                    .ifPresent(ended -> around.told()
-                            .accept("drill " + ended.id() + ", a rehearsal by " + ended.by() + ", is ended for this"));
+            makeWayForDisaster(its, from, to, isForced);
         }
         long id = Runner.inTurn(around.store(), runner(), clock, turn -> {
             sweep(turn);
@@ -129,10 +146,30 @@ public final class Drills {
         return kind == RunKind.REHEARSAL ? rehearse(begun, its, file) : carryOut(begun, its, file, found);
     }
 
+    /** Rejects a disaster that gives up the only surviving site, and ends a run that stands in its way. */
+    private void makeWayForDisaster(DrillPlan plan, String from, String to, boolean isForced) {
+        for (String store : Runbook.promotedStores(plan)) {
+            if (!Set.of(Role.PRIMARY, Role.STANDBY).contains(role(plan, store, to))
+                    && role(plan, store, from) == Role.STANDBY) {
+                throw new ConfigRefused(List.of(store + " is a running standby at " + from + ", and does not answer at "
+                        + to + ". If " + to + " is the lost site, add --lost " + to + "."));
+            }
+        }
+        drills.supersede(clock.instant(), "a disaster began, by " + around.user(), isForced)
+                .ifPresent(ended -> around.told()
+                        .accept("drill " + ended.id() + ", a " + ended.kind() + " by " + ended.by()
+                                + ", is ended for this"));
+        drills.active().ifPresent(active -> {
+            throw new ConfigRefused(List.of("drill " + active.id() + ", a " + active.kind()
+                    + ", is not over. If it cannot finish," + " add --force to abandon it."));
+        });
+    }
+
     /** The readiness of a site can be checked only while it runs, so a stopped one is rejoined in a run of its own. */
     private void rejoinBeforeFailback(PlanResult.Valid valid, Path file) throws IOException, InterruptedException {
         DrillPlan plan = valid.plan();
-        if (Runbook.promotedStores(plan).stream().anyMatch(store -> isStopped(plan, store))) {
+        if (Runbook.promotedStores(plan).stream()
+                .anyMatch(store -> Set.of(Role.FENCED, Role.DOWN).contains(role(plan, store, plan.from())))) {
             refuse(RunKind.FAILBACK, plan, List.of(), /* isForced= */ false);
             around.told().accept(plan.from() + " is stopped, so it rejoins first");
             DrillReport rejoin = run(RunKind.REJOIN, valid, file, /* isForced= */ false);
@@ -143,13 +180,12 @@ public final class Drills {
         }
     }
 
-    private boolean isStopped(DrillPlan plan, String name) {
+    private Role role(DrillPlan plan, String name, String site) {
         try (DataStore store =
                 DataStore.open(name, Objects.requireNonNull(plan.stores().get(name)), around.store())) {
-            return Set.of(Standing.Role.FENCED, Standing.Role.DOWN)
-                    .contains(store.standing(plan.from()).role());
+            return store.standing(site).role();
         } catch (DataStoreException _) {
-            return false; // The readiness checks report it.
+            return Role.UNREACHABLE;
         }
     }
 

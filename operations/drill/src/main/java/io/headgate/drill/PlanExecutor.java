@@ -6,6 +6,7 @@ import io.headgate.canary.Names;
 import io.headgate.canary.Vantage;
 import io.headgate.configuration.ConfigRefused;
 import io.headgate.configuration.DurationRange;
+import io.headgate.configuration.SiteConfig;
 import io.headgate.configuration.SiteDrain;
 import io.headgate.datastore.DataStore;
 import io.headgate.datastore.DataStoreException;
@@ -17,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -144,7 +146,7 @@ final class PlanExecutor implements Executor, AutoCloseable {
     }
 
     /** Clients of the old site go to the new one. Who fails back has them return to where they were drained from. */
-    private static Outcome shift(Order order, int percent) {
+    private Outcome shift(Order order, int percent) {
         Run run = order.run();
         boolean isReturn = run.kind() == RunKind.FAILBACK;
         String site = isReturn ? run.to() : run.from();
@@ -158,11 +160,23 @@ final class PlanExecutor implements Executor, AutoCloseable {
         return new Outcome.Done(words);
     }
 
-    private static void change(Order order, String site, @Nullable SiteDrain how, String words) {
-        order.turn()
-                .change(
-                        List.of(new ConfigChange.Drain(site, how)),
-                        "drill " + order.run().id() + ", " + order.step().name() + ": " + words);
+    /** A disaster may move clients to a site that an earlier failover has drained. */
+    private void change(Order order, String site, @Nullable SiteDrain how, String words) {
+        Run run = order.run();
+        List<ConfigChange> changes = new ArrayList<>(List.of(new ConfigChange.Drain(site, how)));
+        if (run.kind() == RunKind.DISASTER && drainOf(run.to()) != null) {
+            changes.add(new ConfigChange.Drain(run.to(), /* how= */ null));
+        }
+        order.turn().change(changes, "drill " + run.id() + ", " + order.step().name() + ": " + words);
+    }
+
+    private @Nullable SiteDrain drainOf(String name) {
+        return FrontDoors.read(plan, store, folder).frontDoor().sites().stream()
+                .filter(site -> site.name().equals(name))
+                .map(SiteConfig::drain)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     private Outcome drain(Order order, Duration over) throws InterruptedException {
@@ -171,14 +185,9 @@ final class PlanExecutor implements Executor, AutoCloseable {
             return shift(order, 100);
         }
         // One that a runner before has begun goes on: clients that have left do not come back for this one.
-        SiteDrain begun = FrontDoors.read(plan, store, folder).frontDoor().sites().stream()
-                .filter(site -> site.name().equals(run.from()))
-                .map(site -> site.drain())
-                .filter(drain -> drain != null && drain.over().equals(over))
-                .findFirst()
-                .orElse(null);
-        SiteDrain drain = begun == null ? SiteDrain.slowly(over) : begun;
-        if (begun == null) {
+        SiteDrain drain = drainOf(run.from());
+        if (drain == null || !drain.over().equals(over)) {
+            drain = SiteDrain.slowly(over);
             change(order, run.from(), drain, "its clients leave within " + DurationRange.format(over));
         }
         long left =

@@ -29,7 +29,7 @@ final class Runbook {
 
     /** @param from the source site of the run */
     static List<Step> of(DrillPlan plan, RunKind kind, String from) {
-        List<Step> steps = included(kind == RunKind.FAILBACK ? plan.failbackSteps() : plan.steps(), kind);
+        List<Step> steps = included(from.equals(plan.from()) ? plan.steps() : plan.failbackSteps(), kind);
         return switch (kind) {
             case FAILOVER, REHEARSAL -> steps;
             case DISASTER -> behind(confirmation(plan, from), steps);

@@ -143,6 +143,11 @@ final class Runner {
         while (true) {
             try {
                 return inTurn(store, name, clock, turn -> {
+                    // A disaster may have superseded the run while this runner could not reach the store.
+                    RunRecord current = drills.run(record.id()).orElse(record);
+                    if (current.ending() != null) {
+                        return current;
+                    }
                     var round = new Round(run, record, turn);
                     try {
                         return round.go();

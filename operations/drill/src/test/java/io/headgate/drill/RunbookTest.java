@@ -1,13 +1,21 @@
 package io.headgate.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.headgate.configuration.ConfigFiles;
 import io.headgate.configuration.Problem;
+import io.headgate.configuration.SiteConfig;
+import io.headgate.fleet.ConfigEditor;
+import io.headgate.fleet.SharedConfiguration;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -100,6 +108,47 @@ class RunbookTest {
                         .run()
                         .ending())
                 .isEqualTo("put back");
+    }
+
+    @Test
+    void aForcedDisasterAbandonsAStuckRunAndUndrainsItsTarget() throws Exception {
+        try (var member = new EphemeralMember();
+                var store = new MemberStore(member, Duration.ofSeconds(30))) {
+            var editor = new ConfigEditor(new SharedConfiguration(store), ConfigFiles.elsewhere(directory));
+            var objects = ConfigFiles.objects("front.yaml", """
+                    sites: { east: { addresses: ["10.0.1.5"] }, west: { addresses: ["10.1.1.5"] } }
+                    listeners: { web: { bind: "0.0.0.0:8080" } }
+                    hosts: { "*": { routes: [{ respond: { body: hello } }] } }
+                    """);
+            editor.apply(
+                    new ConfigEditor.Wish(objects, Set.of(), /* isWhole= */ true, /* base= */ null, /* force= */ false),
+                    new ConfigEditor.Signature(Instant.EPOCH.toString(), "tester", ""));
+            var drills = new Drills(
+                    new Drills.Surroundings(store, directory, "tester", List.of(), (_, _, _) -> {}, _ -> {}));
+            var plan = (PlanResult.Valid) read("move: { shift: 100% }");
+            Path file = directory.resolve("plan.yaml");
+            drills.run(RunKind.FAILOVER, plan, file, /* isForced= */ true);
+            var stuck = new RunRecord(
+                    0, "failback", "plan", "", "west", "east", Instant.EPOCH.toString(), "tester", null, null, "");
+            long id = Runner.inTurn(
+                    store,
+                    "gone",
+                    InstantSource.system(),
+                    turn -> new DrillStore(store).begin(turn, stuck, plan.text()));
+
+            assertThatThrownBy(() -> drills.disaster(plan, file, "west", /* isForced= */ false))
+                    .hasMessageContaining("add --force");
+            assertThat(drills.disaster(plan, file, "west", /* isForced= */ true).succeeded())
+                    .isTrue();
+
+            assertThat(new DrillStore(store).run(id).orElseThrow().ending()).isEqualTo("failed");
+            assertThat(FrontDoors.read(plan.plan(), store, directory)
+                            .frontDoor()
+                            .sites())
+                    .filteredOn(site -> site.drain() != null)
+                    .extracting(SiteConfig::name)
+                    .containsExactly("west");
+        }
     }
 
     private DrillReport run(RunKind kind, String steps) throws Exception {

@@ -173,7 +173,7 @@ final class RunnerTest {
             boolean wasTold = Runner.inTurn(store, "rehearser", InstantSource.system(), turn -> {
                 long id = drills.begin(turn, rehearsal, PLAN);
                 try (var eviction = new Eviction(turn)) {
-                    assertThat(drills.endRehearsal(Instant.now(), "a disaster began"))
+                    assertThat(drills.supersede(Instant.now(), "a disaster began", /* isForced= */ false))
                             .isPresent();
                     assertThat(Runner.<Long>inTurn(
                                     store,
