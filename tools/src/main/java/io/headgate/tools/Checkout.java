@@ -24,11 +24,17 @@ record Checkout(Path root) {
     int run(List<String> command, Map<String, String> environment) throws IOException, InterruptedException {
         ProcessBuilder builder = builder(command);
         builder.environment().putAll(environment);
-        Process process = builder.start();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            process.descendants().forEach(ProcessHandle::destroy);
-            process.destroy();
-        }));
+        // The hook exists before the command does and waits for its start, so no signal can fall between the two.
+        var starting = new Object();
+        Process process;
+        synchronized (starting) {
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                synchronized (starting) {
+                    ProcessHandle.current().descendants().forEach(ProcessHandle::destroy);
+                }
+            }));
+            process = builder.start();
+        }
         return process.waitFor();
     }
 
