@@ -34,6 +34,7 @@ class FailoverDrillTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aDisasterContinuesWithoutTheLostSiteAndLosesOnlyWhatItReports() throws Exception {
         try (var scenario = new FailoverScenario(directory, PostgresPair.Setup.DEFAULT, /* hasPooler= */ false)) {
             scenario.startLoad();

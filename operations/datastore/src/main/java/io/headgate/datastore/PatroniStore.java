@@ -207,13 +207,13 @@ final class PatroniStore implements PostgresBackedStore {
     @Override
     public Done rejoin(String site, String primary) {
         sites.verify();
-        PostgresStatus upstream = sites.sql().status(node(primary));
-        if (upstream.isStandby() || sites.isPrimary(site)) {
+        PostgresNode upstream = node(primary);
+        if (sites.sql().status(upstream).isStandby() || sites.isPrimary(site)) {
             throw new DataStoreException(
                     Kind.REFUSED, primary + " must be the only primary before " + site + " can rejoin");
         }
         topology.follow(site, primary);
-        BooleanSupplier streams = () -> sites.sql().isStreaming(nodeOfLiveMember(site), upstream.timeline());
+        BooleanSupplier streams = () -> sites.sql().isStreaming(nodeOfLiveMember(site), upstream);
         boolean wasDone = streams.getAsBoolean();
         Patience.require(
                 REJOIN_TIMEOUT, streams, () -> site + " does not stream from " + primary + ". See Patroni's log.");

@@ -93,7 +93,6 @@ record PostgresAudit(String store, PostgresCluster cluster, ExpectedState expect
     }
 
     private Verdict standbys(PostgresNode primary) {
-        long timeline = cluster.status(primary).timeline();
         List<String> streaming = new ArrayList<>();
         List<String> missing = new ArrayList<>();
         List<String> pending = new ArrayList<>();
@@ -101,7 +100,7 @@ record PostgresAudit(String store, PostgresCluster cluster, ExpectedState expect
             boolean isRequired = expected.followers().contains(node.site())
                     || (!node.isMain() && !node.site().equals(expected.lostSite()))
                     || node.site().equals(primary.site());
-            boolean streams = isRequired ? cluster.awaitStreaming(node, timeline) : cluster.isStreaming(node, timeline);
+            boolean streams = isRequired ? cluster.awaitStreaming(node, primary) : cluster.isStreaming(node, primary);
             (streams ? streaming : isRequired ? missing : pending).add(node.name());
         }
         List<String> sentences = new ArrayList<>();

@@ -147,23 +147,24 @@ record PostgresCluster(List<PostgresNode> nodes, PostgresLogin login) {
         return Standing.unreachable(node.name(), reason);
     }
 
-    /** Returns whether a standby is streaming a timeline now. */
-    boolean isStreaming(PostgresNode node, long timeline) {
+    /** Returns whether a standby is streaming a primary's timeline now. */
+    boolean isStreaming(PostgresNode node, PostgresNode primary) {
         try (PostgresSession session = open(node)) {
-            PostgresStatus first = PostgresStatus.read(session);
-            if (!first.isStreaming(timeline)) {
+            PostgresStatus.Receiver first = PostgresStatus.read(session).receiver();
+            if (first == null || !first.streamsFrom(status(primary).position())) {
                 return false;
             }
             Patience.pause(STABLE);
-            return PostgresStatus.read(session).receiverPid() == first.receiverPid();
+            PostgresStatus.Receiver second = PostgresStatus.read(session).receiver();
+            return second != null && second.pid() == first.pid();
         } catch (DataStoreException _) {
             return false;
         }
     }
 
-    /** Gives a standby time to connect, and returns whether it then streams the timeline. */
-    boolean awaitStreaming(PostgresNode node, long timeline) {
-        return Patience.until(CONNECT_TO_UPSTREAM, () -> isStreaming(node, timeline));
+    /** Gives a standby time to connect, and returns whether it then streams the primary's timeline. */
+    boolean awaitStreaming(PostgresNode node, PostgresNode primary) {
+        return Patience.until(CONNECT_TO_UPSTREAM, () -> isStreaming(node, primary));
     }
 
     /** Waits until a standby has replayed the WAL up to a position. */

@@ -77,8 +77,7 @@ record PostgresCopyPair(Path directory, Path programs, Machine machine, String a
                 servers, login, login, PostgresCopies.of(programs, machine), /* guardLease= */ null);
         PostgresCluster cluster = PostgresCluster.of(spec);
         cluster.nodes().forEach(PostgresNode::start);
-        if (!cluster.awaitStreaming(
-                cluster.node(to), cluster.status(cluster.node(from)).timeline())) {
+        if (!cluster.awaitStreaming(cluster.node(to), cluster.node(from))) {
             throw new DataStoreException(Kind.FAILED, "the copy's standby does not stream from the copy's primary");
         }
         return spec;

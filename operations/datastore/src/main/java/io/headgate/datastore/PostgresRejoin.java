@@ -55,14 +55,14 @@ final class PostgresRejoin {
             throw new DataStoreException(
                     Kind.REFUSED, node.name() + " is running as a primary. It must be fenced before it can rejoin.");
         }
-        if (control.isRunning() && cluster.isStreaming(node, upstream.timeline())) {
+        if (control.isRunning() && cluster.isStreaming(node, primary)) {
             return done(/* wasDone= */ true, "");
         }
         TimelineHistory history = cluster.query(primary, TimelineHistory::read);
         LibpqConnection connection = upstream.choose();
         if (isOnHistory(history)) {
             upstream.configure(connection);
-            if (cluster.awaitStreaming(node, upstream.timeline())) {
+            if (cluster.awaitStreaming(node, primary)) {
                 return done(/* wasDone= */ false, "");
             }
         }
@@ -200,7 +200,7 @@ final class PostgresRejoin {
     private boolean awaitStreaming() {
         long before = -1;
         for (long now = replayed(); now > before; now = replayed()) {
-            if (cluster.awaitStreaming(node, upstream.timeline())) {
+            if (cluster.awaitStreaming(node, primary)) {
                 return true;
             }
             before = now;

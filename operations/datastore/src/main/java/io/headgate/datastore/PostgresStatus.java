@@ -11,16 +11,26 @@ import org.jspecify.annotations.Nullable;
  * @param position the end of the WAL on a primary, the replay position on a standby
  * @param receivedLsn the end of the WAL that the server has, replayed or not
  * @param replayAgeSeconds the age of the last replayed commit; 0 if there is none
- * @param receiverPid the WAL receiver, if it has received data from its upstream server; otherwise 0
+ * @param receiver null unless the WAL receiver has requested a stream
  */
 record PostgresStatus(
         boolean isStandby,
         PostgresPosition position,
         long receivedLsn,
         long replayAgeSeconds,
-        long receiverPid,
-        long receiverTimeline) {
-    /** A receiver has the status "streaming" before its upstream server accepts the start position. */
+        @Nullable Receiver receiver) {
+    /**
+     * A WAL receiver with the status "streaming", which it has before its upstream server accepts the start position.
+     *
+     * @param hasReceived whether the upstream server has sent anything, and so has accepted that position
+     */
+    record Receiver(long pid, long timeline, long startLsn, boolean hasReceived) {
+        /** A primary whose WAL ends at the start position has nothing to send until it writes again. */
+        boolean streamsFrom(PostgresPosition primary) {
+            return timeline == primary.timeline() && (hasReceived || startLsn == primary.lsn());
+        }
+    }
+
     private static final String QUERY = """
             SELECT pg_is_in_recovery() AS standby,
               CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END AS lsn,
@@ -31,9 +41,8 @@ record PostgresStatus(
                 (SELECT received_tli FROM pg_stat_wal_receiver)) AS timeline,
               pg_snapshot_xmax(pg_current_snapshot()) AS next,
               extract(epoch FROM clock_timestamp() - pg_last_xact_replay_timestamp()) AS age,
-              (SELECT pid FROM pg_stat_wal_receiver WHERE status = 'streaming' AND latest_end_lsn IS NOT NULL)
-                AS receiver,
-              (SELECT received_tli FROM pg_stat_wal_receiver) AS receiver_timeline
+              r.pid, r.received_tli, r.receive_start_lsn, r.latest_end_lsn IS NOT NULL AS has_received
+            FROM (SELECT) AS one_row LEFT JOIN pg_stat_wal_receiver AS r ON r.status = 'streaming'
             """;
 
     static PostgresStatus read(PostgresSession session) {
@@ -47,16 +56,22 @@ record PostgresStatus(
                 new PostgresPosition(timeline, lsn, row.number("next")),
                 received.isEmpty() ? lsn : Math.max(lsn, PostgresPosition.lsn(received)),
                 row.number("age"),
-                row.number("receiver"),
-                row.number("receiver_timeline"));
+                receiver(row));
+    }
+
+    private static @Nullable Receiver receiver(Row row) {
+        String start = row.text("receive_start_lsn");
+        return start.isEmpty()
+                ? null
+                : new Receiver(
+                        row.number("pid"),
+                        row.number("received_tli"),
+                        PostgresPosition.lsn(start),
+                        row.is("has_received"));
     }
 
     long timeline() {
         return position.timeline();
-    }
-
-    boolean isStreaming(long timeline) {
-        return isStandby && receiverPid != 0 && receiverTimeline == timeline;
     }
 
     /** @param primary null if no primary answers, so that the lag is unknown */

@@ -76,6 +76,7 @@ class PostgresFailoverTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void plannedFailoversLoseNothingAndDisastersWhatTheySay() throws Exception {
         try (PostgresPair pair = PostgresPair.start();
                 var member = new EphemeralMember();

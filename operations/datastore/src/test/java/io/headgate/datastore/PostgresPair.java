@@ -195,7 +195,8 @@ public final class PostgresPair implements AutoCloseable {
         var node = new PostgresNode(name, standby);
         node.start();
         var cluster = new PostgresCluster(List.of(node), login());
-        Patience.require(LIMIT, () -> cluster.status(node).isStreaming(1), () -> name + " does not stream");
+        var east = new PostgresNode("east", server("east"));
+        Patience.require(LIMIT, () -> cluster.isStreaming(node, east), () -> name + " does not stream");
         return standby;
     }
 

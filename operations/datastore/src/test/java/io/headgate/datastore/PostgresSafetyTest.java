@@ -69,6 +69,16 @@ class PostgresSafetyTest {
     }
 
     @Test
+    void aSilentReceiverStreamsOnlyIfThePrimaryHasNothingToSend() {
+        var silent = new PostgresStatus.Receiver(4711, 2, 0x3000000, /* hasReceived= */ false);
+
+        assertThat(silent.streamsFrom(new PostgresPosition(2, 0x3000000, 733))).isTrue();
+        assertThat(silent.streamsFrom(new PostgresPosition(2, 0x2FFFF00, 733))).isFalse();
+        assertThat(silent.streamsFrom(new PostgresPosition(2, 0x3000060, 733))).isFalse();
+        assertThat(silent.streamsFrom(new PostgresPosition(3, 0x3000000, 733))).isFalse();
+    }
+
+    @Test
     void aRollbackKeepsSettingsCommitsAndTheArchive() throws Exception {
         var setup = new PostgresPair.Setup(null, /* isSynchronous= */ true, /* hasArchive= */ true, /* hasTls= */ true);
         try (PostgresPair pair = PostgresPair.start(setup);
