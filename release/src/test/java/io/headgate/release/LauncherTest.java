@@ -42,7 +42,9 @@ final class LauncherTest {
         assertThat(run("./headgate", "version").ok())
                 .containsPattern("headgate: building [0-9]+/[0-9]+ ")
                 .contains("creating the AOT cache", "built in");
-        assertThat(output.resolve("headgate.aot")).isNotEmptyFile();
+        assertThat(output.resolve("headgate.aot"))
+                .as("the AOT cache; the training run printed:%n%s", Files.readString(output.resolve("train.log")))
+                .isNotEmptyFile();
         try (Stream<Path> tested = Files.list(MadePackages.LIB)) {
             assertThat(tested)
                     .isNotEmpty()

@@ -52,9 +52,9 @@ final class NodeTraining {
 
     /** Runs it. The folder is left with what the node wrote. */
     static void run(Path folder) throws Exception {
-        int web = TrainCommand.freePort();
-        String client = "127.0.0.1:" + TrainCommand.freePort();
-        String sql = "127.0.0.1:" + TrainCommand.freePort();
+        int web = TrainingPorts.next();
+        String client = "127.0.0.1:" + TrainingPorts.next();
+        String sql = "127.0.0.1:" + TrainingPorts.next();
         Path file = Files.writeString(
                 folder.resolve("node.yaml"), """
             node: { name: train }
@@ -62,7 +62,7 @@ final class NodeTraining {
             store: {}
             sql: { bind: "%s" }
             listeners: { web: { bind: "127.0.0.1:%d" } }
-            """.formatted(client, TrainCommand.freePort(), sql, web));
+            """.formatted(client, TrainingPorts.next(), sql, web));
         String data = folder.resolve("node").toString();
         var running = new FutureTask<>(
                 () -> Main.commandLine().execute("run", file.toString(), "--workers", "1", "--data", data));

@@ -49,7 +49,7 @@ final class StoreTraining {
         }
 
         private static URI url() throws IOException {
-            return URI.create("http://127.0.0.1:" + TrainCommand.freePort());
+            return URI.create("http://127.0.0.1:" + TrainingPorts.next());
         }
     }
 

@@ -8,7 +8,6 @@ import java.io.InputStream;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,10 +51,10 @@ final class TrainCommand implements Callable<Integer> {
                 var echo = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             Thread.ofVirtual().name("train-echo").start(() -> echo(echo));
             var certificate = SelfSigned.write(folder.resolve("cert.pem"), folder.resolve("key.pem"), "localhost");
-            int clear = freePort();
-            int tls = freePort();
-            int tcp = freePort();
-            int admin = freePort();
+            int clear = TrainingPorts.next();
+            int tls = TrainingPorts.next();
+            int tcp = TrainingPorts.next();
+            int admin = TrainingPorts.next();
             Path file = folder.resolve("front.yaml");
             Files.writeString(file, configuration(clear, tls, tcp, admin, backend.port(), echo.getLocalPort()));
             String[] arguments = {"run", file.toString(), "--workers", "1", "--data", folder.toString()};
@@ -139,13 +138,6 @@ final class TrainCommand implements Callable<Integer> {
                 %s
                 """.formatted(
                 admin, clear, tls, passes ? listeners : "", backend, backend, backend, tls, passes ? pools : "");
-    }
-
-    /** A port of loopback that nobody listens to. */
-    static int freePort() throws IOException {
-        try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return probe.getLocalPort();
-        }
     }
 
     // The client.

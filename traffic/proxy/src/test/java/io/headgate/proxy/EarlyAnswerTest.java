@@ -24,9 +24,13 @@ class EarlyAnswerTest {
     private final RunningProxy proxy = new RunningProxy(1);
 
     private static Wire.Message upload(Wire client, String path) throws IOException {
-        client.send("POST " + path + " HTTP/1.1\r\nHost: a\r\nContent-Length: " + LARGE + "\r\n\r\n");
+        return upload(client, path, LARGE);
+    }
+
+    private static Wire.Message upload(Wire client, String path, int length) throws IOException {
+        client.send("POST " + path + " HTTP/1.1\r\nHost: a\r\nContent-Length: " + length + "\r\n\r\n");
         byte[] part = new byte[1 << 16];
-        for (int sent = 0; sent < LARGE; sent += part.length) {
+        for (int sent = 0; sent < length; sent += part.length) {
             client.send(part, 0, part.length);
         }
         return client.read();
@@ -80,7 +84,9 @@ class EarlyAnswerTest {
                             .createSocket(address.getAddress(), address.getPort());
                     Wire client = new Wire(socket)) {
                 ((javax.net.ssl.SSLSocket) socket).setEnabledProtocols(new String[] {version});
-                assertThat(upload(client, "/").status()).isEqualTo(503);
+                // Encrypting LARGE can take longer than the proxy lingers. A small buffer needs less to overflow.
+                socket.setSendBufferSize(1 << 14);
+                assertThat(upload(client, "/", 1 << 20).status()).isEqualTo(503);
             }
         }
     }
