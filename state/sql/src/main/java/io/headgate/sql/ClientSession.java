@@ -239,10 +239,6 @@ final class ClientSession implements SqlSession, ShownTable.Asking {
         return engine.function(name);
     }
 
-    Dialect words() {
-        return engine.words();
-    }
-
     @Override
     public List<TableShape> tables() {
         return look(() -> planner().shapes());
@@ -372,6 +368,7 @@ final class ClientSession implements SqlSession, ShownTable.Asking {
                     workspace.gathered().forget();
                     if (planner != null) {
                         planner.forgetShown();
+                        planner.recursion().forget();
                     }
                     workspace.watch().end();
                 }
@@ -462,6 +459,11 @@ final class ClientSession implements SqlSession, ShownTable.Asking {
         if (isInBlock) {
             throw new SqlRefused(SqlState.ACTIVE_TRANSACTION, what + " cannot be made inside a transaction block");
         }
+    }
+
+    /** Whether {@code FOR UPDATE} counts as a write. The locks of a statement outside a block end with it. */
+    boolean keepsLocks() {
+        return isInBlock && !isReadOnly && user.mayWrite();
     }
 
     void checkMayWrite() {

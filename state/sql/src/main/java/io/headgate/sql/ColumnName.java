@@ -3,6 +3,7 @@ package io.headgate.sql;
 import java.util.Locale;
 import org.h2.expression.Expression;
 import org.h2.expression.ExpressionColumn;
+import org.h2.expression.Format;
 import org.h2.expression.aggregate.Aggregate;
 import org.h2.expression.function.CastSpecification;
 import org.h2.expression.function.JavaFunction;
@@ -17,9 +18,12 @@ final class ColumnName {
             String name = aggregate.getAggregateType().name().toLowerCase(Locale.ROOT);
             return name.equals("count_all") ? "count" : name;
         }
-        if (expression instanceof CastSpecification cast
-                && cast.getSubexpression(0) instanceof ExpressionColumn column) {
-            return column.getOriginalColumnName();
+        if (expression instanceof CastSpecification cast) {
+            Expression operand = cast.getSubexpression(0);
+            if ((operand instanceof Format ? operand.getSubexpression(0) : operand)
+                    instanceof ExpressionColumn column) {
+                return column.getOriginalColumnName();
+            }
         }
         if (expression instanceof JavaFunction function && alias.startsWith("headgate_")) {
             return function.getSubexpression(0).getValue(null).getString();

@@ -615,7 +615,7 @@ final class Definer {
                 Catalog.Check check = extended.checks().getLast();
                 object(
                         extended,
-                        "not (" + planner.words(check.sql()) + ")",
+                        "not (" + check.sql() + ")",
                         SqlState.CHECK_VIOLATION,
                         "check constraint \"" + check.name() + "\" of relation \"" + table.name()
                                 + "\" is violated by some row");

@@ -16,12 +16,9 @@ final class Dialect {
         this.functions = Map.copyOf(functions);
     }
 
-    Translated translate(String sql) {
-        return translate(Lexer.read(sql));
-    }
-
-    Translated translate(List<Token> tokens) {
-        return new Translation(tokens, functions).read();
+    /** @param operandTypes see {@link OperandTypes#of} */
+    Translated translate(List<Token> tokens, Map<Token, SqlType> operandTypes) {
+        return new Translation(RecursiveUnion.rewrite(tokens), functions, operandTypes).read();
     }
 
     /** What begins at an offset of the translation was at a position of the statement. */
@@ -32,8 +29,16 @@ final class Dialect {
      *
      * @param target the table that it inserts into; empty for another statement
      * @param onConflict null if there is no such clause
+     * @param isForUpdate whether it has {@code FOR UPDATE} or {@code FOR NO KEY UPDATE}
+     * @param parameterTypes by parameter number, those that the translation has found
      */
-    record Translated(String sql, List<Place> places, String target, OnConflict.@Nullable Clause onConflict) {
+    record Translated(
+            String sql,
+            List<Place> places,
+            String target,
+            OnConflict.@Nullable Clause onConflict,
+            boolean isForUpdate,
+            Map<Integer, SqlType> parameterTypes) {
         /** Where in the statement stood what is at an offset of the translation; counted from 1. */
         int position(int offset) {
             int position = 0;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.h2.value.Value;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,9 @@ public final class FunctionBridge {
             SqlType.TEXT, "text",
             SqlType.TEXT_ARRAY, "texts");
 
+    /** The name of {@link #recursion} in H2. */
+    static final String RECURSION = alias("recursion");
+
     private FunctionBridge() {}
 
     static <T> T within(ClientSession session, Supplier<T> body) {
@@ -33,7 +37,7 @@ public final class FunctionBridge {
 
     /** Statements that make the bridge known to the library. */
     static List<String> definitions() {
-        return METHODS.values().stream()
+        return Stream.concat(METHODS.values().stream(), Stream.of("recursion"))
                 .map(method -> "CREATE ALIAS " + Planner.OWN + ".\"" + alias(method) + "\" FOR \""
                         + FunctionBridge.class.getName() + "." + method + "\"")
                 .toList();
@@ -61,6 +65,11 @@ public final class FunctionBridge {
             arguments.add(Values.toJava(values[i], Values.type(values[i].getType()), ZoneOffset.UTC));
         }
         return session.function(name).apply(session, arguments);
+    }
+
+    /** Calls {@link RecursionState#call}. */
+    public static boolean recursion(String call, int union, Value... row) {
+        return SESSION.get().planner().recursion().call(RecursionState.Call.valueOf(call), union, row);
     }
 
     /** Calls a function that gives a truth value. */

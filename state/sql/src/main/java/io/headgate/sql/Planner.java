@@ -51,6 +51,7 @@ final class Planner implements AutoCloseable {
     private final ToLongFunction<Catalog.Sequence> numbers;
     private final Dialect words;
     private final ForeignKeys foreignKeys;
+    private final RecursionState recursion;
     private final SessionLocal session;
     private final Database database;
     private final Schema own;
@@ -82,6 +83,7 @@ final class Planner implements AutoCloseable {
         this.words = words;
         foreignKeys = new ForeignKeys(workspace, this);
         session = Engine.createSession(new ConnectionInfo(URL, new Properties(), "client", ""));
+        recursion = new RecursionState(session);
         database = session.getDatabase();
         own = database.getSchema(OWN);
         define("CREATE SCHEMA " + SHOWN);
@@ -224,6 +226,10 @@ final class Planner implements AutoCloseable {
         return foreignKeys;
     }
 
+    RecursionState recursion() {
+        return recursion;
+    }
+
     /** The table with an id, which is there. */
     StoredTable table(int id) {
         for (Table table : tables.values()) {
@@ -289,14 +295,14 @@ final class Planner implements AutoCloseable {
         if (sequence != null) {
             column.setDefaultExpression(session, new NextNumber(sequence, numbers));
         } else if (definition.defaultSql() != null) {
-            setDefault(column, table.name(), definition.defaultSql(), known);
+            setDefault(column, definition.type(), table.name(), definition.defaultSql(), known);
         }
         return column;
     }
 
-    private void setDefault(Column column, String table, String sql, @Nullable Set<String> known) {
+    private void setDefault(Column column, ColumnType type, String table, String sql, @Nullable Set<String> known) {
         try {
-            column.setDefaultExpression(session, expression(sql));
+            column.setDefaultExpression(session, TextInput.of(expression(sql, /* owner= */ null), type));
         } catch (DbException | SqlRefused e) {
             if (known != null && !known.contains(sql)) {
                 throw e;
@@ -323,7 +329,7 @@ final class Planner implements AutoCloseable {
 
     private Expression condition(TableFilter filter, Catalog.Check definition, @Nullable Set<String> known) {
         try {
-            Expression expression = expression(definition.sql());
+            Expression expression = expression(definition.sql(), filter.getTable());
             expression.mapColumns(filter, 0, Expression.MAP_INITIAL);
             return expression.optimize(session);
         } catch (DbException | SqlRefused e) {
@@ -341,9 +347,10 @@ final class Planner implements AutoCloseable {
         }
     }
 
-    /** Whether a query in the library's words gives anything. */
+    /** Whether a query returns any row. */
     boolean hasRows(String sql) {
-        try (ResultInterface rows = session.prepareCommand(sql).executeQuery(1, 0, false)) {
+        try (ResultInterface rows =
+                session.prepareCommand(words(sql, /* owner= */ null)).executeQuery(1, 0, false)) {
             return rows.next();
         }
     }
@@ -351,7 +358,8 @@ final class Planner implements AutoCloseable {
     /** The value of an expression that is the same for all rows; null for null. */
     @Nullable
     Value constant(String sql, ColumnType type) {
-        Expression expression = expression(sql).optimize(session);
+        Expression expression =
+                TextInput.of(expression(sql, /* owner= */ null), type).optimize(session);
         boolean isNow = expression.getType().getValueType() == Value.TIMESTAMP_TZ;
         if (!expression.isConstant() && !isNow) {
             throw new SqlRefused(
@@ -364,14 +372,28 @@ final class Planner implements AutoCloseable {
         return Values.isNull(value) ? null : value.convertTo(type.info(), session);
     }
 
+    /**
+     * Translates a statement or an expression for H2.
+     *
+     * @param owner the table whose columns an expression refers to; null for none
+     */
+    Dialect.Translated translate(List<Token> tokens, @Nullable Table owner) {
+        return words.translate(tokens, OperandTypes.of(tokens, this::findTable, owner));
+    }
+
+    private @Nullable Table findTable(String name) {
+        Table table = own.findTableOrView(session, name);
+        return table != null ? table : database.getSchema(SHOWN).findTableOrView(session, name);
+    }
+
     /** An expression in the library's words. */
-    String words(String sql) {
-        return words.translate(sql).sql();
+    private String words(String sql, @Nullable Table owner) {
+        return translate(Lexer.read(sql), owner).sql();
     }
 
     /** An expression whose columns are not looked up yet. */
-    Expression expression(String sql) {
-        return new Parser(session).parseExpression(words.translate(sql).sql());
+    Expression expression(String sql, @Nullable Table owner) {
+        return new Parser(session).parseExpression(words(sql, owner));
     }
 
     private void add(Catalog.View view, boolean isNew) {
@@ -380,7 +402,7 @@ final class Planner implements AutoCloseable {
                 ? ""
                 : view.columns().stream().map(Planner::quoted).collect(Collectors.joining(", ", "(", ")"));
         define((isNew ? "CREATE VIEW " : "CREATE FORCE VIEW ") + quoted(view.name()) + columns + " AS "
-                + words.translate(view.sql()).sql());
+                + words(view.sql(), /* owner= */ null));
     }
 
     /** The view that was made last, or could not be made. */

@@ -24,11 +24,13 @@ final class QueryStatement implements SqlStatement {
     private final ClientSession session;
     private final List<Token> tokens;
     private final Dialect.Translated translated;
-    private final Refusals refusals;
     private final Prepared prepared;
     private final Command command;
     private final List<SqlType> parameters;
     private final List<SqlColumn> columns;
+
+    /** Replaced once, when the statement has been translated, so that errors have positions. */
+    private Refusals refusals;
 
     /** Whether rows are only looked at: a query may have changes in it, {@code for update} and {@code for share}. */
     private final boolean isReading;
@@ -44,10 +46,11 @@ final class QueryStatement implements SqlStatement {
                     first.position(),
                     /* hint= */ null);
         }
-        translated = session.words().translate(tokens);
-        refusals = new Refusals(tokens, translated);
+        refusals = new Refusals(tokens, /* translated= */ null);
         try {
-            prepared = session.look(() -> session.planner().prepare(translated.sql()));
+            Compiled compiled = session.look(this::compile);
+            translated = compiled.translated();
+            prepared = compiled.prepared();
             if (prepared instanceof Query query) {
                 // It would keep its last rows for as long as the client keeps the statement.
                 query.disableCache();
@@ -63,6 +66,14 @@ final class QueryStatement implements SqlStatement {
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
             throw refusals.of(e);
         }
+    }
+
+    private record Compiled(Dialect.Translated translated, Prepared prepared) {}
+
+    private Compiled compile() {
+        Dialect.Translated its = session.planner().translate(tokens, /* owner= */ null);
+        refusals = new Refusals(tokens, its);
+        return new Compiled(its, session.planner().prepare(its.sql()));
     }
 
     /** Lets others pass, and ends in time, where the library computes without reading tables. */
@@ -97,10 +108,8 @@ final class QueryStatement implements SqlStatement {
         var types = new ArrayList<SqlType>();
         for (int i = 0; i < count; i++) {
             SqlType said = i < declared.size() ? declared.get(i) : null;
-            types.add(
-                    said != null
-                            ? said
-                            : i < seen.size() ? Values.type(seen.get(i).getType()) : SqlType.TEXT);
+            SqlType inferred = i < seen.size() ? Values.type(seen.get(i).getType()) : SqlType.TEXT;
+            types.add(said != null ? said : translated.parameterTypes().getOrDefault(i + 1, inferred));
         }
         return types;
     }
@@ -168,6 +177,7 @@ final class QueryStatement implements SqlStatement {
                 target.setOnConflict(new OnConflict(
                         translated.onConflict(), target, session.planner().session(), given));
             }
+            session.workspace().setLocking(translated.isForUpdate() && session.keepsLocks());
             if (!command.isQuery()) {
                 return Answers.done(verb + " " + command.executeUpdate(null).getUpdateCount());
             }
@@ -177,6 +187,7 @@ final class QueryStatement implements SqlStatement {
             return new Answers.OfResult(result, columns, session.zone(), verb);
         } finally {
             session.workspace().setReading(false);
+            session.workspace().setLocking(false);
             if (target != null) {
                 target.setOnConflict(null);
             }

@@ -40,7 +40,7 @@ final class Rewrite {
 
     /** Has a column's new values made of an expression over the old rows. */
     void use(int column, String sql) {
-        expressions.put(column, planner.expression(sql));
+        expressions.put(column, planner.expression(sql, before));
     }
 
     /** Takes all rows out, and their entries out of the indexes that the table is to have. */

@@ -292,7 +292,7 @@ final class StoredTable extends TableBase {
     /** {@code SELECT ... FOR UPDATE}: nobody else may have changed the row when this is committed. */
     @Override
     public Row lockRow(SessionLocal session, Row row, int timeoutMillis) {
-        workspace.getForUpdate(layout.key(row));
+        workspace.lock(layout.key(row));
         return row;
     }
 

@@ -2,6 +2,7 @@ package io.headgate.sql;
 
 import io.headgate.sql.Dialect.Place;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.h2.util.HasSQL;
@@ -24,8 +25,10 @@ final class Translation {
             Map.entry("bytea", "varbinary"));
 
     /** Types of which the library would read a text in another way, see {@link Values#written}. */
-    private static final Map<String, SqlType> READ_HERE =
-            Map.of("bytea", SqlType.BYTEA, "json", SqlType.JSON, "jsonb", SqlType.JSON);
+    private static final Map<String, SqlType> READ_HERE = OperandTypes.BY_NAME;
+
+    /** Makes H2 parse the text before it as JSON. A cast alone would turn the text into a JSON string. */
+    private static final String PARSE_JSON = "format json";
 
     private static final Map<String, String> OPERATORS =
             Map.of("~~", "like", "!~~", "not like", "~~*", "ilike", "!~~*", "not ilike", "~*", "~ *", "!~*", "!~ *");
@@ -42,6 +45,7 @@ final class Translation {
 
     private final List<Token> tokens;
     private final Map<String, SqlFunction> functions;
+    private final Map<Token, SqlType> operandTypes;
     private final StringBuilder out = new StringBuilder();
     private final List<Place> places = new ArrayList<>();
 
@@ -51,15 +55,24 @@ final class Translation {
     private int at;
     private String inserted = "";
     private OnConflict.@Nullable Clause onConflict;
+    private boolean isForUpdate;
 
-    Translation(List<Token> tokens, Map<String, SqlFunction> functions) {
+    Translation(List<Token> tokens, Map<String, SqlFunction> functions, Map<Token, SqlType> operandTypes) {
         this.tokens = tokens;
         this.functions = functions;
+        this.operandTypes = operandTypes;
     }
 
     Dialect.Translated read() {
         statement();
-        return new Dialect.Translated(out.toString(), List.copyOf(places), inserted, onConflict);
+        var parameterTypes = new HashMap<Integer, SqlType>();
+        for (Token token : tokens) {
+            if (token.kind() == Token.Kind.PARAMETER && operandTypes.containsKey(token)) {
+                parameterTypes.putIfAbsent(Integer.parseInt(token.text()), operandTypes.get(token));
+            }
+        }
+        return new Dialect.Translated(
+                out.toString(), List.copyOf(places), inserted, onConflict, isForUpdate, parameterTypes);
     }
 
     private void statement() {
@@ -217,7 +230,7 @@ final class Translation {
 
     /** A part in the library's words, apart from the rest. */
     private String words(int from, int to) {
-        var part = new Translation(tokens, functions);
+        var part = new Translation(tokens, functions, operandTypes);
         part.copy(from, to);
         return part.out.toString();
     }
@@ -299,6 +312,9 @@ final class Translation {
             case NUMBER, RAW -> next(token.text());
             case END -> at++;
         }
+        if (operandTypes.get(token) == SqlType.JSON) {
+            say(PARSE_JSON, token);
+        }
     }
 
     private void string(Token token) {
@@ -326,8 +342,12 @@ final class Translation {
     private void symbol(Token token) {
         switch (token.text()) {
             case "(" -> {
-                casts.add(at > 0 && tokens.get(at - 1).is("cast"));
+                boolean isCast = at > 0 && tokens.get(at - 1).is("cast");
+                casts.add(isCast);
                 next("(");
+                if (isCast) {
+                    castOperand();
+                }
             }
             case ")" -> {
                 if (!casts.isEmpty()) {
@@ -336,11 +356,30 @@ final class Translation {
                 next(")");
             }
             case "::" -> {
+                if (isJsonType(1)) {
+                    say(PARSE_JSON, token);
+                }
                 next("::");
                 type();
             }
             default -> next(OPERATORS.getOrDefault(token.text(), token.text()));
         }
+    }
+
+    /** Translates the operand of {@code CAST (operand AS json)}; does nothing for another type. */
+    private void castOperand() {
+        int end = endOfPart(at, tokens.size() - 1, ")");
+        int as = endOfPart(at, end, "as");
+        if (as < end && isJsonType(as + 1 - at)) {
+            say("(", peek(0));
+            copy(at, as);
+            say(") " + PARSE_JSON, peek(0));
+        }
+    }
+
+    private boolean isJsonType(int ahead) {
+        int name = isNext(ahead, "pg_catalog", ".") ? ahead + 2 : ahead;
+        return READ_HERE.get(peek(name).text()) == SqlType.JSON && !isNext(name + 1, "[");
     }
 
     private void word(Token token) {
@@ -407,12 +446,13 @@ final class Translation {
                 || isNext(1, "key", "share");
     }
 
-    /** All rows that are read so are checked in the same way, whichever kind of lock is asked for. */
+    /** Drops {@code OF}, {@code NOWAIT} and {@code SKIP LOCKED}: locks never wait, and conflict only at commit. */
     private void lock() {
         say("for update", peek(0));
         while (!isNext(0, "update") && !isNext(0, "share")) {
             at++;
         }
+        isForUpdate |= isNext(0, "update");
         at++;
         while (peek(0).kind() != Token.Kind.END && !peek(0).is(")") && !peek(0).is("limit") && !peek(0).is("for")) {
             at++;

@@ -14,6 +14,7 @@ import io.headgate.store.Unavailable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,12 @@ final class Workspace {
 
     /** What was written, null for what was deleted. */
     private final TreeMap<Bytes, @Nullable Bytes> changes = new TreeMap<>();
+
+    /** Rows that {@code FOR UPDATE} has read, with their stored values. {@link #commit} writes them back. */
+    private final TreeMap<Bytes, Bytes> locked = new TreeMap<>();
+
+    /** Whether the running statement adds the rows that it locks to {@link #locked}. */
+    private boolean isLocking;
 
     private final ArrayList<Undo> undo = new ArrayList<>();
     private long changedBytes;
@@ -74,6 +81,10 @@ final class Workspace {
 
     void setReading(boolean now) {
         isReading = now;
+    }
+
+    void setLocking(boolean now) {
+        isLocking = now;
     }
 
     Watch watch() {
@@ -204,6 +215,14 @@ final class Workspace {
         return changes.containsKey(key) ? changes.get(key) : held;
     }
 
+    /** Makes the commit fail if another transaction changes the row first, or commits a lock on it first. */
+    void lock(Bytes key) {
+        Bytes value = getForUpdate(key);
+        if (isLocking && value != null && !changes.containsKey(key)) {
+            locked.put(key, value);
+        }
+    }
+
     /** Has a range checked at every level, keys that are not there included. */
     void dependOn(KeyRange range) {
         if (transaction != null) {
@@ -313,6 +332,7 @@ final class Workspace {
     /** Gives up the transaction. */
     void rollback() {
         changes.clear();
+        locked.clear();
         forgetMarks();
         changedBytes = 0;
         transaction = null;
@@ -329,7 +349,8 @@ final class Workspace {
     void commit() {
         Transaction ending = transaction;
         try {
-            if (ending != null && !changes.isEmpty()) {
+            if (ending != null && !(changes.isEmpty() && locked.isEmpty())) {
+                writeLocks(ending);
                 for (var change : changes.entrySet()) {
                     Bytes value = change.getValue();
                     if (value == null) {
@@ -346,6 +367,26 @@ final class Workspace {
             throw StoreRefusals.of(unavailable);
         } finally {
             rollback();
+        }
+    }
+
+    /**
+     * Writes locked rows back unchanged, because the store detects conflicts only with writes. If they would take up
+     * too much of the commit, the catalog is written back instead: every transaction depends on it.
+     */
+    private void writeLocks(Transaction ending) {
+        locked.keySet().removeIf(changes::containsKey);
+        if (locked.isEmpty()) {
+            return;
+        }
+        long bytes = changedBytes;
+        for (var row : locked.entrySet()) {
+            bytes += size(row.getKey(), row.getValue());
+        }
+        if (bytes <= MAX_CHANGED_BYTES / 2 && changes.size() + locked.size() <= Limits.MAX_COMMIT_WRITES) {
+            locked.forEach(ending::put);
+        } else {
+            ending.put(Keys.CATALOG, Objects.requireNonNull(get(Keys.CATALOG)));
         }
     }
 

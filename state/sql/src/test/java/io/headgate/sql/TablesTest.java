@@ -14,6 +14,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TablesTest {
@@ -111,6 +112,63 @@ class TablesTest {
         }
         assertThat(client.run("select c.id, p.id from c left join p on p.id = c.p"))
                 .containsExactly("2|2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "serializable, for update skip locked, true",
+        "read committed, for update, true",
+        "repeatable read, for no key update nowait, true",
+        "serializable, for share, false",
+        "serializable read only, for update, false"
+    })
+    void onlyOneOfTwoTransactionsThatLockARowCommits(String level, String lock, boolean isExclusive) {
+        client.run("create table jobs (id int primary key, name text)");
+        client.run("insert into jobs values (1, 'a'), (2, 'b')");
+        Database.Client other = database.client();
+        for (Database.Client each : List.of(client, other)) {
+            each.run("begin isolation level " + level);
+            assertThat(each.run("select id from jobs order by id limit 1 " + lock))
+                    .containsExactly("1");
+        }
+        client.run("commit");
+        if (isExclusive) {
+            assertRefused(SqlState.SERIALIZATION_FAILURE, () -> other.run("commit"));
+        } else {
+            other.run("commit");
+        }
+        assertThat(client.run("select * from jobs order by id")).containsExactly("1|a", "2|b");
+    }
+
+    @Test
+    void locksOnDifferentRowsDoNotConflictAndKeepLaterChanges() {
+        client.run("create table jobs (id int primary key, name text)");
+        client.run("insert into jobs values (1, 'a'), (2, 'b'), (3, 'c')");
+        Database.Client other = database.client();
+        client.run("begin");
+        other.run("begin");
+        client.run("select * from jobs where id in (1, 2) for update");
+        other.run("select * from jobs where id = 3 for update");
+        client.run("delete from jobs where id = 1");
+        client.run("update jobs set name = 'done' where id = 2");
+        client.run("commit");
+        other.run("commit");
+        assertThat(client.run("select * from jobs order by id")).containsExactly("2|done", "3|c");
+    }
+
+    @Test
+    void locksOnMoreBytesThanACommitHoldsStillExcludeOthers() {
+        client.run("create table jobs (id int primary key, payload text)");
+        for (int id = 0; id < 4; id++) {
+            client.run("insert into jobs values ($1, $2)", id, "x".repeat(Workspace.MAX_CHANGED_BYTES / 3));
+        }
+        Database.Client other = database.client();
+        client.run("begin");
+        other.run("begin");
+        client.run("select id from jobs for update");
+        other.run("select id from jobs where id = 3 for update");
+        client.run("commit");
+        assertRefused(SqlState.SERIALIZATION_FAILURE, () -> other.run("commit"));
     }
 
     @Test
