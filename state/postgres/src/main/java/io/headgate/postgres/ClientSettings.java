@@ -49,6 +49,9 @@ final class ClientSettings {
     private final MessageWriter out;
     private final Map<String, String> told = new HashMap<>();
 
+    /** The settings of the startup message that the engine has accepted. */
+    private final Map<String, String> startup = new LinkedHashMap<>();
+
     private ZoneId zone = ZoneOffset.UTC;
 
     /** Those that the client was told of, as {@link SqlSession#settingChanges} has them; -1: nothing was told yet. */
@@ -76,6 +79,13 @@ final class ClientSettings {
         tell();
     }
 
+    /** Applies the settings of the startup message again: they are the defaults that {@code DISCARD ALL} restores. */
+    void restore() throws IOException {
+        for (Map.Entry<String, String> setting : new LinkedHashMap<>(startup).entrySet()) {
+            set(setting.getKey(), setting.getValue());
+        }
+    }
+
     /** A client that names what is not there has to be served all the same: most are told by their driver to. */
     private void set(String name, String value) throws IOException {
         if (!name.matches("[\\w.]+")) {
@@ -84,6 +94,7 @@ final class ClientSettings {
         try (SqlAnswer answer = session.prepare("SET " + name + " = '" + value.replace("'", "''") + "'", List.of())
                 .run(List.of())) {
             answer.next();
+            startup.put(name, value);
         } catch (SqlRefused refused) {
             out.say(
                     Severity.WARNING,

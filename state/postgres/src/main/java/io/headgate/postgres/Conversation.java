@@ -5,6 +5,7 @@ import io.headgate.postgres.MessageWriter.Severity;
 import io.headgate.postgres.Script.Piece;
 import io.headgate.sql.CopyFormat;
 import io.headgate.sql.CopyIn;
+import io.headgate.sql.Deallocation;
 import io.headgate.sql.SqlAnswer;
 import io.headgate.sql.SqlColumn;
 import io.headgate.sql.SqlRefused;
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
 final class Conversation implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Conversation.class);
 
-    /** Drivers keep some hundreds. */
+    /** Named statements per connection. Drivers keep some hundreds. */
     static final int MOST_STATEMENTS = 1_024;
 
     /** Each holds what its query holds. */
@@ -268,7 +269,7 @@ final class Conversation implements AutoCloseable {
             if (beginsCopy(statement, /* isSimple= */ true)) {
                 continue;
             }
-            try (SqlAnswer answer = statement.run(List.of())) {
+            try (SqlAnswer answer = run(statement, List.of())) {
                 if (statement.copy() == null && !statement.columns().isEmpty()) {
                     out.columns(statement.columns(), AS_TEXT);
                 }
@@ -295,10 +296,15 @@ final class Conversation implements AutoCloseable {
     private void parse(String name, String sql, List<Integer> types) throws IOException {
         offset = 0;
         if (!name.isEmpty() && statements.containsKey(name)) {
-            throw new SqlRefused(SqlState.DUPLICATE_TABLE, "prepared statement \"" + name + "\" already exists");
+            throw new SqlRefused(SqlState.DUPLICATE_STATEMENT, "prepared statement \"" + name + "\" already exists");
         }
-        if (statements.size() >= MOST_STATEMENTS) {
-            throw new SqlRefused(SqlState.PROGRAM_LIMIT, "more than " + MOST_STATEMENTS + " prepared statements");
+        int named = statements.size() - (statements.containsKey("") ? 1 : 0);
+        if (!name.isEmpty() && named >= MOST_STATEMENTS) {
+            throw new SqlRefused(
+                    SqlState.PROGRAM_LIMIT,
+                    "more than " + MOST_STATEMENTS + " prepared statements",
+                    0,
+                    "Free some with DEALLOCATE, or reduce the driver's statement cache.");
         }
         List<Piece> pieces = Script.of(session, sql).pieces();
         if (pieces.size() > 1) {
@@ -320,7 +326,7 @@ final class Conversation implements AutoCloseable {
     private void bind(ClientMessage.Bind bind) throws IOException {
         Prepared prepared = statement(bind.statement());
         if (!bind.portal().isEmpty() && portals.containsKey(bind.portal())) {
-            throw new SqlRefused(SqlState.DUPLICATE_TABLE, "cursor \"" + bind.portal() + "\" already exists");
+            throw new SqlRefused(SqlState.DUPLICATE_CURSOR, "cursor \"" + bind.portal() + "\" already exists");
         }
         if (portals.size() >= MOST_PORTALS) {
             throw new SqlRefused(SqlState.PROGRAM_LIMIT, "more than " + MOST_PORTALS + " portals");
@@ -362,7 +368,7 @@ final class Conversation implements AutoCloseable {
     private Object parameter(ByteBuffer value, boolean isBinary, @Nullable SqlType declared, SqlType type) {
         ZoneId zone = settings.zone();
         if (!isBinary) {
-            return ValueText.parse(type, StandardCharsets.UTF_8.decode(value).toString(), zone);
+            return ValueText.parse(type, ValueBinary.text(type, value), zone);
         }
         SqlType written = declared == null ? type : declared;
         Object its = ValueBinary.parse(written, value);
@@ -391,17 +397,40 @@ final class Conversation implements AutoCloseable {
         offset = portal.prepared.offset;
         if (portal.answer == null) {
             traffic.statements.increment();
-            transaction.join(portal.prepared.isBegin, isLast);
+            // DISCARD ALL cannot run in a transaction, so it does not begin one for the messages that follow it.
+            boolean isDiscard = statement.deallocation() instanceof Deallocation.Everything;
+            transaction.join(portal.prepared.isBegin, isLast || isDiscard);
             if (beginsCopy(statement, /* isSimple= */ false)) {
                 return;
             }
-            portal.answer = statement.run(portal.parameters);
+            portal.answer = run(statement, portal.parameters);
         }
         if (answer(statement, portal.answer, portal.wantBinary, its.mostRows())) {
             out.complete(portal.answer.tag());
         } else {
             out.suspended();
         }
+    }
+
+    /** Runs a statement, and frees the prepared statements and cursors that it deallocates. */
+    private SqlAnswer run(SqlStatement statement, List<@Nullable Object> parameters) throws IOException {
+        SqlAnswer answer = statement.run(parameters);
+        switch (statement.deallocation()) {
+            case null -> {}
+            case Deallocation.Statement(var name) -> statements.remove(name, statement(name));
+            case Deallocation.AllStatements _ -> deallocateAll();
+            case Deallocation.Everything _ -> {
+                deallocateAll();
+                session.closeAll();
+                settings.restore();
+            }
+        }
+        return answer;
+    }
+
+    /** Keeps the unnamed statement, as PostgreSQL does. */
+    private void deallocateAll() {
+        statements.keySet().removeIf(name -> !name.isEmpty());
     }
 
     private void close(Target target, String name) throws IOException {
@@ -429,7 +458,7 @@ final class Conversation implements AutoCloseable {
     private Prepared statement(String name) {
         Prepared prepared = statements.get(name);
         if (prepared == null) {
-            throw new SqlRefused(SqlState.UNDEFINED_TABLE, "prepared statement \"" + name + "\" does not exist");
+            throw new SqlRefused(SqlState.UNDEFINED_STATEMENT, "prepared statement \"" + name + "\" does not exist");
         }
         return prepared;
     }
@@ -437,7 +466,7 @@ final class Conversation implements AutoCloseable {
     private Portal portal(String name) {
         Portal portal = portals.get(name);
         if (portal == null) {
-            throw new SqlRefused(SqlState.UNDEFINED_TABLE, "portal \"" + name + "\" does not exist");
+            throw new SqlRefused(SqlState.UNDEFINED_CURSOR, "portal \"" + name + "\" does not exist");
         }
         return portal;
     }

@@ -58,6 +58,12 @@ final class Cursors implements SqlSession {
         });
     }
 
+    /** Closes all cursors, including those declared {@code WITH HOLD}. */
+    void closeAll() {
+        cursors.values().forEach(cursor -> cursor.answer.close());
+        cursors.clear();
+    }
+
     @Override
     public SqlStatement prepare(String sql, List<@Nullable SqlType> parameterTypes) {
         Matcher declare = DECLARE.matcher(sql);
@@ -110,7 +116,7 @@ final class Cursors implements SqlSession {
             }
             if (cursors.containsKey(name) || cursors.size() == MOST) {
                 throw new SqlRefused(
-                        cursors.containsKey(name) ? SqlState.DUPLICATE_TABLE : SqlState.PROGRAM_LIMIT,
+                        cursors.containsKey(name) ? SqlState.DUPLICATE_CURSOR : SqlState.PROGRAM_LIMIT,
                         cursors.containsKey(name)
                                 ? "cursor \"" + name + "\" already exists"
                                 : "more than " + MOST + " cursors");
@@ -146,15 +152,14 @@ final class Cursors implements SqlSession {
     private Cursor cursor(String name) {
         Cursor cursor = cursors.get(name);
         if (cursor == null) {
-            throw new SqlRefused(SqlState.UNDEFINED_TABLE, "cursor \"" + name + "\" does not exist");
+            throw new SqlRefused(SqlState.UNDEFINED_CURSOR, "cursor \"" + name + "\" does not exist");
         }
         return cursor;
     }
 
     private SqlAnswer close(String name) {
         if (name.equals("all")) {
-            cursors.values().forEach(cursor -> cursor.answer.close());
-            cursors.clear();
+            closeAll();
         } else {
             cursor(name).answer.close();
             cursors.remove(name);

@@ -57,12 +57,13 @@ final class MessageWriter {
     }
 
     /**
-     * The client asked for more than there is.
+     * Sends NegotiateProtocolVersion. PostgreSQL's manual describes its first field as the minor version, but the
+     * server sends, and libpq expects, the major version in the upper 16 bits.
      *
-     * @param minor of the version 3 that is spoken
+     * @param unknown protocol options of the client that are not supported
      */
-    void version(int minor, List<String> unknown) throws IOException {
-        begin('v').number(minor).number(unknown.size());
+    void version(int major, int minor, List<String> unknown) throws IOException {
+        begin('v').number(major << 16 | minor).number(unknown.size());
         unknown.forEach(this::text);
         end();
     }

@@ -8,6 +8,7 @@ import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -175,11 +176,11 @@ final class ValueBinary {
             case UUID -> new UUID(bytes.getLong(), bytes.getLong());
             case TEXT_ARRAY -> readArray(bytes);
             case JSON -> {
-                String text = text(bytes);
+                String text = text(type, bytes);
                 // As jsonb it begins with the version of its format.
                 yield text.startsWith("\u0001") ? text.substring(1) : text;
             }
-            case TEXT, VARCHAR, CHAR, NAME, UNKNOWN -> text(bytes);
+            case TEXT, VARCHAR, CHAR, NAME, UNKNOWN -> text(type, bytes);
         };
     }
 
@@ -189,8 +190,17 @@ final class ValueBinary {
         return rest;
     }
 
-    private static String text(ByteBuffer bytes) {
-        return new String(rest(bytes), StandardCharsets.UTF_8);
+    /** @throws SqlRefused if the bytes are not UTF-8 */
+    static String text(SqlType type, ByteBuffer bytes) {
+        try {
+            return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
+        } catch (CharacterCodingException _) {
+            throw new SqlRefused(
+                    SqlState.INVALID_ENCODING,
+                    "invalid byte sequence for encoding \"UTF8\" in a parameter of type " + type.postgresName(),
+                    0,
+                    "To send binary data, cast the parameter: $1::bytea.");
+        }
     }
 
     private static BigDecimal readNumeric(ByteBuffer bytes) {

@@ -179,6 +179,9 @@ final class Visit implements Runnable {
                 return null;
             }
             Step step = reception.step(message);
+            if (message instanceof StartUp startUp) {
+                negotiateVersion(startUp);
+            }
             switch (step) {
                 case Step.SpeakTls _ -> {
                     // What is there already was sent in plain text by somebody who would have it pass for encrypted.
@@ -265,7 +268,6 @@ final class Visit implements Runnable {
         out = new MessageWriter(new Watched(out.stream()));
         try (var conversation = new Conversation(its, welcome.user(), out, server.traffic())) {
             out.authenticated();
-            tellVersion(welcome.startUp());
             conversation.begin(welcome.startUp().settings(), key);
             ClientMessage message = next();
             while (message != null && conversation.take(message)) {
@@ -279,12 +281,14 @@ final class Visit implements Runnable {
         }
     }
 
-    private void tellVersion(StartUp startUp) throws IOException {
+    /** Downgrades a client that requests more than protocol 3.0. This must precede authentication. */
+    private void negotiateVersion(StartUp startUp) throws IOException {
         List<String> unknown = startUp.settings().keySet().stream()
                 .filter(name -> name.startsWith("_pq_."))
                 .toList();
-        if (startUp.minor() > 0 || !unknown.isEmpty()) {
-            out.version(0, unknown);
+        if (startUp.major() == 3 && (startUp.minor() > 0 || !unknown.isEmpty())) {
+            out.version(3, 0, unknown);
+            out.flush();
         }
     }
 

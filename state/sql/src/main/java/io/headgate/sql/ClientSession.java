@@ -517,13 +517,33 @@ final class ClientSession implements SqlSession, ShownTable.Asking {
                 }
                 yield Answers.done("SET");
             }
-            case Control.ResetAll(var tag) -> {
-                List.copyOf(settings.all().keySet()).forEach(this::reset);
-                yield Answers.done(tag);
+            case Control.ResetAll _ -> {
+                resetSettings();
+                yield Answers.done("RESET");
             }
+            case Control.Deallocate(var name) -> {
+                checkNotFailed();
+                yield Answers.done(name == null ? "DEALLOCATE ALL" : "DEALLOCATE");
+            }
+            case Control.DiscardAll _ -> discardAll();
             case Control.Show(var name) -> show(name);
             case Control.Nothing(var tag) -> Answers.done(tag);
         };
+    }
+
+    /** Resets the session. Connection pools send this before they give a connection to another client. */
+    private SqlAnswer discardAll() {
+        checkNotFailed();
+        if (isInBlock) {
+            throw new SqlRefused(SqlState.ACTIVE_TRANSACTION, "DISCARD ALL cannot run inside a transaction block");
+        }
+        resetSettings();
+        lastNumbers.clear();
+        return Answers.done("DISCARD ALL");
+    }
+
+    private void resetSettings() {
+        List.copyOf(settings.all().keySet()).forEach(this::reset);
     }
 
     private void reset(String name) {

@@ -30,9 +30,14 @@ sealed interface Control {
     /** {@code name} is {@code all} for all of them. */
     record Show(String name) implements Control {}
 
-    record ResetAll(String tag) implements Control {}
+    record ResetAll() implements Control {}
 
-    /** What has nothing to do here, such as {@code DEALLOCATE ALL}. */
+    /** {@code name} is null for {@code DEALLOCATE ALL}. */
+    record Deallocate(@Nullable String name) implements Control {}
+
+    record DiscardAll() implements Control {}
+
+    /** A statement that has no effect here, such as {@code VACUUM}. */
     record Nothing(String tag) implements Control {}
 
     /** Reads one. Returns null if it is another kind of statement. */
@@ -79,19 +84,34 @@ sealed interface Control {
             }
             case "reset" -> {
                 in.next();
-                yield in.accept("all") ? new ResetAll("RESET") : new Set(settingName(in), null, /* isLocal= */ false);
+                yield in.accept("all") ? new ResetAll() : new Set(settingName(in), null, /* isLocal= */ false);
             }
             case "show" -> {
                 in.next();
                 yield new Show(settingName(in));
             }
-            case "discard", "deallocate", "vacuum", "reindex" -> {
-                String tag = first.text().toUpperCase(Locale.ROOT);
-                while (!in.isAtEnd() && !in.isNext(";")) {
-                    tag = tag + " " + in.next().text().toUpperCase(Locale.ROOT);
+            case "deallocate" -> {
+                in.next();
+                if (in.peek(1).isName()) {
+                    in.accept("prepare");
                 }
-                // Who shares connections says so between two users of one.
-                yield tag.equals("DISCARD ALL") ? new ResetAll(tag) : new Nothing(tag);
+                yield new Deallocate(in.accept("all") ? null : in.name());
+            }
+            case "discard" -> {
+                in.next();
+                if (in.accept("all")) {
+                    yield new DiscardAll();
+                }
+                if (!in.isNext("plans") && !in.isNext("sequences") && !in.isNext("temp") && !in.isNext("temporary")) {
+                    throw in.unexpected("ALL, PLANS, SEQUENCES or TEMP");
+                }
+                yield new Nothing("DISCARD " + in.next().text().toUpperCase(Locale.ROOT));
+            }
+            case "vacuum", "reindex" -> {
+                while (!in.isAtEnd() && !in.isNext(";")) {
+                    in.next();
+                }
+                yield new Nothing(first.text().toUpperCase(Locale.ROOT));
             }
             default -> null;
         };

@@ -25,6 +25,16 @@ final class ControlStatement implements SqlStatement {
     }
 
     @Override
+    public @Nullable Deallocation deallocation() {
+        return switch (control) {
+            case Control.Deallocate(var name) ->
+                name == null ? new Deallocation.AllStatements() : new Deallocation.Statement(name);
+            case Control.DiscardAll _ -> new Deallocation.Everything();
+            default -> null;
+        };
+    }
+
+    @Override
     public SqlAnswer run(List<@Nullable Object> parameters) {
         return session.control(control);
     }

@@ -20,6 +20,11 @@ public interface SqlStatement {
         return null;
     }
 
+    /** Returns what the caller must free after {@link #run}; null for nothing. */
+    default @Nullable Deallocation deallocation() {
+        return null;
+    }
+
     /**
      * Runs it. For {@code COPY ... TO} the answer has the rows.
      *
