@@ -40,6 +40,7 @@ dns:
         sip: { NAPTR: '10 10 "s" "SIP+D2T" "" _sip._tcp.example.com' }
         dev: { NS: [ns.dev.example.com], DS: "4711 13 2 49fd46e6c4b45c55d4ac69cbd3cd34ac1afe51de2f2f0b4d8c1d3e5f60718293" }
         ns.dev: { A: "192.0.2.54" }
+        legacy: { DNAME: example.net }
     example.org:
       file: example.org.zone
     2.0.192.in-addr.arpa:

@@ -18,11 +18,25 @@ final class Composer {
     static final int SERVER_FAILURE = 2;
     static final int NAME_ERROR = 3;
 
+    /** YXDOMAIN: a DNAME's substitution gives a name of more than 255 octets. */
+    private static final int NAME_TOO_LONG = 6;
+
+    /** In place of an offset in the message: the answer is complete. */
+    private static final int END = -1;
+
     private static final int TYPE_DS = 43;
     private static final int TYPE_ANY = 255;
 
     /** Where the CNAMEs of an answer lead, in their order. */
     private final LookupName[] targets = new LookupName[MAX_ALIASES];
+
+    // The DNAME records of an answer: their nodes, where they are in the output, and their number.
+    private final int[] dnameNodes = new int[MAX_ALIASES];
+    private final int[] dnameRecords = new int[MAX_ALIASES];
+    private int dnames;
+
+    /** The labels that a DNAME's substitution keeps, in the case that the message has them in. */
+    private final byte[] prefix = new byte[DnsName.MAX_OCTETS];
 
     // What is being answered, from what.
     private @Nullable DnsSnapshot snapshot;
@@ -84,6 +98,7 @@ final class Composer {
         authoritative = true;
         outcome = Outcome.ANSWER;
         scope = 0;
+        dnames = 0;
         follow(snapshot(), query(), slot);
         if (outcome == Outcome.TRUNCATED) {
             at = from;
@@ -115,30 +130,111 @@ final class Composer {
                 referral(zone, found, /* ofQuestion= */ aliases == 0);
                 return;
             }
-            if ((flags & Zone.HOST) != 0 && answerHost(snapshot, slot, found, ownerAt)) {
+            LookupName target = targets[aliases];
+            int targetAt;
+            if (zone.redirects(found, name)) {
+                targetAt = redirect(zone, found, name, ownerAt, target);
+            } else if ((flags & Zone.HOST) != 0 && answerHost(snapshot, slot, found, ownerAt)) {
                 return;
-            }
-            if ((flags & Zone.ALIAS) == 0 || query.type() == RecordType.CNAME.code() || query.type() == TYPE_ANY) {
+            } else if ((flags & Zone.ALIAS) == 0 || asksForAlias()) {
                 data(zone, found, ownerAt);
                 return;
+            } else {
+                targetAt = alias(zone, found, ownerAt, target);
             }
-            int template = zone.firstTemplate(found);
-            int targetAt = at - message + TemplateWriter.DATA_OFFSET;
-            if (!append(zone, template, ownerAt)) {
-                return;
-            }
-            answers++;
-            LookupName target = targets[aliases];
-            zone.readTarget(template, target);
-            if (aliases == MAX_ALIASES - 1
-                    || snapshot.zones().find(target) != slot
+            if (targetAt == END
+                    || asksForAlias()
+                    || aliases == MAX_ALIASES - 1
+                    || !zone.contains(target)
                     || hasComeRound(query.name, aliases)) {
                 return;
             }
             name = target;
             ownerAt = targetAt;
             found = zone.find(name);
+            // Of a name in a child zone, this zone knows only the delegation, if it has one.
+            if (snapshot.zones().find(name) != slot && (found == Zone.NONE || (zone.flags(found) & Zone.CUT) == 0)) {
+                return;
+            }
         }
+    }
+
+    private boolean asksForAlias() {
+        return query().type() == RecordType.CNAME.code() || query().type() == TYPE_ANY;
+    }
+
+    /** Appends a node's CNAME record. Returns where its target is in the message, or {@link #END}. */
+    private int alias(Zone zone, int found, int ownerAt, LookupName target) {
+        int template = zone.firstTemplate(found);
+        int targetAt = at - message + TemplateWriter.DATA_OFFSET;
+        if (!append(zone, template, ownerAt)) {
+            return END;
+        }
+        answers++;
+        zone.readTarget(template, target);
+        return targetAt;
+    }
+
+    /**
+     * Appends a node's DNAME record, and the CNAME record that it implies for a name below it (RFC 6672, section 3.2).
+     * Returns where the CNAME's target is in the message, or {@link #END}.
+     *
+     * @param nameAt where the name is in the message, possibly compressed
+     */
+    private int redirect(Zone zone, int found, LookupName name, int nameAt, LookupName target) {
+        int prefixOctets = name.length() - zone.nameOctets(found);
+        int suffixAt = Pointers.resolve(out, message, nameAt);
+        for (int copied = 0; copied < prefixOctets; ) {
+            int octets = 1 + out[message + suffixAt];
+            System.arraycopy(out, message + suffixAt, prefix, copied, octets);
+            copied += octets;
+            suffixAt = Pointers.resolve(out, message, suffixAt + octets);
+        }
+        int dname = appendDname(zone, found, suffixAt);
+        if (dname == END) {
+            return END;
+        }
+        if (!zone.substitute(found, name, target)) {
+            rcode = NAME_TOO_LONG;
+            return END;
+        }
+        int data = at + TemplateWriter.DATA_OFFSET;
+        int dataOctets = prefixOctets + 2;
+        if (dataOctets > limit - data) {
+            outcome = Outcome.TRUNCATED;
+            return END;
+        }
+        // Class and time to live are those of the DNAME record.
+        System.arraycopy(out, dname, out, at, TemplateWriter.DATA_OFFSET);
+        Pointers.set(out, at, nameAt);
+        out[at + 3] = (byte) RecordType.CNAME.code();
+        out[data - 2] = (byte) (dataOctets >>> 8);
+        out[data - 1] = (byte) dataOctets;
+        System.arraycopy(prefix, 0, out, data, prefixOctets);
+        Pointers.set(out, data + prefixOctets, dname - message + TemplateWriter.DATA_OFFSET);
+        at = data + dataOctets;
+        answers++;
+        return data - message;
+    }
+
+    /**
+     * Appends a node's DNAME record unless the answer has it already. Returns where the record is in {@link #out}, or
+     * {@link #END}.
+     */
+    private int appendDname(Zone zone, int found, int ownerAt) {
+        for (int i = 0; i < dnames; i++) {
+            if (dnameNodes[i] == found) {
+                return dnameRecords[i];
+            }
+        }
+        int record = at;
+        if (!append(zone, zone.template(found, RecordType.DNAME.code()), ownerAt)) {
+            return END;
+        }
+        answers++;
+        dnameNodes[dnames] = found;
+        dnameRecords[dnames++] = record;
+        return record;
     }
 
     /** Whether the last alias leads to a name whose alias is in the answer already. */

@@ -29,7 +29,22 @@ record DataField(String name, Form form) {
         /** All octets to the end, at least one, in hexadecimal digits with blanks wherever one likes. */
         HEX,
         /** {@link ServiceParameter}s. */
-        PARAMETERS
+        PARAMETERS,
+        /** A DNSSEC algorithm: a number of 8 bits, or its mnemonic. */
+        ALGORITHM,
+        /** The digest type of a DS record: a number of 8 bits, or its mnemonic. */
+        DIGEST_TYPE,
+        /** The type of a CERT record's certificate: a number of 16 bits, or its mnemonic. */
+        CERTIFICATE_TYPE,
+        /** All remaining octets, at least one, in Base64 that may contain spaces. */
+        BASE64,
+        /** Six octets in hexadecimal, separated by hyphens (RFC 7043). */
+        EUI48,
+        EUI64,
+        /** The data of a LOC record: see {@link LocationText}. */
+        LOCATION,
+        /** Gateway type, algorithm, gateway and optional public key of an IPSECKEY record (RFC 4025). */
+        GATEWAY
     }
 
     static DataField u8(String name) {
@@ -50,6 +65,14 @@ record DataField(String name, Form form) {
 
     static DataField string(String name) {
         return new DataField(name, Form.STRING);
+    }
+
+    static DataField strings(String name) {
+        return new DataField(name, Form.STRINGS);
+    }
+
+    static DataField base64(String name) {
+        return new DataField(name, Form.BASE64);
     }
 
     static DataField hex(String name) {

@@ -86,7 +86,7 @@ final class DataOctets {
                         u32(octets, numbers + 12),
                         u32(octets, numbers + 16));
             }
-            case NAPTR, DS, SSHFP, TLSA, SVCB, HTTPS, CAA, OTHER ->
+            case NAPTR, DNAME, DS, SSHFP, TLSA, SVCB, HTTPS, CAA, OTHER ->
                 new RecordData.Raw(code, Octets.of(octets, from, to - from));
         };
     }
@@ -94,7 +94,7 @@ final class DataOctets {
     /** Octets before the name that ends the data of a type; more than there are if no name does. */
     static int beforeLastName(int code) {
         return switch (RecordType.of(code)) {
-            case NS, CNAME, PTR -> 0;
+            case NS, CNAME, PTR, DNAME -> 0;
             case MX -> 2;
             case SRV -> 6;
             case A, SOA, TXT, AAAA, NAPTR, DS, SSHFP, TLSA, SVCB, HTTPS, CAA, OTHER -> Integer.MAX_VALUE;
@@ -123,11 +123,13 @@ final class DataOctets {
     /** Where the next field begins; a negative number, or one above {@code to}, if this one is none. */
     private static int behind(DataField.Form form, byte[] octets, int at, int to) {
         return switch (form) {
-            case U8 -> at + 1;
-            case U16 -> at + 2;
+            case U8, ALGORITHM, DIGEST_TYPE -> at + 1;
+            case U16, CERTIFICATE_TYPE -> at + 2;
             case U32, IPV4 -> at + 4;
             case SECONDS -> at + 4 <= to && octets[at] >= 0 ? at + 4 : -1;
-            case IPV6 -> at + 16;
+            case EUI48 -> at + 6;
+            case EUI64 -> at + 8;
+            case IPV6, LOCATION -> at + 16;
             case NAME -> behindName(octets, at, to);
             case STRING, TAG -> at < to ? at + 1 + (octets[at] & 0xFF) : -1;
             case STRINGS -> {
@@ -138,7 +140,7 @@ final class DataOctets {
                 yield next;
             }
             case VALUE -> to;
-            case HEX -> at < to ? to : -1;
+            case HEX, BASE64, GATEWAY -> at < to ? to : -1;
             case PARAMETERS -> {
                 ServiceParameter.check(octets, at, to);
                 yield to;

@@ -1,8 +1,12 @@
 package io.headgate.dns;
 
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.StringJoiner;
 import java.util.function.Function;
 
 /**
@@ -72,16 +76,16 @@ final class DataText {
         out = to;
         next = from;
         begin = out.length();
-        RecordType type = RecordType.of(code);
+        List<DataField> format = RecordType.fieldsOf(code);
         try {
-            if (next < fields.count() && fields.is(next, GENERIC)) {
+            if (isGeneric(fields, next)) {
                 generic();
-                DataOctets.check(type, out.array(), begin, out.length());
-            } else if (type == RecordType.OTHER) {
+                DataOctets.check(RecordType.of(code), out.array(), begin, out.length());
+            } else if (format.isEmpty()) {
                 throw new IllegalArgumentException("data: " + fields.string(take("data"))
                         + " (expected: \\# NUMBER-OF-OCTETS HEXADECIMAL-DIGITS)");
             } else {
-                for (DataField field : type.fields()) {
+                for (DataField field : format) {
                     read(field);
                 }
             }
@@ -92,6 +96,11 @@ final class DataText {
         } catch (IllegalArgumentException e) {
             throw ofType(code, e);
         }
+    }
+
+    /** Whether the data that begin with this field are in the generic form of RFC 3597. */
+    static boolean isGeneric(Fields fields, int field) {
+        return field < fields.count() && fields.is(field, GENERIC);
     }
 
     /** The field that was read last. */
@@ -133,6 +142,67 @@ final class DataText {
             case VALUE -> octets(name, take(name));
             case HEX -> hex(name);
             case PARAMETERS -> parameters(name);
+            case ALGORITHM -> out.u8(numberOrMnemonic(name, Mnemonics.ALGORITHMS, 0xFF));
+            case DIGEST_TYPE -> out.u8(numberOrMnemonic(name, Mnemonics.DIGEST_TYPES, 0xFF));
+            case CERTIFICATE_TYPE -> out.u16(numberOrMnemonic(name, Mnemonics.CERTIFICATE_TYPES, 0xFFFF));
+            case BASE64 -> base64(name);
+            case EUI48 -> eui(name, 6);
+            case EUI64 -> eui(name, 8);
+            case LOCATION -> LocationText.append(rest(name, " "), out);
+            case GATEWAY -> gateway(name);
+        }
+    }
+
+    private int numberOrMnemonic(String what, Map<String, Integer> mnemonics, int most) {
+        int at = take(what);
+        Integer known = mnemonics.get(fields.string(at).toUpperCase(Locale.ROOT));
+        return known != null ? known : (int) number(what, fields.text(), fields.start(at), fields.end(at), most);
+    }
+
+    /** Takes all remaining fields, at least one, and joins them. */
+    private String rest(String what, String separator) {
+        var text = new StringJoiner(separator);
+        do {
+            text.add(fields.string(take(what)));
+        } while (next < fields.count());
+        return text.toString();
+    }
+
+    private void base64(String what) {
+        String text = rest(what, "");
+        try {
+            out.bytes(Base64.getDecoder().decode(text));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(what + ": " + e.getMessage() + " (expected: Base64)", e);
+        }
+    }
+
+    private void eui(String what, int octets) {
+        String text = fields.string(take(what));
+        if (!text.matches("\\p{XDigit}{2}(-\\p{XDigit}{2}){" + (octets - 1) + "}")) {
+            throw new IllegalArgumentException(
+                    what + ": " + text + " (expected: " + octets + " pairs of hexadecimal digits, joined by hyphens)");
+        }
+        out.bytes(HexFormat.ofDelimiter("-").parseHex(text));
+    }
+
+    private void gateway(String what) {
+        int type = (int) number("gateway type", 3);
+        out.u8(type);
+        out.u8((int) number("algorithm", 0xFF));
+        switch (type) {
+            case 1 -> read(new DataField(what, DataField.Form.IPV4));
+            case 2 -> read(new DataField(what, DataField.Form.IPV6));
+            case 3 -> name(what);
+            default -> {
+                if (!fields.is(take(what), ".")) {
+                    throw new IllegalArgumentException(
+                            what + ": " + fields.string(field()) + " (expected: . with gateway type 0)");
+                }
+            }
+        }
+        if (next < fields.count()) {
+            base64("public key");
         }
     }
 
@@ -179,7 +249,12 @@ final class DataText {
         List<ServiceParameter> parameters = new ArrayList<>();
         while (next < fields.count()) {
             int at = take(what);
-            parameters.add(ServiceParameter.parse(fields.text(), fields.start(at), fields.end(at)));
+            // The quoted value of alpn="h2,h3" is a field of its own, and follows its key in the text.
+            boolean endsWithEquals = fields.octets(at) > 0 && fields.text()[fields.end(at) - 1] == '=';
+            boolean hasQuotedValue =
+                    endsWithEquals && !fields.isQuoted(at) && next < fields.count() && fields.isQuoted(next);
+            int last = hasQuotedValue ? take(what) : at;
+            parameters.add(ServiceParameter.parse(fields.text(), fields.start(at), fields.end(last)));
         }
         if (!parameters.isEmpty() && out.u16At(begin) == 0) {
             throw new IllegalArgumentException(

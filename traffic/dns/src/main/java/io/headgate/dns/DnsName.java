@@ -133,7 +133,7 @@ public final class DnsName implements Comparable<DnsName> {
             byte c = text[at];
             int value = length == 3 ? (c - '0') * 100 + (text[at + 1] - '0') * 10 + text[at + 2] - '0' : c;
             boolean isDigit = c >= '0' && c <= '9';
-            if (length == 3 ? value < 256 : !isDigit && c > 0x20 && c < 0x7F) {
+            if (length == 3 ? value < 256 : !isDigit && c >= 0x20 && c < 0x7F) {
                 return value;
             }
         }

@@ -111,8 +111,7 @@ final class FieldScanner {
             }
             switch (kinds[c]) {
                 case LINE_END -> {
-                    line++;
-                    beforeLine = before + at;
+                    nextLine();
                     if (depth == 0 && fields.count() > 0) {
                         return true;
                     } else if (depth == 0) {
@@ -149,6 +148,11 @@ final class FieldScanner {
         }
     }
 
+    private void nextLine() {
+        line++;
+        beforeLine = before + at;
+    }
+
     private int read() throws IOException {
         return at < end || fill() ? buffer[at++] & 0xFF : END;
     }
@@ -179,7 +183,7 @@ final class FieldScanner {
         }
     }
 
-    /** Up to a blank or what else ends a field; a part of it may be in quotes, as in {@code alpn="h2,h3"}. */
+    /** Reads up to a blank, a quote, or whatever else ends a field. */
     private void plain(Fields fields) throws IOException {
         while (at < end || fill()) {
             byte c = buffer[at];
@@ -190,11 +194,7 @@ final class FieldScanner {
                 }
                 case ESCAPE -> {
                     at++;
-                    escaped(fields);
-                }
-                case QUOTE -> {
-                    at++;
-                    quoted(fields);
+                    escaped(fields, /* inQuotes= */ false);
                 }
                 default -> {
                     return;
@@ -204,20 +204,21 @@ final class FieldScanner {
     }
 
     private void quoted(Fields fields) throws IOException {
+        int firstLine = line;
         int column = here();
         while (true) {
             int c = read();
             if (c == END || kinds[c] == LINE_END) {
                 String begun = fields.string(fields.count() - 1);
                 throw wrong(
-                        line,
+                        firstLine,
                         column,
                         "\"" + begun.substring(0, Math.min(begun.length(), MAX_SHOWN))
                                 + " (expected: a closing quote)");
             } else if (c == '"') {
                 return;
             } else if (c == '\\') {
-                escaped(fields);
+                escaped(fields, /* inQuotes= */ true);
             } else {
                 fields.append(c);
             }
@@ -225,13 +226,18 @@ final class FieldScanner {
     }
 
     /** Takes what follows as it is; whoever reads the field says what may follow. */
-    private void escaped(Fields fields) throws IOException {
+    private void escaped(Fields fields, boolean inQuotes) throws IOException {
         fields.append('\\');
         int c = read();
-        if (c != END && kinds[c] == LINE_END) {
-            at--;
-        } else if (c != END) {
+        if (c == END) {
+            return;
+        } else if (kinds[c] != LINE_END) {
             fields.append(c);
+        } else if (inQuotes) {
+            fields.append(c);
+            nextLine();
+        } else {
+            at--;
         }
     }
 

@@ -49,6 +49,23 @@ final class LookupName {
         return -1;
     }
 
+    /**
+     * Becomes the first {@code prefixOctets} of a name, which may be this one, followed by the name in {@code
+     * suffix[from..to)}.
+     *
+     * @return false if the result would be longer than a name; then nothing has changed
+     */
+    boolean join(LookupName name, int prefixOctets, byte[] suffix, int from, int to) {
+        int joined = prefixOctets + to - from;
+        if (joined > DnsName.MAX_OCTETS) {
+            return false;
+        }
+        System.arraycopy(name.octets, 0, octets, 0, prefixOctets);
+        System.arraycopy(suffix, from, octets, prefixOctets, to - from);
+        read(octets, 0, joined);
+        return true;
+    }
+
     private void hash() {
         int hash = NameHash.extend(NameHash.EMPTY, (byte) 0);
         hashes[labels] = hash;

@@ -12,6 +12,15 @@ final class Pointers {
         out[at + 1] = (byte) target;
     }
 
+    /** Follows the pointers at offset {@code at} of a message that we wrote, and returns the offset of a label. */
+    static int resolve(byte[] out, int message, int at) {
+        int label = at;
+        while (out[message + label] < 0) {
+            label = (out[message + label] & 0x3F) << 8 | (out[message + label + 1] & 0xFF);
+        }
+        return label;
+    }
+
     /**
      * Lets the owners of records point to {@code target}; each record's owner is a pointer now.
      *

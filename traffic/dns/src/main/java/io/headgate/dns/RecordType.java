@@ -4,6 +4,7 @@ import static io.headgate.dns.DataField.domain;
 import static io.headgate.dns.DataField.hex;
 import static io.headgate.dns.DataField.seconds;
 import static io.headgate.dns.DataField.string;
+import static io.headgate.dns.DataField.strings;
 import static io.headgate.dns.DataField.u16;
 import static io.headgate.dns.DataField.u8;
 
@@ -12,7 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The types of records that have a name here; SOA comes with each zone. Others go by their number. */
+/** The common record types. Zone files also name those of {@link UncommonType}; the rest go by their number. */
 public enum RecordType {
     /** An IPv4 address. */
     A(1, new DataField("address", Form.IPV4)),
@@ -35,7 +36,7 @@ public enum RecordType {
     /** A mail server. */
     MX(15, u16("preference"), domain("exchange")),
     /** Texts. */
-    TXT(16, new DataField("string", Form.STRINGS)),
+    TXT(16, strings("string")),
     /** An IPv6 address. */
     AAAA(28, new DataField("address", Form.IPV6)),
     /** A service's host and port (RFC 2782). */
@@ -49,8 +50,15 @@ public enum RecordType {
             string("services"),
             string("regular expression"),
             domain("replacement")),
+    /** Redirects all names below the owner to the same names below the target (RFC 6672). */
+    DNAME(39, domain("target")),
     /** The key of a signed zone that the name is delegated to (RFC 4034). */
-    DS(43, u16("key tag"), u8("algorithm"), u8("digest type"), hex("digest")),
+    DS(
+            43,
+            u16("key tag"),
+            new DataField("algorithm", Form.ALGORITHM),
+            new DataField("digest type", Form.DIGEST_TYPE),
+            hex("digest")),
     /** The fingerprint of an SSH server's key (RFC 4255). */
     SSHFP(44, u8("algorithm"), u8("fingerprint type"), hex("fingerprint")),
     /** The certificate of a TLS server (RFC 6698). */
@@ -117,8 +125,7 @@ public enum RecordType {
         return TypeWords.code(word);
     }
 
-    /** What people may write. */
-    static String accepted() {
+    private static String accepted() {
         return NAMED.stream().map(RecordType::name).collect(Collectors.joining(", "));
     }
 
@@ -132,9 +139,20 @@ public enum RecordType {
         return OTHER;
     }
 
-    /** {@code MX}, or {@code TYPE99}. */
+    /** The fields of a type's presentation format; empty if only the generic form of RFC 3597 is parsed. */
+    static List<DataField> fieldsOf(int code) {
+        RecordType type = of(code);
+        UncommonType uncommon = type == OTHER ? UncommonType.of(code) : null;
+        return uncommon == null ? type.fields : uncommon.fields();
+    }
+
+    /** {@code MX}, or {@code TYPE65280}. */
     static String shown(int code) {
         RecordType type = of(code);
-        return type == OTHER ? "TYPE" + code : type.name();
+        if (type != OTHER) {
+            return type.name();
+        }
+        UncommonType uncommon = UncommonType.of(code);
+        return uncommon == null ? "TYPE" + code : uncommon.mnemonic();
     }
 }

@@ -174,7 +174,8 @@ public final class Responder {
     private void answer(DnsSnapshot served, ClientAddress client, long random) {
         int type = query.type();
         int ofClass = query.questionClass();
-        int slot = served.zones().find(query.name);
+        ZoneSet zones = served.zones();
+        int slot = type == RecordType.DS.code() ? zones.findForDs(query.name) : zones.find(query.name);
         if (type == Query.TYPE_OPT) {
             empty(RCODE_FORMAT_ERROR, Outcome.FORMAT_ERROR);
         } else if (type == TYPE_TKEY || type == TYPE_TSIG || type == TYPE_MAILB || type == TYPE_MAILA) {
@@ -193,7 +194,7 @@ public final class Responder {
             flags |= outcome == Outcome.TRUNCATED ? FLAG_TRUNCATED : 0;
             error = outcome == Outcome.SERVER_FAILURE ? ExtendedError.NO_SITE : null;
             writeHead(composer.answers(), composer.authorities(), composer.additionals());
-            int hash = Objects.requireNonNull(served.zones().zone(slot)).apexHash();
+            int hash = Objects.requireNonNull(zones.zone(slot)).apexHash();
             subject = (long) hash << 32 | (composer.node() & 0xFFFF_FFFFL);
         }
     }

@@ -5,6 +5,7 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * A parameter of an SVCB or HTTPS record (RFC 9460, section 7).
@@ -34,16 +35,35 @@ record ServiceParameter(int key, Octets value) {
     /** IPv6 addresses to begin with. */
     static final int IPV6_HINT = 6;
 
+    /** The URI template of a DNS-over-HTTPS server (RFC 9461). */
+    static final int DOH_PATH = 7;
+
+    /** The service is an Oblivious HTTP target (RFC 9540). */
+    static final int OHTTP = 8;
+
+    private static final Pattern DECIMAL_ESCAPE = Pattern.compile("\\\\\\d{3}");
+
     private static final int MAX_KEY = 0xFFFE;
 
     private static final Map<String, Integer> KEYS = Map.of(
-            "mandatory", MANDATORY,
-            "alpn", ALPN,
-            "no-default-alpn", NO_DEFAULT_ALPN,
-            "port", PORT,
-            "ipv4hint", IPV4_HINT,
-            "ech", ECH,
-            "ipv6hint", IPV6_HINT);
+            "mandatory",
+            MANDATORY,
+            "alpn",
+            ALPN,
+            "no-default-alpn",
+            NO_DEFAULT_ALPN,
+            "port",
+            PORT,
+            "ipv4hint",
+            IPV4_HINT,
+            "ech",
+            ECH,
+            "ipv6hint",
+            IPV6_HINT,
+            "dohpath",
+            DOH_PATH,
+            "ohttp",
+            OHTTP);
 
     /**
      * Reads {@code text[from..to)}, such as {@code alpn=h2,h3}.
@@ -60,6 +80,12 @@ record ServiceParameter(int key, Octets value) {
         var octets = new ByteSink(to - from);
         DataText.unescape(name, text, Math.min(equals + 1, to), to, octets);
         byte[] given = octets.toByteArray();
+        // The value of a numbered key is in wire format (RFC 9460, section 2.1). For a key that also has a name, that
+        // takes escapes in practice; without them, as in key3=443, the value is read like that of the named key.
+        if (!KEYS.containsKey(name)
+                && DECIMAL_ESCAPE.matcher(Fields.string(text, equals, to)).find()) {
+            return new ServiceParameter(key, Octets.of(given));
+        }
         var value = new ByteSink(given.length);
         write(name, key, given, value);
         return new ServiceParameter(key, Octets.of(value.toByteArray()));
@@ -74,12 +100,13 @@ record ServiceParameter(int key, Octets value) {
             return Integer.parseInt(name.substring(3));
         }
         throw new IllegalArgumentException("parameter: " + name
-                + " (expected: mandatory, alpn, no-default-alpn, port, ipv4hint, ech, ipv6hint or key0..key65534)");
+                + " (expected: mandatory, alpn, no-default-alpn, port, ipv4hint, ech, ipv6hint, dohpath, ohttp"
+                + " or key0..key65534)");
     }
 
     private static void write(String name, int key, byte[] given, ByteSink value) {
         switch (key) {
-            case NO_DEFAULT_ALPN -> {
+            case NO_DEFAULT_ALPN, OHTTP -> {
                 if (given.length > 0) {
                     throw wrong(name, given, "no value");
                 }

@@ -2,6 +2,7 @@ package io.headgate.dns;
 
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /** The words for types, those without a name in {@link RecordType} too. Stateless. */
 final class TypeWords {
@@ -19,8 +20,10 @@ final class TypeWords {
             Map.entry("CDNSKEY", 60),
             Map.entry("ZONEMD", 63));
 
+    /** Types of DNS providers that resolve a name and serve its addresses. {@code AWS} precedes Route 53's. */
+    private static final Set<String> PROVIDER_ALIASES = Set.of("ALIAS", "ANAME", "AWS");
+
     private static final String NUMBERED = "TYPE";
-    private static final int DNAME = 39;
     private static final int OPT = 41;
 
     private TypeWords() {}
@@ -51,13 +54,14 @@ final class TypeWords {
                 return type.code();
             }
         }
-        int code = numbered(word);
+        UncommonType uncommon = UncommonType.of(word);
+        int code = uncommon == null ? numbered(word) : uncommon.code();
         if (signs(word)) {
             throw wrong(word, "no record of DNSSEC, as zones are not signed here");
-        } else if (code == DNAME || word.equalsIgnoreCase("DNAME")) {
-            throw wrong(word, "a CNAME record for each name below it, or a wildcard: no others are made of a DNAME");
+        } else if (PROVIDER_ALIASES.contains(word.toUpperCase(Locale.ROOT))) {
+            throw wrong(word, "A and AAAA records, or a CNAME record, in place of a provider's alias");
         } else if (code < 1 || code == OPT || (code >= 128 && code <= 255) || code >= RecordType.MAX_CODE) {
-            throw wrong(word, RecordType.accepted() + ", or any other as TYPE99 \\# 4 0A000001");
+            throw wrong(word, "a type of record such as A or MX, or its number as in TYPE65280 \\# 4 0A000001");
         }
         return code;
     }

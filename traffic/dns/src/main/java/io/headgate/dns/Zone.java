@@ -43,14 +43,17 @@ public final class Zone {
     /** Names below it are somebody else's. */
     static final int CUT = 1;
 
-    /** Somebody else's; an address if it has one is glue. */
-    static final int BELOW_CUT = 2;
+    /** Below a delegation or a DNAME, and never answered from. An address below a delegation is glue. */
+    static final int OCCLUDED = 2;
 
     /** Its one template is a CNAME, followed by the target. */
     static final int ALIAS = 4;
 
     static final int WILDCARD_CHILD = 8;
     static final int HOST = 16;
+
+    /** Has a DNAME record, which redirects the names below it. */
+    static final int DNAME = 32;
 
     static final int NONE = -1;
 
@@ -145,6 +148,12 @@ public final class Zone {
         lookup.read(name.toWire(), 0, name.length());
         for (int aliases = 0; aliases < Composer.MAX_ALIASES && lookup.toName().isWithin(apex); aliases++) {
             int node = find(lookup);
+            if (node != NONE && redirects(node, lookup)) {
+                if (!substitute(node, lookup, lookup)) {
+                    return Optional.empty();
+                }
+                continue;
+            }
             if (node == NONE || (flags(node) & (HOST | ALIAS)) == 0) {
                 return Optional.empty();
             }
@@ -210,6 +219,11 @@ public final class Zone {
         return lowerApex.length;
     }
 
+    /** Whether the name is the apex or below it. */
+    boolean contains(LookupName name) {
+        return name.labels() >= apexLabels && isApex(name, name.labels() - apexLabels);
+    }
+
     /** Whether the name's suffix from {@code label} on is the apex. */
     boolean isApex(LookupName name, int label) {
         int from = name.start(label);
@@ -243,13 +257,16 @@ public final class Zone {
      * Finds what a name within this zone is answered from: RFC 1034, section 4.3.2, step 3, with the wildcards of RFC
      * 4592.
      *
-     * @return the offset of a node: the name's own, the delegation it is in, or the wildcard it matches; {@link #NONE}
-     *     if the name does not exist
+     * @return the offset of a node: the name's own, the delegation or DNAME it is below, or the wildcard it matches;
+     *     {@link #NONE} if the name does not exist
      */
     int find(LookupName name) {
         int own = node(name, 0);
-        if (own != NONE && (flags(own) & BELOW_CUT) == 0) {
+        if (own != NONE && (flags(own) & OCCLUDED) == 0) {
             return own;
+        }
+        if ((flags(apexNode) & DNAME) != 0) {
+            return apexNode;
         }
         int closest = apexNode;
         for (int label = name.labels() - apexLabels - 1; label >= 0; label--) {
@@ -257,12 +274,45 @@ public final class Zone {
             if (node == NONE) {
                 break;
             }
-            if ((flags(node) & CUT) != 0) {
+            if ((flags(node) & (CUT | DNAME)) != 0) {
                 return node;
             }
             closest = node;
         }
         return (flags(closest) & WILDCARD_CHILD) == 0 ? NONE : u32(flagsAt(closest) + 1);
+    }
+
+    /** Whether the zone has a delegation at exactly this name, which is within the zone. */
+    boolean hasCutAt(LookupName name) {
+        int node = node(name, 0);
+        return node != NONE && (flags(node) & (CUT | OCCLUDED)) == CUT;
+    }
+
+    /**
+     * Whether a DNAME record of the node applies to the name. It does not apply to its own owner, nor to a name that
+     * matches the owner as a wildcard (RFC 6672, sections 2.3 and 3.3).
+     */
+    boolean redirects(int node, LookupName name) {
+        if ((flags(node) & DNAME) == 0) {
+            return false;
+        }
+        for (int label = 1; label <= name.labels(); label++) {
+            if (name.length() - name.start(label) == nameOctets(node)) {
+                return node(name, label) == node;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Replaces the node's name, at the end of a name that it {@link #redirects}, with the target of its DNAME record.
+     *
+     * @return false if the result would be too long
+     */
+    boolean substitute(int node, LookupName name, LookupName into) {
+        int template = template(node, RecordType.DNAME.code());
+        int target = body(template) + TemplateWriter.DATA_OFFSET;
+        return into.join(name, name.length() - nameOctets(node), arena, target, behind(template));
     }
 
     private int flagsAt(int node) {

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Checks a draft and lays it out as {@link Zone} describes. Confined to one thread, used once.
  *
  * <p>Records of a zone file are taken as other name servers take them: what is there twice counts once, what a
- * delegation hides is left out, and a set has the time to live of its first record. Records without a file were written
- * for us, and have to be right.
+ * delegation or a DNAME hides is left out, and a set has the time to live of its first record. Records without a file
+ * were written for us, and have to be right.
  */
 final class ZoneCompiler {
     /** Errors, and warnings, that are kept: more nobody reads. */
@@ -78,13 +78,13 @@ final class ZoneCompiler {
         int top = draft.name(apex);
         addHosts();
         if (addNamesBetween(top)) {
-            markBelowCuts(top);
+            markOccluded(top);
         }
         var arena = new ByteSink((int) Math.min(draft.compiledOctets(), Integer.MAX_VALUE / 2));
         arena.u8(0); // so that no node has the offset 0
         for (int name = draft.firstName(); draft.isName(name); name = draft.nextName(name)) {
             gather(name);
-            check(name, name == top);
+            check(name, top);
             if (problems.isEmpty()) {
                 draft.setCompiled(name, arena.length());
                 store(name, arena);
@@ -117,12 +117,17 @@ final class ZoneCompiler {
     }
 
     /**
-     * Adds what has no records but names below it, and marks wildcards and delegations; says whether there is one of
-     * these.
+     * Adds empty non-terminals, and marks wildcards, delegations and DNAMEs. Returns whether the zone has a delegation
+     * or a DNAME.
      */
     private boolean addNamesBetween(int top) {
-        boolean delegates = false;
+        boolean occludes = false;
         for (int name = draft.firstName(); draft.isName(name); name = draft.nextName(name)) {
+            int flag = occludingFlag(name, name == top);
+            if (flag != 0) {
+                draft.setFlag(name, flag);
+                occludes = true;
+            }
             if (name == top) {
                 continue;
             }
@@ -131,26 +136,42 @@ final class ZoneCompiler {
                 draft.setFlag(parent, Zone.WILDCARD_CHILD);
                 wildcards.add(name);
             }
-            for (int record = draft.newest(name); record != ZoneDraft.NONE; record = draft.before(record)) {
-                if (draft.type(record) == RecordType.NS.code()) {
-                    draft.setFlag(name, Zone.CUT);
-                    delegates = true;
-                }
-            }
         }
-        return delegates;
+        return occludes;
     }
 
-    private void markBelowCuts(int top) {
-        for (int name = draft.firstName(); draft.isName(name); name = draft.nextName(name)) {
-            int above = name;
-            while (above != top && !has(name, Zone.BELOW_CUT)) {
-                above = draft.isChildOf(above, apex) ? top : draft.parent(above);
-                if (has(above, Zone.CUT)) {
-                    draft.setFlag(name, Zone.BELOW_CUT);
-                }
+    /** Returns {@link Zone#CUT}, {@link Zone#DNAME} or 0. A delegation also hides a DNAME beside it. */
+    private int occludingFlag(int name, boolean isTop) {
+        int flag = 0;
+        for (int record = draft.newest(name); record != ZoneDraft.NONE; record = draft.before(record)) {
+            if (draft.type(record) == RecordType.NS.code() && !isTop) {
+                return Zone.CUT;
+            } else if (draft.type(record) == RecordType.DNAME.code()) {
+                flag = Zone.DNAME;
             }
         }
+        return flag;
+    }
+
+    private void markOccluded(int top) {
+        for (int name = draft.firstName(); draft.isName(name); name = draft.nextName(name)) {
+            if (occluder(name, top) != ZoneDraft.NONE) {
+                draft.setFlag(name, Zone.OCCLUDED);
+            }
+        }
+    }
+
+    /** The highest delegation or DNAME above a name, or {@link ZoneDraft#NONE}. */
+    private int occluder(int name, int top) {
+        int highest = ZoneDraft.NONE;
+        int above = name;
+        while (above != top) {
+            above = draft.isChildOf(above, apex) ? top : draft.parent(above);
+            if (has(above, Zone.CUT | Zone.DNAME)) {
+                highest = above;
+            }
+        }
+        return highest;
     }
 
     private boolean has(int name, int flags) {
@@ -213,28 +234,44 @@ final class ZoneCompiler {
         return index < count && type(index) == type.code() ? index : count;
     }
 
+    private int countOf(RecordType type) {
+        int index = indexOf(type);
+        return index == count ? 0 : endOfSet(index) - index;
+    }
+
     private boolean has(RecordType type) {
         return indexOf(type) < count;
     }
 
-    private void check(int name, boolean isTop) {
+    private void check(int name, int top) {
+        boolean isTop = name == top;
         boolean isPlain =
                 count == 0 || (count == 1 && type(0) != RecordType.SOA.code() && type(0) != RecordType.CNAME.code());
         if (isPlain && !isTop && draft.flags(name) == 0) {
             return; // as most are: nothing that could contradict it
         }
         checkSets(name);
-        boolean isBelowCut = has(name, Zone.BELOW_CUT);
+        boolean isBelowCut = has(name, Zone.OCCLUDED);
+        if (isRedirected(name)) {
+            checkRedirected(name, occluder(name, top));
+            return;
+        }
+        int dnames = countOf(RecordType.DNAME);
+        if (dnames > 1) {
+            problem(name, RecordType.DNAME, " DNAME: " + dnames + " records (expected: one)");
+        }
         if (has(RecordType.CNAME) && !isBelowCut && (count > 1 || has(name, Zone.HOST))) {
             problem(name, RecordType.CNAME, " CNAME: with other data (expected: one CNAME and nothing else)");
         }
         if (isTop && !has(RecordType.NS)) {
             problem(name, RecordType.NS, " NS: none (expected: one or more)");
         }
-        int soa = indexOf(RecordType.SOA);
-        int soas = soa == count ? 0 : endOfSet(soa) - soa;
+        int soas = countOf(RecordType.SOA);
         if (soas != (isTop ? 1 : 0)) {
-            problem(name, RecordType.SOA, " SOA: " + soas + " records (expected: one, at " + apex + ")");
+            problem(
+                    name,
+                    RecordType.SOA,
+                    " SOA: " + soas + " records (expected: one, at " + apex + ")" + missingDot(name));
         }
         if (has(name, Zone.CUT) && draft.isWildcard(name)) {
             problem(name, RecordType.NS, " NS: a wildcard (expected: no wildcard that delegates)");
@@ -249,6 +286,14 @@ final class ZoneCompiler {
         if (has(RecordType.CNAME)) {
             draft.setFlag(name, Zone.ALIAS);
         }
+    }
+
+    /** Advice for an owner that is the zone's name without its trailing dot, as in Cloudflare's exports. */
+    private String missingDot(int name) {
+        boolean isDoubled = draft.toDnsName(name)
+                .toString()
+                .equalsIgnoreCase(apex.toString().repeat(2));
+        return isDoubled ? ". A name without a trailing dot is relative to the zone: write " + apex + " or @" : "";
     }
 
     /** @param type of the record whose place is told */
@@ -321,6 +366,18 @@ final class ZoneCompiler {
         return false;
     }
 
+    /** Leaves out all records of a name below a DNAME (RFC 6672, section 2.4). */
+    private void checkRedirected(int name, int dname) {
+        String text = ": hidden by the DNAME record of " + draft.toDnsName(dname) + " (expected: no names below it)";
+        for (int i = 0; i < count; i++) {
+            inconsistent(name, draft.place(record(i)), shown(name, record(i)) + text);
+        }
+        count = 0;
+        if (has(name, Zone.HOST)) {
+            problem(name, RecordType.DNAME, " host" + text);
+        }
+    }
+
     /** Leaves out what a delegation hides. */
     private void checkDelegated(int name, boolean isBelowCut) {
         int kept = 0;
@@ -358,7 +415,7 @@ final class ZoneCompiler {
         int setsAt = arena.length();
         arena.u8(0);
         int sets = 0;
-        if ((flags & Zone.BELOW_CUT) == 0) {
+        if ((flags & Zone.OCCLUDED) == 0) {
             for (int index = 0, end; index < count; index = end) {
                 end = endOfSet(index);
                 if ((flags & Zone.CUT) == 0 || type(index) == RecordType.DS.code()) {
@@ -417,11 +474,15 @@ final class ZoneCompiler {
         for (long server : servers) {
             int at = draft.dataAt((int) server);
             int host = draft.find(draft.dataArray(), at, draft.dataEnd((int) server) - at);
-            glue += host == ZoneDraft.NONE ? 0 : writeGlue(host);
+            glue += host == ZoneDraft.NONE || isRedirected(host) ? 0 : writeGlue(host);
         }
         if (isStorable(cut, RecordType.NS.code())) {
             writer.store(arena, Zone.REFERRAL, servers.length, glue);
         }
+    }
+
+    private boolean isRedirected(int name) {
+        return has(name, Zone.OCCLUDED) && has(occluder(name, draft.name(apex)), Zone.DNAME);
     }
 
     /** Takes the name of a server in hand. */

@@ -170,10 +170,10 @@ final class ZoneFileReader {
             }
         }
         int type = type(fields);
-        field++;
-        if (type == NONE) {
+        if (type == NONE || isUnsupported(type, fields)) {
             return;
         }
+        field++;
         data.shorten(0);
         try {
             reader.read(type, fields, field, data);
@@ -185,6 +185,20 @@ final class ZoneFileReader {
         if (name != ZoneDraft.NONE) {
             draft.add(name, place(fields.line(0)), kept, type, data.array(), 0, data.length());
         }
+    }
+
+    /** Warns about a record of a registered type whose presentation format is not parsed. */
+    private boolean isUnsupported(int type, Fields fields) {
+        if (!RecordType.fieldsOf(type).isEmpty()
+                || UncommonType.of(type) == null
+                || DataText.isGeneric(fields, field + 1)) {
+            return false;
+        }
+        warn(
+                fields,
+                RecordType.shown(type) + " record is not served: this type is supported only in the generic form"
+                        + " (expected: \\# NUMBER-OF-OCTETS HEXADECIMAL-DIGITS)");
+        return true;
     }
 
     private int place(int line) {
@@ -315,9 +329,8 @@ final class ZoneFileReader {
         var template = new Fields(256);
         fields.copy(field, fields.count(), template);
         int last = template.count() - 1;
-        // Data of several fields are often written as one, in quotes. A text is one.
-        if (last > 1 && template.isQuoted(last) && !template.is(last - 1, RecordType.TXT.name())) {
-            Fields divided = FieldScanner.ofData(template.string(last));
+        if (last > 1 && template.isQuoted(last) && !isOneString(template, last)) {
+            Fields divided = FieldScanner.ofData(template.string(last).replace("\\\"", "\""));
             template.clear();
             fields.copy(field, fields.count() - 1, template);
             divided.copy(0, divided.count(), template);
@@ -338,6 +351,15 @@ final class ZoneFileReader {
         }
         field = fields.count();
         name = nameHere;
+    }
+
+    /**
+     * Whether a quoted field of {@code $GENERATE} is a TXT record's string, rather than all fields of the data in one
+     * pair of quotes. BIND would split that string too, and clients would join its words without the spaces.
+     */
+    private static boolean isOneString(Fields template, int field) {
+        return template.is(field - 1, RecordType.TXT.name())
+                && !template.string(field).startsWith("\\\"");
     }
 
     /** @param more records of the zone that are of no file */

@@ -82,6 +82,9 @@ public final class ZoneReview {
     public List<Finding> of(Zone zone) {
         findings = new ArrayList<>();
         zone.forEachNode(node -> {
+            if ((zone.flags(node) & Zone.OCCLUDED) != 0) {
+                return;
+            }
             if ((zone.flags(node) & Zone.CUT) != 0) {
                 look(new Place(zone, node), RecordType.NS, zone.template(node, Zone.REFERRAL));
                 return;
@@ -162,6 +165,9 @@ public final class ZoneReview {
             return;
         }
         int node = zone.find(lookup);
+        if (node != Zone.NONE && zone.redirects(node, lookup)) {
+            return; // resolvers follow the DNAME
+        }
         boolean isDelegation = type == RecordType.NS && (place.flags() & Zone.CUT) != 0;
         if (isDelegation && zone == place.zone() && target.isWithin(owner)) {
             if (!glue.contains(target)) {

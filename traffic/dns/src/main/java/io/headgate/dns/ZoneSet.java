@@ -57,8 +57,22 @@ public final class ZoneSet {
 
     /** The slot of the zone that a name is in, or {@link #NONE}. */
     int find(LookupName name) {
+        return find(name, 0);
+    }
+
+    /**
+     * As {@link #find}, for a DS query. The DS records of a zone's apex belong to the parent (RFC 4035, section
+     * 3.1.4.1), so the parent answers if it is in this set and delegates the zone.
+     */
+    int findForDs(LookupName name) {
+        int above = find(name, 1);
+        Zone parent = above == NONE ? null : slots[above];
+        return parent != null && parent.hasCutAt(name) ? above : find(name, 0);
+    }
+
+    private int find(LookupName name, int firstLabel) {
         int mask = slots.length - 1;
-        for (int label = Math.max(name.labels() - mostLabels, 0); label <= name.labels(); label++) {
+        for (int label = Math.max(name.labels() - mostLabels, firstLabel); label <= name.labels(); label++) {
             int slot = name.hash(label) & mask;
             for (Zone zone = slots[slot]; zone != null; zone = slots[slot]) {
                 if (zone.isApex(name, label)) {

@@ -6,9 +6,9 @@
  * <h2>What it promises</h2>
  *
  * <ul>
- *   <li><b>Answers are right.</b> Aliases within a zone, wildcards (RFC 4592), empty non-terminals, delegations with
- *       all their glue (RFC 9471), denials with the SOA record (RFC 2308). What is not ours is refused; nothing is
- *       looked up elsewhere.
+ *   <li><b>Answers are right.</b> Aliases within a zone, DNAME (RFC 6672), wildcards (RFC 4592), empty
+ *       non-terminals, delegations with all their glue (RFC 9471), DS records from the parent zone, denials with the
+ *       SOA record (RFC 2308). What is not ours is refused; nothing is looked up elsewhere.
  *   <li><b>Answers suit who asks.</b> A {@link io.headgate.dns.SiteHost}'s addresses depend on the client's network, if
  *       its resolver tells it (RFC 7871, with the widest scope that is true), and on which sites are up.
  *   <li><b>Nothing allocated.</b> Records are rendered when a zone is compiled or a site changes its state; an answer

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.DynamicTest;
@@ -111,9 +112,12 @@ class CorpusTest {
         int withOpt = 0;
         try (Knot knot = Knot.serve(
                 folder,
-                List.of(
-                        Zones.APEX + " 3600 SOA ns1.example.test. admin.example.test. 1 7200 900 1209600 300",
-                        Zones.APEX + " 3600 NS ns1.other.test."))) {
+                Map.of(
+                        Zones.APEX,
+                        String.join(
+                                "\n",
+                                Zones.APEX + " 3600 SOA ns1.example.test. admin.example.test. 1 7200 900 1209600 300",
+                                Zones.APEX + " 3600 NS ns1.other.test.")))) {
             for (Vector vector : VECTORS) {
                 byte[] message = octets(vector.text);
                 byte[] ours = asked().udp(message);

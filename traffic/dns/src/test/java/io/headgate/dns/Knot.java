@@ -11,12 +11,13 @@ import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Type;
 
-/** Another authoritative server, which serves one zone on loopback. */
+/** Another authoritative server, which serves zones on loopback. */
 final class Knot implements AutoCloseable {
     /** Long enough for a slow machine; nothing waits that long when all is well. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -28,10 +29,10 @@ final class Knot implements AutoCloseable {
     private final DatagramSocket socket =
             new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
 
-    private Knot(Path folder, Path zone) throws IOException {
+    private Knot(Path folder, Set<String> apexes) throws IOException {
         int port = FreePorts.next();
-        Path configuration =
-                Files.writeString(folder.resolve("knot.conf"), """
+        Path configuration = Files.writeString(
+                folder.resolve("knot.conf"), """
                 server:
                     rundir: "%1$s"
                     pidfile: "%1$s/pid"
@@ -45,12 +46,13 @@ final class Knot implements AutoCloseable {
                     any: warning
                 database:
                     storage: "%1$s"
+                template:
+                  - id: default
+                    storage: "%1$s"
+                    journal-content: none
                 zone:
                   - domain: %3$s
-                    storage: "%1$s"
-                    file: "%4$s"
-                    journal-content: none
-                """.formatted(folder, port, Zones.APEX, zone));
+                """.formatted(folder, port, String.join("\n  - domain: ", apexes)));
         log = folder.resolve("log");
         process = new ProcessBuilder("knotd", "-c", configuration.toString())
                 .redirectErrorStream(true)
@@ -61,24 +63,28 @@ final class Knot implements AutoCloseable {
     }
 
     /**
-     * Starts a server and waits until it serves the zone.
+     * Starts a server and waits until it serves the zones.
      *
-     * @param lines the zone's records
+     * @param files the text of each zone's file, by its apex with the trailing dot
      */
-    static Knot serve(Path folder, List<String> lines) throws IOException, InterruptedException {
-        Path zone = Files.write(folder.resolve("zone"), lines);
-        var knot = new Knot(folder, zone);
-        if (knot.awaitZone()) {
-            return knot;
+    static Knot serve(Path folder, Map<String, String> files) throws IOException, InterruptedException {
+        for (var file : files.entrySet()) {
+            Files.writeString(folder.resolve(file.getKey() + "zone"), file.getValue() + "\n");
         }
-        knot.close();
-        throw new AssertionError("knotd serves nothing: " + Files.readString(knot.log));
+        var knot = new Knot(folder, files.keySet());
+        for (String apex : files.keySet()) {
+            if (!knot.awaitZone(apex)) {
+                knot.close();
+                throw new AssertionError("knotd does not serve " + apex + ": " + Files.readString(knot.log));
+            }
+        }
+        return knot;
     }
 
     /** Whether it serves the zone; false if it has ended or takes too long. */
-    private boolean awaitZone() throws IOException, InterruptedException {
+    private boolean awaitZone(String apex) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + PATIENCE_NANOS;
-        byte[] query = Asked.question(Zones.APEX, Type.SOA).toWire();
+        byte[] query = Asked.question(apex, Type.SOA).toWire();
         while (System.nanoTime() - deadline < 0 && !process.waitFor(5, TimeUnit.MILLISECONDS)) {
             byte[] response = exchange(query);
             if (response.length > 0 && Asked.read(response).getRcode() == 0) {

@@ -49,6 +49,7 @@ class KnotTest {
         Type.SSHFP,
         Type.SVCB,
         Type.CAA,
+        Type.DNAME,
         65_280
     };
 
@@ -96,6 +97,68 @@ class KnotTest {
         assertKnotAgrees(String.join("\n", withApex(lines)) + "\n", lines);
     }
 
+    @Test
+    void aParentAndItsChildrenOnOneServerAnswerAsInKnot() throws IOException, InterruptedException {
+        Map<String, String> files = Map.of(
+                Zones.APEX,
+                FamilyZones.PARENT,
+                "signed.example.test.",
+                FamilyZones.CHILD,
+                "plain.example.test.",
+                FamilyZones.CHILD,
+                "inner.signed.example.test.",
+                FamilyZones.GRANDCHILD);
+        assertKnotAgrees(files, """
+                @ www nothing to-apex to-www to-nothing to-ns x.moved www.moved moved
+                signed ns.signed www.signed stale.signed nothing.signed up.signed down.signed www.back.signed
+                plain ns.plain www.plain nothing.plain inner.plain x.inner.plain
+                inner.signed www.inner.signed nothing.inner.signed""");
+    }
+
+    @Test
+    void dnameRecordsAreAnsweredAsInKnot() throws IOException, InterruptedException {
+        String label = "x".repeat(63);
+        String zone = FamilyZones.HEAD + """
+                old 60 DNAME new
+                old MX 1 mail.other.test.
+                www.new A 192.0.2.1
+                alias.new CNAME www.old
+                *.any.new TXT wild
+                sub.new NS ns.sub.new
+                ns.sub.new A 192.0.2.2
+                older 30 DNAME old
+                away DNAME other.test.
+                root DNAME .
+                into CNAME www.older
+                ping DNAME pong
+                pong DNAME ping
+                long DNAME %1$s.%1$s.%1$s.other.test.
+                """.formatted(label);
+        assertKnotAgrees(
+                Map.of(Zones.APEX, zone, "apex.example.test.", FamilyZones.HEAD + "@ DNAME other.test.\n"),
+                """
+                old www.old WwW.OLD nothing.old any.old a.b.any.old alias.old alias.new sub.old a.sub.old *.old
+                www.older a.away a.root into a.ping www.apex a.b.apex
+                %s.long %s.long""".formatted("y".repeat(50), "y".repeat(51)));
+    }
+
+    /** @param names relative to {@link Zones#APEX}, separated by white space */
+    private void assertKnotAgrees(Map<String, String> files, String names) throws IOException, InterruptedException {
+        Asked asked = FamilyZones.serve(files);
+        try (Knot knot = Knot.serve(folder, files)) {
+            for (String relative : names.split("\\s+", -1)) {
+                String name = DnsName.parse(relative, DnsName.parse(Zones.APEX)).toString();
+                for (int type :
+                        new int[] {Type.A, Type.NS, Type.CNAME, Type.SOA, Type.MX, Type.TXT, Type.DS, Type.DNAME}) {
+                    Message query = Asked.question(name, type, 1_232);
+                    assertThat(comparable(Asked.read(asked.tcp(query.toWire()))))
+                            .as("%s %s", name, Type.string(type))
+                            .isEqualTo(comparable(knot.ask(query)));
+                }
+            }
+        }
+    }
+
     private static List<String> withApex(List<String> lines) {
         List<String> all = new ArrayList<>(lines);
         all.addFirst(Zones.APEX + " 3600 SOA ns1.example.test. admin.example.test. 1 7200 900 1209600 300");
@@ -110,7 +173,7 @@ class KnotTest {
         for (String line : lines) {
             owners.add(Name.fromString(line.split(" ", 2)[0]));
         }
-        try (Knot knot = Knot.serve(Files.createTempDirectory(folder, "knot"), List.of(text))) {
+        try (Knot knot = Knot.serve(Files.createTempDirectory(folder, "knot"), Map.of(Zones.APEX, text))) {
             for (String name : interesting(lines)) {
                 for (int type : TYPES) {
                     Message query = Asked.question(name, type, 1_232);

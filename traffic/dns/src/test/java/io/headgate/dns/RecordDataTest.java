@@ -102,7 +102,7 @@ class RecordDataTest {
                     HTTPS | 1 a. port=1 port=2          | HTTPS parameter: key3 (expected: ascending keys, each once)
                     HTTPS | 1 a. mandatory=alpn         | HTTPS parameter: mandatory (expected: other keys that are there, each once)
                     HTTPS | 1 a. no-default-alpn        | HTTPS parameter: no-default-alpn (expected: alpn beside it)
-                    HTTPS | 1 a. colour=red             | HTTPS parameter: colour (expected: mandatory, alpn, no-default-alpn, port, ipv4hint, ech, ipv6hint or key0..key65534)
+                    HTTPS | 1 a. colour=red             | HTTPS parameter: colour (expected: mandatory, alpn, no-default-alpn, port, ipv4hint, ech, ipv6hint, dohpath, ohttp or key0..key65534)
                     SVCB  | 1                           | SVCB data ends (expected: target)
                     DS    | 1 13 2 0                    | DS digest: an odd number of digits (expected: two hexadecimal digits for each octet)
                     TLSA  | 3 1 1                       | TLSA data ends (expected: certificate data)
@@ -146,6 +146,13 @@ class RecordDataTest {
         assertThat(octets("16 foo.example.org. alpn=\"f\\\\\\\\oo\\\\,bar,h2\""))
                 .isEqualTo(octets("16 foo.example.org. alpn=f\\\\\\092oo\\092,bar,h2"))
                 .endsWith("0001000c08665c6f6f2c626172026832");
+    }
+
+    @Test
+    void aNumberedKeyTakesItsValueInWireFormatOrAsText() {
+        assertThat(octets("1 . key3=\\001\\187"))
+                .isEqualTo(octets("1 . port=443"))
+                .isEqualTo(octets("1 . key3=443"));
     }
 
     private static String octets(String text) {

@@ -22,6 +22,7 @@ class ResponderFuzzTest {
                     "www.example.test. 60 CNAME h.example.test.",
                     "far.example.test. 60 CNAME x.d.example.test.",
                     "*.w.example.test. 60 TXT " + "x".repeat(250) + " " + "y".repeat(250),
+                    "o.example.test. 60 DNAME example.test.",
                     "d.example.test. 60 NS ns.d.example.test.",
                     "ns.d.example.test. 60 A 192.0.2.1"),
             List.of(new SiteHost(

@@ -136,6 +136,9 @@ class ZoneFileTest {
                     "TYPE255",
                     "RRSIG",
                     "DNAME",
+                    "LOC",
+                    "IPSECKEY",
+                    "WKS",
                     "www",
                     "*",
                     "a.b",
@@ -294,24 +297,60 @@ class ZoneFileTest {
                 b ( 3600 ; an address follows
                     A 192.0.2.x )
                 c LOC 52 22 23.000 N 4 53 32.000 E
-                d DNAME e
+                d ALIAS e
                 e TXT "a" b"c
                 """)))
                 .containsExactly(
                         "zone:1:3 a blank (expected: the record's name, as there is none before it that could be meant)",
                         "zone:5:3 class: CH (expected: IN)",
                         "zone:7:7 A address: 192.0.2.x (expected: an IPv4 address)",
-                        "zone:8:3 type: LOC (expected: " + RecordType.accepted()
-                                + ", or any other as TYPE99 \\# 4 0A000001)",
-                        "zone:9:3 type: DNAME (expected: a CNAME record for each name below it, or a wildcard: no others are"
-                                + " made of a DNAME)",
-                        "zone:10:12 \"bc (expected: a closing quote)");
+                        "zone:8:34 LOC location: 52 22 23.000 N 4 53 32.000 E (expected: latitude, longitude and"
+                                + " altitude, such as 48 8 14.5 N 11 34 31 E 519m)",
+                        "zone:9:3 type: ALIAS (expected: A and AAAA records, or a CNAME record, in place of a"
+                                + " provider's alias)",
+                        "zone:10:12 \"c (expected: a closing quote)");
         assertThat(problems(Map.of("zone", HEAD + "a TXT ( b\nc\n")))
                 .containsExactly("zone:4:7 ( (expected: a closing parenthesis)");
         assertThat(problems(Map.of("zone", "a 60 A 192.0.2.1\n")))
                 .containsExactly(
                         ":0:0 example.test. NS: none (expected: one or more)",
                         ":0:0 example.test. SOA: 0 records (expected: one, at example.test.)");
+    }
+
+    @Test
+    void recordsThatAreNotServedAreReportedWithoutRejectingTheZone() throws IOException {
+        Outcome.Read read = read(HEAD + """
+                a WKS 192.0.2.1 6 25
+                old DNAME other.test.
+                www.old A 192.0.2.1
+                sub NS www.old
+                deep.sub NS ns.other.test.
+                """);
+        assertThat(shown(read.warnings()))
+                .containsExactly(
+                        "zone:4:3 WKS record is not served: this type is supported only in the generic form"
+                                + " (expected: \\# NUMBER-OF-OCTETS HEXADECIMAL-DIGITS)",
+                        "zone:6:1 www.old.example.test. A: hidden by the DNAME record of old.example.test."
+                                + " (expected: no names below it)",
+                        "zone:8:1 deep.sub.example.test. NS: delegated (expected: only A and AAAA at and below a"
+                                + " delegation, and DS at it)");
+        assertThat(Asked.plain(read.zone()).ask("sub.example.test.", Type.A).getSection(Section.ADDITIONAL))
+                .isEmpty();
+        assertThat(new ZoneReview(ZoneSet.of(List.of(read.zone()))).of(read.zone()))
+                .isEmpty();
+    }
+
+    @Test
+    void anSoaOwnerWithoutItsTrailingDotIsExplained() throws IOException {
+        assertThat(problems(Map.of("zone", "example.test 60 SOA ns1 admin 1 2 3 4 5\n@ NS ns1.other.test.\n")))
+                .contains("zone:1:1 example.test.example.test. SOA: 1 records (expected: one, at example.test.)."
+                        + " A name without a trailing dot is relative to the zone: write example.test. or @");
+    }
+
+    /** Configurations have such records, and these octets are not a valid SPF record. */
+    @Test
+    void genericDataOfAnUncommonTypeAreNotChecked() throws IOException {
+        assertThat(problems(Map.of("zone", HEAD + "a TYPE99 \\# 4 0a000001\n"))).isEmpty();
     }
 
     /** Records that stand in the configuration, too. */

@@ -17,7 +17,7 @@ dns:
 #> 9:23 dns.zones.example.com.soa.mailbox: admin.example.com (expected: an address such as hostmaster@example.com)
 #> 11:17 dns.zones.example.com.records.a.A: A address: 192.0.2.300 (expected: an IPv4 address)
 #> 11:37 dns.zones.example.com.records.a.AAAA[0]: AAAA address: 192.0.2.1 (expected: an IPv6 address)
-#> 11:51 dns.zones.example.com.records.a.B: unknown key, did you mean A? (expected: ttl, A, NS, CNAME, PTR, MX, TXT, AAAA, SRV, NAPTR, DS, SSHFP, TLSA, SVCB, HTTPS, CAA)
+#> 11:51 dns.zones.example.com.records.a.B: unknown key, did you mean A? (expected: ttl, A, NS, CNAME, PTR, MX, TXT, AAAA, SRV, NAPTR, DNAME, DS, SSHFP, TLSA, SVCB, HTTPS, CAA)
 #> 12:19 dns.zones.example.com.records.b.MX[0]: MX preference: mail (expected: 0..65535)
 #> 12:31 dns.zones.example.com.records.b.SRV: SRV port: 70000 (expected: 0..65535)
 #> 12:51 dns.zones.example.com.records.b.TXT: "quoted" (expected: the text itself, without quotes in it)

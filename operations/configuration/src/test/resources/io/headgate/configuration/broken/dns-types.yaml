@@ -9,9 +9,8 @@ dns:
         c: { TYPE16: '\# 2 05ff', TLSA: "3 1 1", NAPTR: '1 1 s "" ""' }
 #> 8:25 dns.zones.example.com.records.b.TYPE65280: TYPE65280 data: 0a000001 (expected: \# NUMBER-OF-OCTETS HEXADECIMAL-DIGITS)
 #> 8:35 dns.zones.example.com.records.b.TYPE46: type: TYPE46 (expected: no record of DNSSEC, as zones are not signed here)
-#> 8:54 dns.zones.example.com.records.b.TYPE39: type: TYPE39 (expected: a CNAME record for each name below it, or a wildcard: no others are made of a DNAME)
-#> 8:73 dns.zones.example.com.records.b.TYPE255: type: TYPE255 (expected: A, NS, CNAME, SOA, PTR, MX, TXT, AAAA, SRV, NAPTR, DS, SSHFP, TLSA, SVCB, HTTPS, CAA, or any other as TYPE99 \# 4 0A000001)
-#> 8:93 dns.zones.example.com.records.b.TYPES: type: TYPES (expected: A, NS, CNAME, SOA, PTR, MX, TXT, AAAA, SRV, NAPTR, DS, SSHFP, TLSA, SVCB, HTTPS, CAA, or any other as TYPE99 \# 4 0A000001)
+#> 8:73 dns.zones.example.com.records.b.TYPE255: type: TYPE255 (expected: a type of record such as A or MX, or its number as in TYPE65280 \# 4 0A000001)
+#> 8:93 dns.zones.example.com.records.b.TYPES: type: TYPES (expected: a type of record such as A or MX, or its number as in TYPE65280 \# 4 0A000001)
 #> 9:22 dns.zones.example.com.records.c.TYPE16: TXT string: not in these octets (expected: data as messages have them, names whole)
 #> 9:41 dns.zones.example.com.records.c.TLSA: TLSA data ends (expected: certificate data)
 #> 9:57 dns.zones.example.com.records.c.NAPTR: NAPTR data ends (expected: replacement)
