@@ -48,6 +48,7 @@ final class RouteReader {
         var action = action(section, byPrefix);
         List<String> counted = section.read("limits", List.of(), limits::referEach);
         var priority = section.read("priority", PriorityConfig.DEFAULT, RouteReader::priority);
+        ForeignSyntax.review(value, match);
         if (match != null) {
             warnOfShadow(match, value);
         }
