@@ -159,10 +159,10 @@ public final class WatchScenario extends ClusterScenario<WatchScenario.Step, Wat
                     environment
                             .probes()
                             .always(
-                                    compacted >= next,
+                                    compacted > next,
                                     "only what was compacted is lost",
                                     () -> "compacted " + compacted + ", asked for " + next);
-                    next = compacted + 1;
+                    next = compacted;
                     environment.returned(new Seen.Nothing());
                 }
                 case Result.Failed(var _, var why) -> environment.failed(why);

@@ -546,25 +546,6 @@ public final class Keyspace {
         return signalledRevision;
     }
 
-    /** What a revision changed, as far as it can still be read: of the compacted one what it left behind. */
-    List<KeyValue> readableChanges(long of) {
-        List<KeyValue> changes = changeLog.at(of);
-        return of == compactedRevision
-                ? changes.stream().filter(kv -> isLeft(kv, changes)).toList()
-                : changes;
-    }
-
-    private static boolean isLeft(KeyValue change, List<KeyValue> changes) {
-        if (Entry.isTombstone(change)) {
-            return false;
-        }
-        KeyValue last = change;
-        for (KeyValue other : changes) {
-            last = other.key().equals(change.key()) ? other : last;
-        }
-        return last.equals(change);
-    }
-
     /** The key of a change as it was before the change's revision; null if it was absent or that was compacted. */
     @Nullable
     KeyValue before(KeyValue change) {

@@ -82,26 +82,37 @@ public final class Watch implements AutoCloseable {
      * @param maxBytes of keys and values; one event is given even if it is larger
      */
     public Polled poll(int maxEvents, long maxBytes) {
+        return poll(maxEvents, maxBytes, Long.MAX_VALUE);
+    }
+
+    /**
+     * Like {@link #poll(int, long)}, but stops after a revision. Later revisions are reported only as {@code more}.
+     *
+     * @param lastRevision not below any revision that an earlier poll has returned
+     */
+    public Polled poll(int maxEvents, long maxBytes, long lastRevision) {
         if (maxEvents < 1) {
             throw new IllegalArgumentException("maxEvents: " + maxEvents + " (expected: 1 or more)");
         }
         catchUpWithSignal();
         var batch = new Batch(maxEvents, maxBytes);
         long current = keyspace.revision();
-        long end = Math.min(current, next + MAX_SCANNED_REVISIONS - 1);
+        long last = Math.min(current, lastRevision);
+        long end = Math.min(last, next + MAX_SCANNED_REVISIONS - 1);
         while (next <= end && batch.take(matching(next))) {
             next++;
             given = 0;
         }
         long compacted = keyspace.compactedRevision();
-        if (batch.first < compacted || (batch.first == compacted && batch.firstGiven > 0)) {
+        // The change log keeps the compacted revision itself, including its deletes.
+        if (batch.first < compacted) {
             next = batch.first;
             given = batch.firstGiven;
             return new Polled.Compacted(compacted);
         }
         given = batch.isFragment ? given + batch.events.size() : given;
         boolean more = next <= current || !arm(current);
-        return new Polled.Events(batch.events, Math.min(next - 1, current), batch.isFragment, more);
+        return new Polled.Events(batch.events, Math.min(next - 1, last), batch.isFragment, more);
     }
 
     /** Passes over the revisions in which the applying thread has found nothing for this watch. */
@@ -118,7 +129,13 @@ public final class Watch implements AutoCloseable {
     /** Waits for a change after a revision. Returns false if there may be one already. */
     private boolean arm(long current) {
         signal.set(ARMED);
-        return keyspace.revision() == current || !signal.compareAndSet(ARMED, POLLING);
+        if (keyspace.revision() == current) {
+            return true;
+        }
+        // Discard any signal that has arrived: it may be for a later revision than one published before the arming,
+        // and the next poll would skip to it.
+        signal.set(POLLING);
+        return false;
     }
 
     /** Tells it, on the applying thread, that a revision has changed a key of its range. */
@@ -143,7 +160,7 @@ public final class Watch implements AutoCloseable {
     }
 
     private List<KeyValue> matching(long revision) {
-        List<KeyValue> changes = keyspace.readableChanges(revision);
+        List<KeyValue> changes = keyspace.changeLog().at(revision);
         if (changes.size() == 1) {
             return isMatching(changes.getFirst()) ? changes : List.of();
         }

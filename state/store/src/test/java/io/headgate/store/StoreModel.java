@@ -36,13 +36,7 @@ final class StoreModel {
 
     /** What a watch may still see of a revision. */
     List<KeyValue> changesOf(long revision) {
-        List<KeyValue> all = changes.get((int) revision);
-        if (revision > compacted) {
-            return all;
-        }
-        return revision < compacted
-                ? List.of()
-                : all.stream().filter(at(revision)::containsValue).toList();
+        return revision < compacted ? List.of() : changes.get((int) revision);
     }
 
     List<Bytes> attached(long lease) {

@@ -1,6 +1,7 @@
 package io.headgate.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -23,6 +24,7 @@ class WatchConcurrencyTest {
     private static final int REVISIONS = 60_000;
 
     private static final int LONG_LOOKS = 20;
+    private static final int UNPACED_WRITES = 300_000;
 
     private final Keyspace store = new Keyspace();
     private final AtomicLong seen = new AtomicLong(1);
@@ -67,6 +69,35 @@ class WatchConcurrencyTest {
                             .isTrue();
                 }
             }
+        }
+    }
+
+    /** The writer never waits, so one write can precede the arming of the watch and the next can signal it. */
+    @Test
+    void noEventIsSkippedWhenWritesSurroundTheArming() throws Exception {
+        try (ExecutorService threads = Executors.newSingleThreadExecutor();
+                Watch watch = store.watch(WatchRequest.of(KeyRange.of(KEY), 2), () -> {})) {
+            Future<?> writer = threads.submit(() -> {
+                for (int i = 0; i < UNPACED_WRITES; i++) {
+                    put(KEY);
+                }
+            });
+            long expected = 2;
+            for (boolean isLast = false; !isLast; ) {
+                isLast = writer.isDone();
+                Watch.Polled.Events polled;
+                do {
+                    polled = (Watch.Polled.Events) watch.poll(1_000, Long.MAX_VALUE);
+                    for (Event event : polled.events()) {
+                        long revision = event.current().modRevision();
+                        if (revision != expected) {
+                            fail("revision %d (expected: %d)", revision, expected);
+                        }
+                        expected++;
+                    }
+                } while (polled.more());
+            }
+            assertThat(expected).isEqualTo(UNPACED_WRITES + 2);
         }
     }
 

@@ -105,7 +105,7 @@ class WatchModelTest {
             List<Event> due = due(watcher);
             switch (watcher.watch.poll(maxEvents, maxBytes)) {
                 case Watch.Polled.Compacted(var compacted) -> {
-                    assertThat(compacted).isEqualTo(model.compacted).isGreaterThanOrEqualTo(watcher.next);
+                    assertThat(compacted).isEqualTo(model.compacted).isGreaterThan(watcher.next);
                     watcher.hasEnded = true;
                 }
                 case Watch.Polled.Events events -> {
