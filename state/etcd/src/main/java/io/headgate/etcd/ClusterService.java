@@ -18,7 +18,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 
 /** Who is a member. */
 final class ClusterService {
@@ -62,15 +61,13 @@ final class ClusterService {
 
     private CompletableFuture<MemberAddResponse> add(MemberAddRequest request) {
         List<String> urls = PeerUrls.require(request.getPeerURLsList());
-        List<MemberInfo> before = member.members();
-        requireUnused(urls, before);
-        Set<Long> known = before.stream().map(MemberInfo::id).collect(Collectors.toSet());
+        requireUnused(urls, member.members());
         return member.change(new MembershipChange.Add(urls, request.getIsLearner()))
                 .thenApply(members -> {
                     var answer = MemberAddResponse.newBuilder().setHeader(headers.now());
                     for (MemberInfo each : members) {
                         answer.addMembers(encode(each));
-                        if (!known.contains(each.id())) {
+                        if (each.peerUrls().equals(urls)) {
                             answer.setMember(encode(each));
                         }
                     }

@@ -52,7 +52,7 @@ final class FormatKeeper {
         }
     }
 
-    /** To be called at every repeat. */
+    /** To be called at the start and at every repeat. */
     void look(Membership members) {
         without = peers.withoutFormat(environment.newestFormat(), members);
     }

@@ -30,6 +30,16 @@ final class OpenQuestions {
 
     private long lastId;
 
+    /**
+     * Ids must not repeat across restarts. Otherwise a late response to the previous process completes a read with an
+     * outdated slot, and the leader takes a new membership change for a retry and repeats its old response.
+     *
+     * @param incarnation different at each start; Fibonacci hashing spreads nearby values far apart in 62 bits
+     */
+    OpenQuestions(long incarnation) {
+        lastId = (incarnation * 0x9e3779b97f4a7c15L) >>> 2;
+    }
+
     private static final class Open {
         final Question question;
         final long deadlineNanos;

@@ -86,7 +86,7 @@ final class Replica {
     private final Proposals proposals;
     private final Peers peers;
     private final FormatKeeper formats;
-    private final OpenQuestions questions = new OpenQuestions();
+    private final OpenQuestions questions;
     private final List<String> errors = new ArrayList<>();
 
     /** As in {@link DirectoryEntry}. */
@@ -100,8 +100,11 @@ final class Replica {
     /** Written by the owner at the end of each turn, read by anyone. */
     private volatile View view;
 
-    /** As {@link #state} has them. */
-    private List<MemberInfo> members;
+    /**
+     * As {@link #state} has them. Written by the owner before it completes a read or a change, so that a linearizable
+     * member list need not wait for the next {@link #view}; read by any thread.
+     */
+    private volatile List<MemberInfo> members;
 
     /** What goes into the next step of the consensus. */
     private List<Input> inputs = new ArrayList<>();
@@ -157,6 +160,7 @@ final class Replica {
         peers = new Peers(identity, settings, environment, disk, this::turn, this::handle);
         long heapBytes = environment.heap().mostBytes();
         batches = new OwnBatches(identity.memberId(), opened.incarnation(), StoreRoom.mostRequestBytes(heapBytes));
+        questions = new OpenQuestions(opened.incarnation());
         storage = new MemberStorage(identity.clusterId(), opened.log(), environment, this::persisted);
         paxos = new Paxos(
                 identity.memberId(),
@@ -178,6 +182,7 @@ final class Replica {
                 new Checkpointing(settings, keeper.room(), opened.checkpoints(), storage, environment, this::input);
         formats = new FormatKeeper(environment, storage, peers, batches);
         formats.follow(state.format());
+        formats.look(state.membership());
         state.directory().values().forEach(peers::reach);
         environment.after(settings.repeatAfter().toNanos(), "repeat", this::repeat);
         environment.after(MAINTENANCE_NANOS, "maintain", this::maintain);
@@ -308,7 +313,7 @@ final class Replica {
         return keyspace;
     }
 
-    /** Members as the applied log has them. Of the owner's thread. */
+    /** Members as the applied log has them. Any thread. */
     List<MemberInfo> members() {
         return members;
     }
@@ -769,21 +774,29 @@ final class Replica {
         turn();
     }
 
-    /** Tells all what this member is called and where its clients go, unless they know. */
+    /**
+     * Publishes this member's name, client URLs and disk if the directory lacks them. The entry is replaced as a whole,
+     * so the member catches up first: a stale copy would undo an update of its peer URLs.
+     */
     private void publish() {
+        if (unpublished().isPresent()) {
+            var _ = ask(new Question.ReadIndex()).thenRun(() -> unpublished().ifPresent(this::announce));
+        }
+    }
+
+    /** Returns this member's correct directory entry if the applied one differs. */
+    private Optional<DirectoryEntry> unpublished() {
         MemberInfo self = identity.self();
         DirectoryEntry known = state.directory().get(self.id());
         if (known == null) {
-            return;
+            return Optional.empty();
         }
         MemberInfo listed = known.member();
-        boolean isRight =
-                listed.name().equals(self.name()) && listed.clientUrls().equals(self.clientUrls()) && known.disk() != 0;
-        if (!isRight) {
-            MemberInfo told =
-                    new MemberInfo(self.id(), self.name(), listed.peerUrls(), self.clientUrls(), listed.learner());
-            announce(new DirectoryEntry(told, disk));
+        if (listed.name().equals(self.name()) && listed.clientUrls().equals(self.clientUrls()) && known.disk() != 0) {
+            return Optional.empty();
         }
+        var correct = new MemberInfo(self.id(), self.name(), listed.peerUrls(), self.clientUrls(), listed.learner());
+        return Optional.of(new DirectoryEntry(correct, disk));
     }
 
     /**

@@ -169,7 +169,7 @@ public final class RunningMember implements Member, AutoCloseable {
 
     @Override
     public List<MemberInfo> members() {
-        return replica.view().members();
+        return replica.members();
     }
 
     @Override

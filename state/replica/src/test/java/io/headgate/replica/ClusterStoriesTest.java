@@ -334,6 +334,53 @@ final class ClusterStoriesTest {
         assertThat(two.consensus().membership().voters()).containsExactly(1L, 2L, 3L, 4L);
     }
 
+    /** Compare etcd-io/etcd pulls 21737, 15096 and 21669. */
+    @Test
+    void aLearnerIsAddedWithAMemberDownAndPromotedNeitherByAnUpdateNorBeforeItStarts() {
+        for (MembershipChange change : List.of(
+                new MembershipChange.Add(List.of("manual://elsewhere"), /* learner= */ true),
+                new MembershipChange.Update(4, List.of(cluster.member(4).url())))) {
+            CompletableFuture<Long> done = one.replica().ask(new Question.Change(change));
+            cluster.run(one, two);
+            assertThat(done).isCompleted();
+        }
+        CompletableFuture<Long> promoted = one.replica().ask(new Question.Change(new MembershipChange.Promote(4)));
+        cluster.run(one, two);
+        assertThat(promoted).isCompletedExceptionally();
+
+        cluster.member(4).start();
+        cluster.pass(2_500, one, two, cluster.member(4));
+        assertThat(one.consensus().membership().learners()).containsExactly(4L);
+    }
+
+    /** Compare etcd-io/etcd pulls 13932 and 20616. */
+    @Test
+    void aLeaseIsRenewedRightAfterItsGrantAndNotAfterItsRevocation() {
+        var _ = one.replica().submit(new Command.GrantLease(7, 60));
+        cluster.run(one, three);
+        CompletableFuture<Long> granted = two.replica().ask(new Question.KeepAlive(7));
+        cluster.pass(50, one, two, three);
+        assertThat(granted).isCompletedWithValue(60L);
+
+        var _ = one.replica().submit(new Command.RevokeLease(7));
+        cluster.run(one, three);
+        CompletableFuture<Long> revoked = two.replica().ask(new Question.KeepAlive(7));
+        cluster.pass(50, one, two, three);
+        assertThat(revoked).isCompletedWithValue(0L);
+    }
+
+    /** Compare etcd-io/etcd pull 17704. */
+    @Test
+    void aTimeToLiveRequestSurvivesALeaderChange() {
+        var _ = one.replica().submit(new Command.GrantLease(7, 60));
+        cluster.run(one, two, three);
+
+        CompletableFuture<Long> seconds = three.replica().ask(new Question.TimeToLive(7));
+        cluster.pass(2 * ELECTION_MILLIS, two, three);
+
+        assertThat(seconds).isCompletedWithValueMatching(left -> left >= 59);
+    }
+
     /** It follows the leader, and so promises, before it has anything else. */
     @Test
     void whoJoinsMayLoseItsPowerAtAnyMoment() {

@@ -87,6 +87,18 @@ final class ManualCluster {
         network.clear();
     }
 
+    /** Removes the responses in flight to a member, and returns a task that delivers them late. */
+    Runnable delayResponses(Member to) {
+        List<Parcel> delayed = network.stream()
+                .filter(parcel -> parcel.to == to.id && parcel.message instanceof PeerMessage.Tell)
+                .toList();
+        if (delayed.isEmpty()) {
+            throw new IllegalStateException("no response is in flight to member " + to.id);
+        }
+        network.removeAll(delayed);
+        return () -> delayed.forEach(to::arrive);
+    }
+
     /** What the consensus of a member has sent to another and is still under way. */
     List<io.headgate.consensus.Message> underWay(Member from, Member to) {
         List<io.headgate.consensus.Message> messages = new ArrayList<>();
@@ -139,6 +151,9 @@ final class ManualCluster {
 
         HeapUse heap = HeapUse.ENDLESS;
 
+        /** As of the next start. */
+        List<String> clientUrls = List.of();
+
         /** Of its release, as of the next start. */
         int newestFormat = Formats.NEWEST;
 
@@ -177,7 +192,7 @@ final class ManualCluster {
         }
 
         private MemberInfo info() {
-            return new MemberInfo(id, "m" + id, List.of(url()), List.of(), false);
+            return new MemberInfo(id, "m" + id, List.of(url()), clientUrls, false);
         }
 
         String url() {
