@@ -5,6 +5,7 @@ import io.headgate.configuration.TakenAddresses;
 import io.headgate.drill.DrillPlan;
 import io.headgate.drill.PlanReader;
 import io.headgate.drill.PlanResult;
+import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.replica.ReplicaSettings;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
@@ -139,7 +140,8 @@ final class DrillCommand implements Runnable {
                 /* clientTls= */ null,
                 /* peerTls= */ null,
                 /* asClient= */ null,
-                ReplicaSettings.DEFAULT);
+                ReplicaSettings.DEFAULT,
+                EtcdServerSettings.PROGRESS_INTERVAL);
         Path journal = folder.resolve("journal");
         try {
             Files.createDirectories(folder); // which others may look into, unlike the journal

@@ -179,7 +179,7 @@ record MemberRow(
                 member.server());
     }
 
-    private Histogram syncs() {
+    Histogram syncs() {
         SyncTimes times = member.syncTimes();
         return new Histogram(SyncTimes.boundsSeconds(), times.counts(), times.sumSeconds());
     }

@@ -17,6 +17,7 @@ import io.headgate.configuration.YamlNode.Mapping;
 import io.headgate.configuration.YamlNode.Member;
 import io.headgate.configuration.YamlReader;
 import io.headgate.etcd.EtcdClientTls;
+import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.fleet.NodeIdentity;
 import io.headgate.fleet.OwnPart;
 import io.headgate.identity.Authorities;
@@ -26,6 +27,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -313,6 +315,8 @@ record NodeFile(
             String mode = section.read("auto-compaction-mode", value -> value.text(TextRule.NAME));
             Retention retention = section.read(
                     "auto-compaction-retention", value -> retention(mode == null ? "periodic" : mode, value));
+            Duration progressInterval = section.read(
+                    "watch-progress-notify-interval", value -> value.duration(StoreLimits.PROGRESS_INTERVALS));
             if (section.has("join") && section.has("cluster")) {
                 section.conflict(
                         "join", "beside cluster (expected: cluster if it begins with this member, join if not)");
@@ -329,7 +333,8 @@ record NodeFile(
                             files,
                             data,
                             quotaBytes == null ? 0 : quotaBytes,
-                            retention == null ? new Retention.All() : retention);
+                            retention == null ? new Retention.All() : retention,
+                            progressInterval == null ? EtcdServerSettings.PROGRESS_INTERVAL : progressInterval);
         }
 
         private static @Nullable Long bytes(Value value) {

@@ -6,6 +6,7 @@ import io.headgate.replica.RunningMember;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param data where it keeps the store; null: below the node's folder
  * @param quotaBytes what the store may take; 0: what the heap has room for
  * @param retention which history is forgotten without being asked
+ * @param progressInterval time between progress notifications for an idle watch
  */
 record NodeMember(
         URI client,
@@ -34,7 +36,8 @@ record NodeMember(
         TlsFiles files,
         @Nullable Path data,
         long quotaBytes,
-        Retention retention) {
+        Retention retention,
+        Duration progressInterval) {
     private static final String FOLDER = "store";
 
     /** Asks this very member. */
@@ -64,7 +67,8 @@ record NodeMember(
                 isTls(client) ? files.forClients() : null,
                 isTls(peer) ? files : null,
                 files.asClient(),
-                ReplicaSettings.DEFAULT.keeping(quotaBytes, retention));
+                ReplicaSettings.DEFAULT.keeping(quotaBytes, retention),
+                progressInterval);
         return start.start(folder(data), fatal);
     }
 

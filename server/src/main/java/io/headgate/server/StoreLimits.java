@@ -1,6 +1,7 @@
 package io.headgate.server;
 
 import io.headgate.configuration.DurationRange;
+import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.replica.ReplicaSettings;
 import io.headgate.replica.Retention;
 import java.time.Duration;
@@ -9,20 +10,27 @@ import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** How much a member keeps: etcd's options under etcd's names, with the values that etcd takes. */
+/** A member's quota, retention and watch options, with etcd's names and values. */
 final class StoreLimits {
+    /** The minimum is etcd's. */
+    static final DurationRange PROGRESS_INTERVALS = new DurationRange(Duration.ofMillis(100), Duration.ofHours(24));
+
+    private static final String PROGRESS_OPTION = "--watch-progress-notify-interval";
     private static final String PERIODIC = "periodic";
     private static final String REVISION = "revision";
 
     private final long quotaBytes;
     private final String mode;
     private final String retention;
+    private final String progressInterval;
 
     /** As they were given. */
     StoreLimits(ParseResult given) {
         quotaBytes = given.matchedOptionValue("--quota-backend-bytes", 0L);
         mode = given.matchedOptionValue("--auto-compaction-mode", PERIODIC);
         retention = given.matchedOptionValue("--auto-compaction-retention", "0");
+        progressInterval =
+                given.matchedOptionValue(PROGRESS_OPTION, DurationRange.format(EtcdServerSettings.PROGRESS_INTERVAL));
     }
 
     /** Adds these options to a command. */
@@ -45,7 +53,12 @@ final class StoreLimits {
                         "HOW_MUCH",
                         String.class,
                         "History to keep, such as 30m, 1 (an hour) or 1000 (revisions); 0, as unless given: all, until"
-                                + " somebody compacts."));
+                                + " somebody compacts."),
+                Described.option(
+                        PROGRESS_OPTION,
+                        "DURATION",
+                        String.class,
+                        "Time between progress notifications for an idle watch that requested them (default: 10m)."));
     }
 
     /** What is wrong with the options; empty if nothing is. */
@@ -59,7 +72,26 @@ final class StoreLimits {
         } catch (IllegalArgumentException e) {
             problems.add(String.valueOf(e.getMessage()));
         }
+        try {
+            progressInterval();
+        } catch (IllegalArgumentException e) {
+            problems.add(String.valueOf(e.getMessage()));
+        }
         return problems;
+    }
+
+    /**
+     * Returns the time between progress notifications.
+     *
+     * @throws IllegalArgumentException if the option is invalid
+     */
+    Duration progressInterval() {
+        Duration interval = DurationRange.parse(progressInterval);
+        if (interval == null || !PROGRESS_INTERVALS.contains(interval)) {
+            throw new IllegalArgumentException(PROGRESS_OPTION + ": " + progressInterval
+                    + " (expected: a duration such as 5s, " + PROGRESS_INTERVALS + ")");
+        }
+        return interval;
     }
 
     /** The usual ones with these limits. */

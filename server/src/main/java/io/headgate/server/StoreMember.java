@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -40,6 +41,7 @@ final class StoreMember implements AutoCloseable {
      * @param peer where it listens for other members, even while it is alone: others may be added
      * @param clientTls null for plain text
      * @param peerTls likewise
+     * @param progressInterval time between progress notifications for an idle watch
      */
     record Settings(
             Path folder,
@@ -48,7 +50,8 @@ final class StoreMember implements AutoCloseable {
             URI peer,
             @Nullable EtcdServerTls clientTls,
             @Nullable TlsFiles peerTls,
-            ReplicaSettings replica) {}
+            ReplicaSettings replica,
+            Duration progressInterval) {}
 
     /** How long another member may take to lead instead of this one. */
     private static final long TRANSFER_SECONDS = 2;
@@ -108,6 +111,7 @@ final class StoreMember implements AutoCloseable {
                     .join();
             Renewed<PeerTls> betweenMembers = peerTls;
             EtcdServerSettings clients = EtcdServerSettings.at(address(settings.client()))
+                    .withProgressInterval(settings.progressInterval())
                     .withProblem(() -> betweenMembers == null ? null : betweenMembers.problem());
             // A member that cannot open the next file of its log takes no more writes.
             clients = clients.withMaxConnections(Math.min(clients.maxConnections(), Descriptors.allowed() / 2));
@@ -121,7 +125,9 @@ final class StoreMember implements AutoCloseable {
                     .thenRunAsync(
                             server::dismissClients,
                             task -> Thread.ofVirtual().name("store-dismiss").start(task));
-            return new StoreMember(settings, group, loop, disk, member, server, peerTls);
+            var started = new StoreMember(settings, group, loop, disk, member, server, peerTls);
+            server.serveMetrics(new EtcdMetrics(started));
+            return started;
         } catch (CompletionException e) {
             end(group, loop, disk, peerTls);
             throw new IOException(

@@ -175,7 +175,8 @@ final class StoreServeCommand {
                 tls.forClients(),
                 tls.betweenMembers(),
                 tls.asClient(),
-                limits.settings());
+                limits.settings(),
+                limits.progressInterval());
         return start.start(folder.path(), fatal -> {
             try {
                 failed(err, fatal);

@@ -9,6 +9,7 @@ import io.headgate.replica.RunningMember;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param peerTls likewise
  * @param asClient how it speaks to {@code join}
  * @param replica its sizes and times
+ * @param progressInterval time between progress notifications for an idle watch
  */
 record StoreStart(
         MemberOrigin origin,
@@ -37,7 +39,8 @@ record StoreStart(
         @Nullable EtcdServerTls clientTls,
         @Nullable TlsFiles peerTls,
         @Nullable EtcdClientTls asClient,
-        ReplicaSettings replica) {
+        ReplicaSettings replica,
+        Duration progressInterval) {
 
     /**
      * Starts the member whose folder this is, or makes it.
@@ -47,7 +50,9 @@ record StoreStart(
      */
     StoreMember start(Path folder, RunningMember.FatalHandler fatal) throws IOException {
         return StoreMember.start(
-                new StoreMember.Settings(folder, identity(folder), client, peer, clientTls, peerTls, replica), fatal);
+                new StoreMember.Settings(
+                        folder, identity(folder), client, peer, clientTls, peerTls, replica, progressInterval),
+                fatal);
     }
 
     /** As the folder says; at the first start as this does, which is written down before anything else happens. */

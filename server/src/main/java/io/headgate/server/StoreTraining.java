@@ -12,6 +12,7 @@ import io.headgate.etcd.EtcdProto.TxnRequest;
 import io.headgate.etcd.EtcdProto.WatchCreateRequest;
 import io.headgate.etcd.EtcdProto.WatchRequest;
 import io.headgate.etcd.EtcdProto.WatchResponse;
+import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.replica.ReplicaSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -90,7 +91,14 @@ final class StoreTraining {
                 .identity(place.name(), List.of(place.client().toString()));
         return StoreMember.start(
                 new StoreMember.Settings(
-                        data, identity, place.client(), place.peer(), null, null, ReplicaSettings.DEFAULT),
+                        data,
+                        identity,
+                        place.client(),
+                        place.peer(),
+                        null,
+                        null,
+                        ReplicaSettings.DEFAULT,
+                        EtcdServerSettings.PROGRESS_INTERVAL),
                 fatal -> System.err.println("train: " + fatal));
     }
 

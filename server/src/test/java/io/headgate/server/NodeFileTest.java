@@ -51,6 +51,7 @@ class NodeFileTest {
                 "node: { name: a }, store: { endpoints: ['a:1'], ca: no.pem } | no.pem (expected: a PEM file that can be read)",
                 "node: { name: a }, store: { endpoints: ['a:1'], key: node.yaml } | store.key: alone (expected: cert beside it",
                 "node: { name: a }, store: { endpoints: ['a:1'] }, admin: { bind: '127.0.0.1:1', tokens: { a: {} } } | admin.tokens.a.role: missing",
+                "store: {}, member: { watch-progress-notify-interval: 1ms } | interval: 1ms (expected: 100ms",
                 "node: { nam: a }, store: { endpoints: ['a:1'] } | node.nam: unknown key, did you mean name?",
                 "node: { name: a }, store: { endpoints: ['a:1'] }, pools: {} | pools: unknown key (expected: node, member, store,",
                 "node: { name: a }, store: { endpoints: ['a:1'] }, listeners: { web: { protocol: http } } | listeners.web.protocol",

@@ -1,5 +1,6 @@
 package io.headgate.server;
 
+import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.replica.ReplicaSettings;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
@@ -53,7 +54,14 @@ final class RunningStore implements AutoCloseable {
             file.write(folder);
         }
         var settings = new StoreMember.Settings(
-                folder, file.identity(List.of(client.toString())), client, peer, null, null, replica);
+                folder,
+                file.identity(List.of(client.toString())),
+                client,
+                peer,
+                null,
+                null,
+                replica,
+                EtcdServerSettings.PROGRESS_INTERVAL);
         return new RunningStore(StoreMember.start(settings, fatal -> {}));
     }
 

@@ -429,6 +429,23 @@ final class StoreCommandsTest {
         }
     }
 
+    @Test
+    void theClientPortServesMetricsUnderHeadgatesAndEtcdsNames() throws Exception {
+        store.ok("put", "counted", "1");
+        try (HttpClient client =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            HttpResponse<String> scrape = get(client, "http://" + store.endpoint + "/metrics");
+
+            assertThat(scrape.headers().firstValue("content-type"))
+                    .contains("text/plain; version=0.0.4; charset=utf-8");
+            assertThat(scrape.body())
+                    .contains(
+                            "\nheadgate_store_revision ",
+                            "\netcd_server_has_leader 1",
+                            "\netcd_disk_wal_fsync_duration_seconds_bucket{");
+        }
+    }
+
     private static HttpResponse<String> get(HttpClient client, String url) throws Exception {
         return client.send(HttpRequest.newBuilder(URI.create(url)).build(), HttpResponse.BodyHandlers.ofString());
     }

@@ -2,6 +2,7 @@ package io.headgate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.identity.CertifiedKey;
 import io.headgate.replica.ReplicaSettings;
 import io.headgate.testkit.FreePorts;
@@ -44,7 +45,8 @@ class StoreRenewalTest {
                 peers,
                 files.forClients(),
                 files,
-                ReplicaSettings.DEFAULT);
+                ReplicaSettings.DEFAULT,
+                EtcdServerSettings.PROGRESS_INTERVAL);
         try (StoreMember member = StoreMember.start(settings, _ -> {})) {
             List<URI> ports = List.of(clients, peers);
             for (URI port : ports) {

@@ -86,6 +86,7 @@ final class StoreUsageTest {
             serve --client-ca absent.pem                         | --client-ca: absent.pem (expected: a file that can be read)
             serve --listen-metrics 10.1.2.3:2381                 | --listen-metrics: 10.1.2.3:2381 (expected: an address of loopback
             serve --quota-backend-bytes -1                       | --quota-backend-bytes: -1 (expected: 0 or more bytes)
+            serve --watch-progress-notify-interval 50ms          | 50ms (expected: a duration such as 5s, 100ms..
             serve --auto-compaction-retention soon               | soon (expected: a time such as 30m
             serve --auto-compaction-mode revision --auto-compaction-retention 1h | 1h (expected: how many revisions
             serve --auto-compaction-mode daily --auto-compaction-retention 1 | daily (expected: periodic or revision)

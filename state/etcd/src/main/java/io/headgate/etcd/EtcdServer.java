@@ -45,7 +45,8 @@ public final class EtcdServer implements AutoCloseable {
             Connections connections,
             LeaderWatch leaderWatch,
             BoundedAnswers answers,
-            HealthStatusManager health)
+            HealthStatusManager health,
+            MetricsEndpoint metrics)
             implements AutoCloseable {
         @Nullable
         String tlsProblem() {
@@ -129,12 +130,19 @@ public final class EtcdServer implements AutoCloseable {
         var unserved = new Unserved();
         var connections = new Connections(settings.maxConnections());
         var answers = new BoundedAnswers(room, loops, connections::disconnect);
-        var parts =
-                new Parts(loops, tls, connections, new LeaderWatch(member, loops), answers, new HealthStatusManager());
+        var parts = new Parts(
+                loops,
+                tls,
+                connections,
+                new LeaderWatch(member, loops),
+                answers,
+                new HealthStatusManager(),
+                new MetricsEndpoint());
         try {
             List<ServerServiceDefinition> services = services(member, settings, parts);
             boolean isLoopback = settings.listen().getAddress().isLoopbackAddress();
-            var http = new HttpPaths(unserved, new OperatorPages(member), isLoopback);
+            var http = new HttpPaths(
+                    unserved, List.of(new OperatorPages(member), new HealthProbes(member), parts.metrics), isLoopback);
             http.serve(services);
             NettyServerBuilder builder = NettyServerBuilder.forAddress(settings.listen());
             limit(builder);
@@ -183,6 +191,11 @@ public final class EtcdServer implements AutoCloseable {
                 .stream()
                 .map(service -> ServerInterceptors.intercept(service, parts.leaderWatch))
                 .toList();
+    }
+
+    /** Serves {@code /metrics} from this source; until this is called, the path is not found. */
+    public void serveMetrics(MetricsSource source) {
+        parts.metrics.serve(source);
     }
 
     /** Where it listens: the port that was found if the settings said 0. */

@@ -16,8 +16,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is asked over HTTP on the clients' port, as of etcd: every method in JSON, {@code /health} and {@code /version}.
- * Any event loop.
+ * What is asked over HTTP on the clients' port, as of etcd: every method in JSON, {@link OperatorPages},
+ * {@link HealthProbes} and the {@link MetricsEndpoint}. Any event loop.
  *
  * <p>etcd lets any web page ask that a browser shows beside it. Here foreign pages are refused.
  */
@@ -83,13 +83,13 @@ final class HttpPaths implements HttpService {
 
     private final Map<String, ServerMethodDefinition<?, ?>> served = new HashMap<>();
     private final Unserved unserved;
-    private final OperatorPages pages;
+    private final List<HttpEndpoint> endpoints;
     private final boolean isLoopback;
 
     /** @param isLoopback whether the port is one of loopback */
-    HttpPaths(Unserved unserved, OperatorPages pages, boolean isLoopback) {
+    HttpPaths(Unserved unserved, List<HttpEndpoint> endpoints, boolean isLoopback) {
         this.unserved = unserved;
-        this.pages = pages;
+        this.endpoints = endpoints;
         this.isLoopback = isLoopback;
     }
 
@@ -122,10 +122,14 @@ final class HttpPaths implements HttpService {
             boolean endsWithBody =
                     !method.getMethodDescriptor().getFullMethodName().equals(WATCH);
             new JsonMethod<>(method, Limits.JSON_BYTES, endsWithBody).answer(exchange);
-        } else if (!pages.knows(path)) {
+            return;
+        }
+        HttpEndpoint endpoint =
+                endpoints.stream().filter(each -> each.knows(path)).findFirst().orElse(null);
+        if (endpoint == null) {
             refuse(exchange, HttpResponseStatus.NOT_FOUND, Status.NOT_FOUND);
         } else if (exchange.head().method().equals(HttpMethod.GET)) {
-            pages.answer(exchange, query);
+            endpoint.answer(exchange, query);
         } else {
             exchange.refuseMethod(HttpMethod.GET);
         }

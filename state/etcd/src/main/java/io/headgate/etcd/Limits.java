@@ -76,6 +76,9 @@ final class Limits {
     /** How long a member may take to show that it is healthy: as long as etcd's. */
     static final Duration HEALTH = Duration.ofSeconds(5);
 
+    /** Each scrape of {@code /metrics} takes a thread and a buffer; monitoring systems need one or two at a time. */
+    static final int CONCURRENT_SCRAPES = 8;
+
     /** How long there may be no leader before streams end whose clients want one: three elections, as in etcd. */
     static final Duration LEADERLESS = Duration.ofSeconds(3);
 

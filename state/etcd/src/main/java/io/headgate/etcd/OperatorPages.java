@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * What operators and clients ask of a member itself, as of etcd: {@code /health} and {@code /version}. Any event loop.
  */
-final class OperatorPages {
+final class OperatorPages implements HttpEndpoint {
     private static final String HEALTH = "/health";
     private static final String VERSION = "/version";
 
@@ -52,12 +52,13 @@ final class OperatorPages {
         }
     }
 
-    boolean knows(String path) {
+    @Override
+    public boolean knows(String path) {
         return path.equals(HEALTH) || path.equals(VERSION);
     }
 
-    /** Answers a request for a path that is known. */
-    void answer(HttpExchange exchange, QueryStringDecoder asked) {
+    @Override
+    public void answer(HttpExchange exchange, QueryStringDecoder asked) {
         CompletableFuture<Page> page =
                 asked.path().equals(HEALTH) ? health(asked) : CompletableFuture.completedFuture(Page.version());
         Future<?> limit =

@@ -45,7 +45,7 @@ class FirstBytesTest {
 
         Connection(ChannelHandler grpc) {
             channel.freezeTime();
-            var http = new HttpPaths(new Unserved(), new OperatorPages(member), /* isLoopback= */ true);
+            var http = new HttpPaths(new Unserved(), List.of(new OperatorPages(member)), /* isLoopback= */ true);
             channel.pipeline().addLast(new FirstBytes(http), grpc);
             settings = channel.pipeline().lastContext().writeAndFlush(Unpooled.copiedBuffer(SETTINGS, US_ASCII));
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.etcd.EtcdProto.StatusRequest;
 import io.headgate.testkit.Counterparts;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,6 +33,10 @@ class HttpPathsTest {
     @BeforeEach
     void start() throws Exception {
         server = EphemeralServer.start();
+        server.server().serveMetrics((_, out) -> {
+            out.write("up 1".getBytes(StandardCharsets.UTF_8));
+            return "text/plain";
+        });
     }
 
     @AfterEach
@@ -67,12 +72,21 @@ class HttpPathsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {HTTP_1, HTTP_2})
+    void metricsAreServedWithTheirContentType(String http) throws Exception {
+        assertThat(curl(http, "/metrics", "--include"))
+                .contains("content-type: text/plain")
+                .endsWith("up 1 200");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {HTTP_1, HTTP_2})
     void whatAForeignWebPageSendsIsRefusedAndChangesNothing(String http) throws Exception {
         for (String header : List.of("Origin: http://evil.example", "Origin: null", "Host: evil.example:2379")) {
             assertThat(curl(http, "/v3/kv/put", "--data", PUT, "--header", header))
                     .as(header)
                     .endsWith("\"code\":7} 403");
             assertThat(curl(http, "/version", "--header", header)).as(header).endsWith(" 403");
+            assertThat(curl(http, "/metrics", "--header", header)).as(header).endsWith(" 403");
         }
         assertThat(curl(http, "/v3/kv/put", "--request", "OPTIONS", "--header", "Origin: http://evil.example"))
                 .as("a browser that asks first")

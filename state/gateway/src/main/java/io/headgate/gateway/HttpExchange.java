@@ -162,13 +162,18 @@ public abstract class HttpExchange {
         answer(status, json, new DefaultHttpHeaders());
     }
 
-    private void answer(HttpResponseStatus status, ByteBuf json, HttpHeaders headers) {
+    /** Responds with a body of another type than JSON, and takes ownership of it. */
+    public final void answer(HttpResponseStatus status, String contentType, ByteBuf content) {
+        answer(status, content, new DefaultHttpHeaders().set(HttpHeaderNames.CONTENT_TYPE, contentType));
+    }
+
+    private void answer(HttpResponseStatus status, ByteBuf content, HttpHeaders headers) {
         if (isAnswered || isOver) {
-            json.release();
+            content.release();
             return;
         }
-        begin(status, headers.set(HttpHeaderNames.CONTENT_LENGTH, json.readableBytes()));
-        write(json, /* isLast= */ true).addListener(_ -> over());
+        begin(status, headers.set(HttpHeaderNames.CONTENT_LENGTH, content.readableBytes()));
+        write(content, /* isLast= */ true).addListener(_ -> over());
     }
 
     /** Answers with an error, as grpc-gateway writes it. */
@@ -220,8 +225,10 @@ public abstract class HttpExchange {
 
     private void begin(HttpResponseStatus status, HttpHeaders headers) {
         isAnswered = true;
-        headers.set(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON)
-                .set(HttpHeaderNames.DATE, DATE.format(ZonedDateTime.now(ZoneOffset.UTC)));
+        if (!headers.contains(HttpHeaderNames.CONTENT_TYPE)) {
+            headers.set(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON);
+        }
+        headers.set(HttpHeaderNames.DATE, DATE.format(ZonedDateTime.now(ZoneOffset.UTC)));
         writeHead(status, headers);
     }
 
