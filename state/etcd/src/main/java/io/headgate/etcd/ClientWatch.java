@@ -25,6 +25,7 @@ final class ClientWatch {
     }
 
     private final long id;
+    private final long startRevision;
     private final boolean fragments;
     private final boolean progress;
     private final Events encoder;
@@ -33,11 +34,15 @@ final class ClientWatch {
     /** Whether it stands in its stream's queue. The stream's. */
     boolean due;
 
+    /** Every event up to this revision has been returned. */
+    private long through;
+
     private boolean closed;
     private boolean eventsSinceTick;
     private boolean progressDue;
 
     /**
+     * @param startRevision as the client requested it; 0 for the next revision
      * @param fragments whether the client takes a revision in parts
      * @param progress whether it is told how far the watch is when there are no events
      * @param signal called by the applying thread when a watch that had nothing has something
@@ -46,11 +51,13 @@ final class ClientWatch {
             long id,
             Keyspace keyspace,
             WatchRequest request,
+            long startRevision,
             boolean fragments,
             boolean progress,
             Events encoder,
             Consumer<ClientWatch> signal) {
         this.id = id;
+        this.startRevision = startRevision;
         this.fragments = fragments;
         this.progress = progress;
         this.encoder = encoder;
@@ -64,12 +71,14 @@ final class ClientWatch {
     /**
      * The next answer. A revision is whole unless the client takes fragments, or it is larger than
      * {@link Limits#ANSWER_BYTES}.
+     *
+     * @param lastRevision later events are held back
      */
-    Next next() {
+    Next next(long lastRevision) {
         List<KvProto.Event> events = new ArrayList<>();
         long bytes = 0;
         while (true) {
-            switch (watch.poll(Limits.EVENTS_PER_ANSWER, Limits.FRAGMENT_BYTES)) {
+            switch (watch.poll(Limits.EVENTS_PER_ANSWER, Limits.FRAGMENT_BYTES, lastRevision)) {
                 case Watch.Polled.Compacted(var revision) -> {
                     return new Next.Compacted(revision);
                 }
@@ -82,11 +91,25 @@ final class ClientWatch {
                     boolean whole = !polled.fragment();
                     if (whole || fragments || bytes >= Limits.ANSWER_BYTES) {
                         eventsSinceTick |= !events.isEmpty();
+                        through = polled.through();
                         return new Next.Events(events, revision(polled), !whole && fragments, polled.more());
                     }
                 }
             }
         }
+    }
+
+    /** Returns whether {@link #next} has returned every event up to this revision. */
+    boolean hasReached(long revision) {
+        return through >= revision;
+    }
+
+    /**
+     * Returns whether the watch is open and starts after this revision. It must not get a progress notification then:
+     * the client would resume from there after a reconnect, and receive events that it did not request.
+     */
+    boolean startsAfter(long revision) {
+        return !closed && startRevision > revision;
     }
 
     /** Of a revision that is not yet complete {@code through} is still the one before. */

@@ -29,8 +29,10 @@ import java.util.stream.Stream;
 
 /** How a member is, and what an operator asks of it. */
 final class MaintenanceService {
-    /** The version of etcd whose API this is: the first whose answer to a progress request means what ours does. */
-    static final String API_VERSION = "3.5.8";
+    /**
+     * The etcd release that the API is compared with. Kubernetes sends progress requests only to 3.5.13 or later.
+     */
+    static final String API_VERSION = "3.5.30";
 
     private final Member member;
     private final Headers headers;
@@ -181,6 +183,7 @@ final class MaintenanceService {
                 .setHeader(headers.now())
                 .setHash(fold(hashed.hash()))
                 .setCompactRevision(hashed.compactedRevision())
+                .setHashRevision(hashed.revision())
                 .build();
     }
 

@@ -13,7 +13,9 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -31,9 +33,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Turns.</b> Watches that have something stand in a queue; each gives one answer and goes to its end.
  *
- * <p><b>Progress.</b> An answer to a progress request says that every event up to its revision was sent before it, on
- * all watches of the stream. So the revision is taken first, then every watch is polled until it has no more, and then
- * it is told.
+ * <p><b>Progress.</b> A response to a progress request promises that every event up to its revision was sent before it,
+ * on all watches of the stream, and no later one: clients resume from that revision. So the revision is taken first,
+ * then every watch is polled up to it, and then the response is sent. A watch that is behind delays the response,
+ * whether or not it has events (etcd-io/etcd issue 17507).
  */
 final class WatchStream extends ServerCall.Listener<WatchRequest> {
     /** The id in answers that are about no watch, or about all. */
@@ -52,6 +55,9 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
     /** Watches that may have events, each once. */
     private final Queue<ClientWatch> due = new ArrayDeque<>();
 
+    /** Watches that have reached {@link #progressRevision} and continue after the progress response. */
+    private final List<ClientWatch> paused = new ArrayList<>();
+
     /** Watches that the applying thread has found events for. It adds, the loop takes. */
     private final Queue<ClientWatch> signalled = new ConcurrentLinkedQueue<>();
 
@@ -60,6 +66,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
 
     private long nextId;
     private boolean asked;
+    private boolean halfClosed;
     private boolean closed;
 
     /** The revision to tell when nothing is due any more; 0 if nobody asked. */
@@ -110,7 +117,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         }
         long id = request.getWatchId() != 0 ? request.getWatchId() : freeId();
         call.sendMessage(created.setWatchId(id).build());
-        long from = request.getStartRevision() == 0 ? revision + 1 : Math.max(1, request.getStartRevision());
+        long from = request.getStartRevision() == 0 ? revision + 1 : request.getStartRevision();
         var followed = new io.headgate.store.WatchRequest(
                 range,
                 from,
@@ -118,7 +125,14 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
                 !request.getFiltersList().contains(FilterType.NOPUT),
                 !request.getFiltersList().contains(FilterType.NODELETE));
         var watch = new ClientWatch(
-                id, keyspace, followed, request.getFragment(), request.getProgressNotify(), encoder, this::signal);
+                id,
+                keyspace,
+                followed,
+                request.getStartRevision(),
+                request.getFragment(),
+                request.getProgressNotify(),
+                encoder,
+                this::signal);
         watches.put(id, watch);
         makeDue(watch);
         if (request.getProgressNotify() && progressTimer == null) {
@@ -129,6 +143,9 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
 
     /** Why the watch is not made, in etcd's words; null if it is. */
     private @Nullable String refusal(WatchCreateRequest request, KeyRange range) {
+        if (request.getStartRevision() < 0) {
+            return EtcdError.COMPACTED.text();
+        }
         if (range.isEmpty()) {
             return "mvcc: watcher range is empty";
         }
@@ -168,8 +185,12 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
     }
 
     private void progress() {
-        progressRevision = keyspace.revision();
-        watches.values().forEach(this::makeDue);
+        long revision = keyspace.revision();
+        // As in etcd, the request is dropped if a watch starts in the future.
+        if (watches.values().stream().noneMatch(watch -> watch.startsAfter(revision))) {
+            progressRevision = revision;
+            watches.values().forEach(this::makeDue);
+        }
     }
 
     /** Called by the applying thread when a watch that had nothing has something. */
@@ -188,20 +209,27 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         }
         while (!closed && call.isReady()) {
             ClientWatch watch = due.poll();
-            if (watch == null) {
-                break;
+            if (watch != null) {
+                watch.due = false;
+                answer(watch);
+            } else if (progressRevision != 0) {
+                call.sendMessage(progressOf(NO_WATCH, progressRevision));
+                progressRevision = 0;
+                paused.forEach(this::makeDue);
+                paused.clear();
+            } else {
+                awaitRequest();
+                return;
             }
-            watch.due = false;
-            answer(watch);
         }
-        if (closed || !call.isReady()) {
-            return;
-        }
-        if (progressRevision != 0) {
-            call.sendMessage(progressOf(NO_WATCH, progressRevision));
-            progressRevision = 0;
-        }
-        if (!asked) {
+    }
+
+    /** As in etcd, watches outlive the client's half-close. The stream ends once it can send nothing more. */
+    private void awaitRequest() {
+        if (halfClosed && watches.values().stream().allMatch(ClientWatch::closed)) {
+            call.close(Status.OK, new Metadata());
+            end();
+        } else if (!asked) {
             asked = true;
             call.request(1);
         }
@@ -211,11 +239,11 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         if (watch.closed()) {
             return;
         }
-        switch (watch.next()) {
+        switch (watch.next(progressRevision == 0 ? Long.MAX_VALUE : progressRevision)) {
             case ClientWatch.Next.Events(var events, var revision, var fragment, var more) -> {
                 boolean tellProgress = watch.takeProgressDue();
                 if (events.isEmpty()) {
-                    if (tellProgress) {
+                    if (tellProgress && !watch.startsAfter(revision)) {
                         call.sendMessage(progressOf(watch.id(), revision));
                     }
                 } else {
@@ -226,7 +254,9 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
                             .addAllEvents(events)
                             .build());
                 }
-                if (more) {
+                if (more && progressRevision != 0 && watch.hasReached(progressRevision)) {
+                    paused.add(watch);
+                } else if (more) {
                     makeDue(watch);
                 }
             }
@@ -275,10 +305,8 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
 
     @Override
     public void onHalfClose() {
-        if (!closed) {
-            call.close(Status.OK, new Metadata());
-        }
-        end();
+        halfClosed = true;
+        pump();
     }
 
     @Override
@@ -291,6 +319,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         watches.values().forEach(ClientWatch::close);
         watches.clear();
         due.clear();
+        paused.clear();
         if (progressTimer != null) {
             progressTimer.cancel(false);
         }

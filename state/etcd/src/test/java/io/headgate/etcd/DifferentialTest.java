@@ -17,6 +17,10 @@ import io.headgate.etcd.Requests.Step;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +30,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The same requests go to a real etcd and to our server, and the answers are the same, field by field. Both stores live
@@ -143,10 +149,7 @@ class DifferentialTest {
             for (int step = 0; step < steps; step++) {
                 switch (tc.draw(integers(0, 9))) {
                     case 0, 1, 2 -> {
-                        WatchCreateRequest drawn = tc.draw(requests.watches(), "watch");
-                        WatchCreateRequest create = drawn.toBuilder()
-                                .setStartRevision(RecordedStream.comparableStart(theirs, drawn.getStartRevision()))
-                                .build();
+                        WatchCreateRequest create = tc.draw(requests.watches(), "watch");
                         long created = ++watches;
                         for (RecordedStream side : List.of(their, our)) {
                             side.create(create);
@@ -180,6 +183,62 @@ class DifferentialTest {
                                 .build()));
             }
             assertToldTheSame(their, our);
+        }
+    }
+
+    @Test
+    void aHalfClosedWatchFromTheCompactionRevisionReportsDeletesAndLaterEvents() throws Exception {
+        long compacted = level();
+        var watch = WatchCreateRequest.newBuilder()
+                .setKey(LEAST)
+                .setStartRevision(compacted)
+                .setPrevKv(true)
+                .build();
+        try (var their = new RecordedStream(theirs);
+                var our = new RecordedStream(ours)) {
+            for (RecordedStream side : List.of(their, our)) {
+                side.create(watch);
+                side.halfClose();
+                side.await(answers -> answers.size() == 2);
+            }
+            put(theirs);
+            put(ours);
+            for (RecordedStream side : List.of(their, our)) {
+                side.await(answers -> answers.size() == 3);
+            }
+            assertThat(our.told()).isEqualTo(their.told());
+            assertThat(our.answers().get(1).getEvents(0).getType()).isEqualTo(KvProto.Event.EventType.DELETE);
+        }
+    }
+
+    /** etcd lists several checks in a random order, so the lines are compared as a set. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/livez",
+                "/livez?verbose",
+                "/livez/serializable_read?verbose&exclude=serializable_read",
+                "/readyz",
+                "/readyz?verbose&exclude=non_learner&exclude=unknown",
+                "/readyz/linearizable_read",
+                "/readyz/data_corruption?verbose"
+            })
+    void probesRespondAsEtcdDoes(String path) throws Exception {
+        HttpResponse<String> their = get(etcd.address(), path);
+        HttpResponse<String> our = get(server.address(), path);
+
+        assertThat(our.statusCode()).isEqualTo(their.statusCode());
+        assertThat(our.headers().firstValue("content-type"))
+                .isEqualTo(their.headers().firstValue("content-type"));
+        assertThat(our.body().split("\n", -1))
+                .containsExactlyInAnyOrder(their.body().split("\n", -1));
+    }
+
+    private static HttpResponse<String> get(InetSocketAddress address, String path) throws Exception {
+        try (var client =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            URI uri = URI.create("http://127.0.0.1:" + address.getPort() + path);
+            return client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
         }
     }
 

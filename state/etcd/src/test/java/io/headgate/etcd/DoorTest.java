@@ -7,7 +7,9 @@ import io.etcd.jetcd.Client;
 import io.headgate.etcd.EtcdProto.StatusRequest;
 import io.headgate.gateway.HttpExchange;
 import io.headgate.store.Alarm;
+import io.headgate.store.Bytes;
 import io.headgate.store.Command;
+import io.headgate.store.Operation;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
@@ -21,6 +23,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -36,14 +39,32 @@ class DoorTest {
                 var client = EtcdClient.to(server.address())) {
             HttpResponse<String> version = get(server, "/version");
             assertThat(version.statusCode()).isEqualTo(200);
-            assertThat(version.body()).isEqualTo("{\"etcdserver\":\"3.5.8\",\"etcdcluster\":\"3.5.0\"}");
+            assertThat(version.body()).isEqualTo("{\"etcdserver\":\"3.5.30\",\"etcdcluster\":\"3.5.0\"}");
             assertThat(version.headers().firstValue("content-type")).contains("application/json");
             HttpResponse<String> health = get(server, "/health");
             assertThat(health.statusCode()).isEqualTo(200);
             assertThat(health.body()).isEqualTo("{\"health\":\"true\",\"reason\":\"\"}");
             assertThat(client.call(EtcdClient.STATUS, StatusRequest.getDefaultInstance())
                             .getVersion())
-                    .isEqualTo("3.5.8");
+                    .isEqualTo("3.5.30");
+        }
+    }
+
+    /** etcd-io/etcd pulls 14537 and 16048. */
+    @Test
+    void aHashReportsItsRevisionAndIsAvailableAtTheCompactionRevision() throws Exception {
+        try (var server = EphemeralServer.start();
+                var client = EtcdClient.to(server.address())) {
+            var put = new Command.Execute(Operation.Put.of(Bytes.of("key"), Bytes.EMPTY));
+            List.of(put, put, new Command.Compact(2))
+                    .forEach(command -> server.member().submit(command).join());
+
+            var request = EtcdProto.HashKVRequest.newBuilder();
+            assertThat(client.call(EtcdClient.HASH_KV, request.build()).getHashRevision())
+                    .isEqualTo(3);
+            assertThat(client.call(EtcdClient.HASH_KV, request.setRevision(2).build())
+                            .getHashRevision())
+                    .isEqualTo(2);
         }
     }
 
@@ -75,9 +96,41 @@ class DoorTest {
     }
 
     @Test
+    void onlyTheCorruptionAlarmFailsReadinessAndNoAlarmFailsLiveness() throws Exception {
+        try (var server = EphemeralServer.start()) {
+            server.member()
+                    .submit(new Command.SetAlarm(new Alarm(1, Alarm.Kind.NO_SPACE), /* raised= */ true))
+                    .join();
+            assertThat(get(server, "/readyz").body()).isEqualTo("ok\n");
+
+            server.member()
+                    .submit(new Command.SetAlarm(new Alarm(1, Alarm.Kind.CORRUPT), /* raised= */ true))
+                    .join();
+            HttpResponse<String> ready = get(server, "/readyz");
+            assertThat(ready.statusCode()).isEqualTo(503);
+            assertThat(ready.body())
+                    .contains("[-]data_corruption failed: alarm activated: CORRUPT\n", "[+]non_learner ok\n");
+            assertThat(get(server, "/readyz?exclude=data_corruption").statusCode())
+                    .isEqualTo(200);
+            assertThat(get(server, "/livez").statusCode()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aMemberWithoutLinearizableReadsIsLiveButNotReady() throws Exception {
+        try (var server = EphemeralServer.start()) {
+            server.member().close();
+            HttpResponse<String> ready = get(server, "/readyz");
+            assertThat(ready.statusCode()).isEqualTo(503);
+            assertThat(ready.body()).contains("[-]linearizable_read failed: etcdserver: server stopped\n");
+            assertThat(get(server, "/livez").statusCode()).isEqualTo(200);
+        }
+    }
+
+    @Test
     void whatIsNotThereOrNotAskedWithGetIsRefused() throws Exception {
         try (var server = EphemeralServer.start()) {
-            assertThat(get(server, "/metrics").statusCode()).isEqualTo(404);
+            assertThat(get(server, "/readyz/unknown").statusCode()).isEqualTo(404);
             HttpResponse<String> posted = send(request(server, "/health")
                     .POST(BodyPublishers.ofString("x".repeat(100_000)))
                     .build());

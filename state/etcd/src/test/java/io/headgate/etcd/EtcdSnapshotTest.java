@@ -129,7 +129,7 @@ class EtcdSnapshotTest {
         WatchCreateRequest watch = WatchCreateRequest.newBuilder()
                 .setKey(LEAST)
                 .setRangeEnd(LEAST)
-                .setStartRevision(RecordedStream.comparableStart(theirs, from))
+                .setStartRevision(from)
                 .setPrevKv(true)
                 .build();
         try (var their = new RecordedStream(theirs);

@@ -1,17 +1,18 @@
 package io.headgate.etcd;
 
-import com.google.protobuf.ByteString;
+import io.grpc.ClientCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import io.headgate.etcd.EtcdProto.RangeRequest;
 import io.headgate.etcd.EtcdProto.WatchCancelRequest;
 import io.headgate.etcd.EtcdProto.WatchCreateRequest;
 import io.headgate.etcd.EtcdProto.WatchProgressRequest;
 import io.headgate.etcd.EtcdProto.WatchRequest;
 import io.headgate.etcd.EtcdProto.WatchResponse;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -21,26 +22,30 @@ import org.jspecify.annotations.Nullable;
 /** A watch stream and what came on it. Guarded by itself. */
 final class RecordedStream implements AutoCloseable {
     private final List<WatchResponse> answers = new ArrayList<>();
+    private final Set<Long> startRevisions = new HashSet<>();
+    private final ClientCall<WatchRequest, WatchResponse> call;
     private final StreamObserver<WatchRequest> requests;
+    private boolean isCompleted;
     private @Nullable Throwable failure;
 
     RecordedStream(EtcdClient client) {
-        requests = ClientCalls.asyncBidiStreamingCall(
-                client.channel().newCall(EtcdClient.WATCH.descriptor(), EtcdClient.WATCH.options()),
-                new StreamObserver<>() {
-                    @Override
-                    public void onNext(WatchResponse answer) {
-                        add(answer);
-                    }
+        call = client.channel().newCall(EtcdClient.WATCH.descriptor(), EtcdClient.WATCH.options());
+        requests = ClientCalls.asyncBidiStreamingCall(call, new StreamObserver<>() {
+            @Override
+            public void onNext(WatchResponse answer) {
+                add(answer);
+            }
 
-                    @Override
-                    public void onError(Throwable failed) {
-                        fail(failed);
-                    }
+            @Override
+            public void onError(Throwable failed) {
+                fail(failed);
+            }
 
-                    @Override
-                    public void onCompleted() {}
-                });
+            @Override
+            public void onCompleted() {
+                complete();
+            }
+        });
     }
 
     private synchronized void add(WatchResponse answer) {
@@ -53,7 +58,27 @@ final class RecordedStream implements AutoCloseable {
         notifyAll();
     }
 
-    void create(WatchCreateRequest request) {
+    private synchronized void complete() {
+        isCompleted = true;
+        notifyAll();
+    }
+
+    synchronized boolean isCompleted() {
+        return isCompleted;
+    }
+
+    void halfClose() {
+        requests.onCompleted();
+    }
+
+    void requestProgress() {
+        send(WatchRequest.newBuilder()
+                .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+                .build());
+    }
+
+    synchronized void create(WatchCreateRequest request) {
+        startRevisions.add(request.getStartRevision());
         requests.onNext(WatchRequest.newBuilder().setCreateRequest(request).build());
     }
 
@@ -72,27 +97,31 @@ final class RecordedStream implements AutoCloseable {
     }
 
     /**
-     * Waits until the server has told all watches what was there to tell, as it answers a progress request only then.
+     * Waits until Headgate has sent all pending events. A progress request polls every watch before the next request is
+     * read, but may get no response, so an invalid watch follows it as a marker.
      */
     void settle() throws InterruptedException, TimeoutException {
-        long before = settled();
-        send(WatchRequest.newBuilder()
-                .setProgressRequest(WatchProgressRequest.getDefaultInstance())
-                .build());
-        await(_ -> settled() > before);
+        long before = markers();
+        requestProgress();
+        create(WatchCreateRequest.newBuilder().setStartRevision(-1).build());
+        await(_ -> markers() > before);
     }
 
-    private synchronized long settled() {
-        return answers.stream().filter(RecordedStream::isProgress).count();
+    private synchronized long markers() {
+        return answers.stream().filter(RecordedStream::isMarker).count();
     }
 
-    private static boolean isProgress(WatchResponse answer) {
+    private static boolean isMarker(WatchResponse answer) {
+        return answer.getCancelReason().equals(EtcdError.COMPACTED.text());
+    }
+
+    static boolean isProgress(WatchResponse answer) {
         return answer.getWatchId() == -1 && !answer.getCreated();
     }
 
     /** How many answers said that a watch was made, or was not. */
     synchronized long created() {
-        return answers.stream().filter(WatchResponse::getCreated).count();
+        return answers.stream().filter(WatchResponse::getCreated).count() - markers();
     }
 
     /** Waits until the answers are such. */
@@ -114,11 +143,16 @@ final class RecordedStream implements AutoCloseable {
     synchronized Map<Long, List<String>> told() {
         var told = new TreeMap<Long, List<String>>();
         for (WatchResponse answer : answers) {
-            if (isProgress(answer)) {
+            if (isProgress(answer) || isMarker(answer)) {
                 continue;
             }
             List<String> watch = told.computeIfAbsent(answer.getWatchId(), _ -> new ArrayList<>());
-            answer.getEventsList().forEach(event -> watch.add(event.toString()));
+            List<KvProto.Event> events = answer.getEventsList();
+            for (int i = 0; i < events.size(); i++) {
+                if (!mayBeCompacted(events.get(i).getKv(), events.subList(i + 1, events.size()))) {
+                    watch.add(events.get(i).toString());
+                }
+            }
             if (answer.getEventsCount() == 0) {
                 watch.add(answer.toBuilder()
                         .setHeader(Plain.plain(answer.getHeader()))
@@ -129,27 +163,20 @@ final class RecordedStream implements AutoCloseable {
         return told;
     }
 
+    /**
+     * Of a key that changes twice in the compaction revision, etcd keeps only the last event and the store keeps both.
+     * Only a watch that starts at that revision can tell.
+     */
+    private boolean mayBeCompacted(KvProto.KeyValue change, List<KvProto.Event> later) {
+        return startRevisions.contains(change.getModRevision())
+                && later.stream()
+                        .map(KvProto.Event::getKv)
+                        .anyMatch(kv -> kv.getModRevision() == change.getModRevision()
+                                && kv.getKey().equals(change.getKey()));
+    }
+
     @Override
     public void close() {
-        requests.onCompleted();
-    }
-
-    /**
-     * Returns the start revision for a watch that is compared with etcd's: the next one, if {@code revision} is the
-     * compaction revision. There etcd reports deletes and the store does not (issue 45).
-     */
-    static long comparableStart(EtcdClient etcd, long revision) {
-        return revision > 1 && isCompacted(etcd, revision - 1) && !isCompacted(etcd, revision)
-                ? revision + 1
-                : revision;
-    }
-
-    private static boolean isCompacted(EtcdClient etcd, long revision) {
-        var range = RangeRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8("a"))
-                .setRevision(revision)
-                .build();
-        return new Requests.Step<>(EtcdClient.RANGE, range).ask(etcd) instanceof String error
-                && error.contains("compacted");
+        call.cancel("closed by the test", null);
     }
 }

@@ -18,6 +18,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -52,9 +53,7 @@ class WatchStreamTest {
         put("b", 1);
         try (var stream = new RecordedStream(client)) {
             stream.create(all().setStartRevision(1).build());
-            stream.send(WatchRequest.newBuilder()
-                    .setProgressRequest(WatchProgressRequest.getDefaultInstance())
-                    .build());
+            stream.requestProgress();
             stream.await(answers -> answers.stream().anyMatch(answer -> answer.getWatchId() == -1));
 
             assertThat(stream.answers().getLast().getHeader().getRevision()).isEqualTo(3);
@@ -62,6 +61,112 @@ class WatchStreamTest {
                             .mapToInt(WatchResponse::getEventsCount)
                             .sum())
                     .isEqualTo(2);
+        }
+    }
+
+    /** etcd-io/etcd issue 17507. */
+    @Test
+    void aProgressRequestIsAnsweredForAWatchThatIsBehindAndHasNoEvents() throws Exception {
+        put("other", 1);
+        put("other", 1);
+        try (var stream = new RecordedStream(client)) {
+            stream.create(key("quiet").setStartRevision(1).build());
+            stream.requestProgress();
+            stream.await(answers -> answers.size() == 2);
+
+            assertThat(stream.answers().getLast())
+                    .matches(RecordedStream::isProgress)
+                    .returns(3L, answer -> answer.getHeader().getRevision());
+        }
+    }
+
+    /** A client resumes from the revision of a progress response, so an older one would repeat events. */
+    @Test
+    void aDelayedProgressResponseIsNotOvertakenByLaterEvents() throws Exception {
+        var answers = new LinkedBlockingQueue<WatchResponse>();
+        ClientCall<WatchRequest, WatchResponse> call = watchWithoutReading(answers);
+        int puts = 1_000;
+        for (int put = 0; put < puts; put++) {
+            put("key", 10_000);
+        }
+        call.sendMessage(WatchRequest.newBuilder()
+                .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+                .build());
+        // On the same connection, so it arrives after the progress request.
+        client.call(
+                EtcdClient.PUT,
+                EtcdProto.PutRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("later"))
+                        .build());
+        call.request(Integer.MAX_VALUE);
+
+        long revision = 1;
+        boolean hasProgress = false;
+        while (!hasProgress || revision < puts + 2) {
+            WatchResponse answer = answers.poll(Programs.PATIENCE_SECONDS, TimeUnit.SECONDS);
+            for (KvProto.Event event : answer.getEventsList()) {
+                assertThat(event.getKv().getModRevision()).isEqualTo(++revision);
+            }
+            if (RecordedStream.isProgress(answer)) {
+                assertThat(answer.getHeader().getRevision()).isEqualTo(revision);
+                hasProgress = true;
+            }
+        }
+        call.cancel("seen enough", null);
+    }
+
+    /** etcd-io/etcd pull 20290. */
+    @Test
+    void aWatchOfAFutureRevisionGetsNoProgressBeforeThatRevision() throws Exception {
+        try (var stream = new RecordedStream(client)) {
+            stream.create(
+                    key("future").setStartRevision(3).setProgressNotify(true).build());
+            // A notification for this watch shows that the interval has passed for the first one.
+            stream.create(key("present").setProgressNotify(true).build());
+            stream.settle();
+            stream.await(
+                    answers -> answers.stream().anyMatch(answer -> answer.getWatchId() == 1 && !answer.getCreated()));
+            assertThat(stream.answers()).allMatch(answer -> answer.getCreated() || answer.getWatchId() == 1);
+
+            put("other", 1);
+            put("other", 1);
+            stream.await(
+                    answers -> answers.stream().anyMatch(answer -> answer.getWatchId() == 0 && !answer.getCreated()));
+            assertThat(stream.answers())
+                    .filteredOn(answer -> answer.getWatchId() == 0 && !answer.getCreated())
+                    .allMatch(answer -> answer.getHeader().getRevision() == 3);
+        }
+    }
+
+    /** etcd-io/etcd pulls 20709 and 14563: the rejection must not carry the id of the first watch, which is 0. */
+    @Test
+    void aNegativeStartRevisionIsRejected() throws Exception {
+        try (var stream = new RecordedStream(client)) {
+            stream.create(all().setStartRevision(-1).build());
+            stream.await(answers -> !answers.isEmpty());
+
+            assertThat(stream.answers().getFirst())
+                    .returns(-1L, WatchResponse::getWatchId)
+                    .returns(true, WatchResponse::getCreated)
+                    .returns(true, WatchResponse::getCanceled)
+                    .returns("etcdserver: mvcc: required revision has been compacted", WatchResponse::getCancelReason);
+        }
+    }
+
+    @Test
+    void aHalfClosedStreamEndsOnlyWithoutWatches() throws Exception {
+        try (var watching = new RecordedStream(client);
+                var canceled = new RecordedStream(client)) {
+            watching.create(all().setStartRevision(2).build());
+            watching.halfClose();
+            canceled.create(all().build());
+            canceled.cancel(0);
+            canceled.halfClose();
+            canceled.await(_ -> canceled.isCompleted());
+
+            put("key", 1);
+            watching.await(answers -> events(answers) == 1);
+            assertThat(watching.isCompleted()).isFalse();
         }
     }
 
@@ -119,20 +224,7 @@ class WatchStreamTest {
     @Test
     void forAClientThatDoesNotReadNextToNothingIsBuffered() throws Exception {
         var answers = new LinkedBlockingQueue<WatchResponse>();
-        ClientCall<WatchRequest, WatchResponse> call =
-                client.channel().newCall(EtcdClient.WATCH.descriptor(), EtcdClient.WATCH.options());
-        call.start(
-                new ClientCall.Listener<>() {
-                    @Override
-                    public void onMessage(WatchResponse answer) {
-                        answers.add(answer);
-                    }
-                },
-                new Metadata());
-        call.sendMessage(WatchRequest.newBuilder().setCreateRequest(all()).build());
-        call.request(1);
-        assertThat(answers.poll(Programs.PATIENCE_SECONDS, TimeUnit.SECONDS).getCreated())
-                .isTrue();
+        ClientCall<WatchRequest, WatchResponse> call = watchWithoutReading(answers);
 
         // The client asks for nothing more. HTTP/2's window and gRPC's buffer are filled by some dozen of these.
         // A watcher beside it that reads shows when the event loop, which is theirs both, has pulled what it will pull.
@@ -177,6 +269,30 @@ class WatchStreamTest {
             assertThat(stream.answers().getLast().getCancelReason())
                     .isEqualTo("headgate: 10000 watches on this stream (expected: at most 10000)");
         }
+    }
+
+    /** Creates a watch of all keys, and reads only the response to that. */
+    private ClientCall<WatchRequest, WatchResponse> watchWithoutReading(BlockingQueue<WatchResponse> answers)
+            throws InterruptedException {
+        ClientCall<WatchRequest, WatchResponse> call =
+                client.channel().newCall(EtcdClient.WATCH.descriptor(), EtcdClient.WATCH.options());
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onMessage(WatchResponse answer) {
+                        answers.add(answer);
+                    }
+                },
+                new Metadata());
+        call.sendMessage(WatchRequest.newBuilder().setCreateRequest(all()).build());
+        call.request(1);
+        assertThat(answers.poll(Programs.PATIENCE_SECONDS, TimeUnit.SECONDS).getCreated())
+                .isTrue();
+        return call;
+    }
+
+    private static WatchCreateRequest.Builder key(String key) {
+        return WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8(key));
     }
 
     private static int events(List<WatchResponse> answers) {
