@@ -85,6 +85,11 @@ final class TcpGreeting {
         };
     }
 
+    /** Returns whether the client has sent nothing but a required PROXY header: it may expect the server to begin. */
+    boolean isSilent() {
+        return !awaitsHeader && length == start;
+    }
+
     /** Who the PROXY header says the client is, or null. */
     @Nullable
     InetSocketAddress source() {

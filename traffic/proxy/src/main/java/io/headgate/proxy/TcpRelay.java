@@ -158,7 +158,7 @@ final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable {
     @Override
     void expired(long nowNanos) {
         switch (state) {
-            case GREETING -> cut(Cut.HEAD_TIMEOUT);
+            case GREETING -> greetingTimedOut();
             case CONNECTING -> addressFailed(nowNanos);
             case PASSING -> look(nowNanos);
             case ENDING -> endIfDelivered(nowNanos);
@@ -193,6 +193,16 @@ final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable {
                     return;
                 }
             }
+        }
+    }
+
+    /** A silent client goes to the default pool: in protocols such as SMTP and MySQL the server sends first. */
+    private void greetingTimedOut() {
+        TcpGreeting heard = greeting;
+        if (heard != null && heard.isSilent() && listener.pool("") != null) {
+            greeted(heard);
+        } else {
+            cut(Cut.HEAD_TIMEOUT);
         }
     }
 

@@ -58,6 +58,32 @@ class TcpRelayTest {
         return proxy.listenerStats().cuts().getOrDefault(why, 0L);
     }
 
+    @Test
+    void aClientThatWaitsForTheServerReachesTheDefaultPoolOfAnSniListener() throws Exception {
+        serve(Layer4Snapshot.to(endpoint.address())
+                .serverName("shop.example", other.address())
+                .serverName("*", endpoint.address())
+                .head(Duration.ofMillis(100))
+                .tcp());
+        try (Socket client = connect();
+                Socket server = endpoint.take()) {
+            server.getOutputStream().write('2');
+            assertThat(client.getInputStream().read()).isEqualTo('2');
+        }
+    }
+
+    @Test
+    void withoutADefaultPoolASilentClientIsDisconnected() throws Exception {
+        serve(Layer4Snapshot.to(endpoint.address())
+                .serverName("shop.example", other.address())
+                .head(Duration.ofMillis(100))
+                .tcp());
+        try (Socket client = connect()) {
+            assertThat(client.getInputStream().read()).isEqualTo(-1);
+        }
+        assertThat(cuts(Cut.HEAD_TIMEOUT)).isEqualTo(1);
+    }
+
     private void awaitNoConnections() {
         RunningProxy.await("all connections to end", () -> proxy.listenerStats().open() == 0);
     }
