@@ -22,12 +22,14 @@ final class ReadyProbe {
 
     private ReadyProbe() {}
 
-    /** As the pool's own checks ask, where they ask in clear text; others hear whether somebody listens. */
+    /** Runs the pool's health check if it is a plain HTTP/1 GET on the endpoint's port; otherwise only connects. */
     static boolean answers(PoolConfig pool, InetSocketAddress address) {
         try (var socket = new Socket()) {
             socket.connect(address, CONNECT_MILLIS);
             return !(pool.health() instanceof HealthConfig.Http http)
                     || pool.tls() != null
+                    || http.target().proxyProtocol()
+                    || http.target().port() != null
                     || pool.protocol() != PoolConfig.Protocol.HTTP1
                     || passes(socket, http, address);
         } catch (IOException _) {

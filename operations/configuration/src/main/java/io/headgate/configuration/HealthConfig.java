@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 /** How endpoints are checked. */
 public sealed interface HealthConfig {
 
+    Target target();
+
     Schedule schedule();
 
     /**
@@ -21,7 +23,9 @@ public sealed interface HealthConfig {
             List<StatusRange> status,
             @Nullable String body,
             @Nullable String host,
-            Schedule schedule) implements HealthConfig {
+            Target target,
+            Schedule schedule)
+            implements HealthConfig {
         public Http {
             status = List.copyOf(status);
             if (status.isEmpty()) {
@@ -31,10 +35,33 @@ public sealed interface HealthConfig {
     }
 
     /** A connection is accepted. */
-    record Tcp(Schedule schedule) implements HealthConfig {}
+    record Tcp(Target target, Schedule schedule) implements HealthConfig {}
 
     /** {@code grpc.health.v1.Health/Check} answers SERVING; {@code service} may be empty: the whole server. */
-    record Grpc(String service, Schedule schedule) implements HealthConfig {}
+    record Grpc(String service, Target target, Schedule schedule) implements HealthConfig {}
+
+    /**
+     * A UDP datagram.
+     *
+     * @param sendHex its payload, at least one byte
+     * @param expectHex bytes that a reply must contain; empty if any reply passes
+     * @param needsReply false if silence passes too, and only an ICMP error fails
+     */
+    record Udp(String sendHex, String expectHex, boolean needsReply, Target target, Schedule schedule)
+            implements HealthConfig {}
+
+    /** A DNS query over UDP for the A records of {@code name} returns NOERROR. */
+    record Dns(String name, Target target, Schedule schedule) implements HealthConfig {}
+
+    /**
+     * The port that a check connects to.
+     *
+     * @param port null for the endpoint's own
+     * @param proxyProtocol whether the port expects the pool's PROXY header
+     */
+    record Target(@Nullable Integer port, boolean proxyProtocol) {
+        static final IntRange PORT = new IntRange(1, 65_535);
+    }
 
     /** Both ends included, each {@code 100..599}. */
     record StatusRange(int first, int last) {

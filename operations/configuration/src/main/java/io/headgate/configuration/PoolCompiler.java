@@ -94,7 +94,7 @@ final class PoolCompiler {
                 config.persistence() instanceof PersistenceConfig.Cookie(var name, var ttl)
                         ? new Pool.Persistence.SignedCookie(name, ttl, secret.secrets())
                         : null,
-                health(config.health()),
+                health(config),
                 new Pool.Timeouts(config.timeouts().connect(), config.timeouts().idle(), defaults.response()),
                 new Pool.RetryBudgetPolicy(
                         config.retryBudget().percent(), config.retryBudget().minPerSecond()));
@@ -157,7 +157,9 @@ final class PoolCompiler {
         };
     }
 
-    private static @Nullable HealthCheck health(@Nullable HealthConfig health) {
+    @SuppressWarnings("NullAway") // it does not see @Nullable on a nested type that it reads from a class file
+    private static @Nullable HealthCheck health(PoolConfig pool) {
+        HealthConfig health = pool.health();
         if (health == null) {
             return null;
         }
@@ -165,7 +167,7 @@ final class PoolCompiler {
         HealthPolicy policy = new HealthPolicy(
                 schedule.interval(), schedule.timeout(), schedule.healthy(), schedule.unhealthy(), JITTER_PERCENT);
         HealthCheck.Probe probe = switch (health) {
-            case HealthConfig.Http(var path, var status, var body, var host, var when) ->
+            case HealthConfig.Http(var path, var status, var body, var host, var _, var _) ->
                 new HealthCheck.Probe.Http(
                         path,
                         status.stream()
@@ -173,9 +175,13 @@ final class PoolCompiler {
                                 .toList(),
                         body,
                         host);
-            case HealthConfig.Tcp(var when) -> new HealthCheck.Probe.Tcp();
-            case HealthConfig.Grpc(var service, var when) -> new HealthCheck.Probe.Grpc(service);
+            case HealthConfig.Tcp _ -> new HealthCheck.Probe.Tcp();
+            case HealthConfig.Grpc grpc -> new HealthCheck.Probe.Grpc(grpc.service());
+            case HealthConfig.Udp udp -> new HealthCheck.Probe.Udp(udp.sendHex(), udp.expectHex(), udp.needsReply());
+            case HealthConfig.Dns dns -> new HealthCheck.Probe.Dns(dns.name());
         };
-        return new HealthCheck(policy, probe);
+        HealthConfig.Target target = health.target();
+        return new HealthCheck(
+                policy, probe, target.port(), target.proxyProtocol() ? header(pool.proxyProtocol()) : null);
     }
 }

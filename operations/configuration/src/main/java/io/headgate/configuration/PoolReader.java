@@ -86,7 +86,7 @@ final class PoolReader {
         var protocol = section.word("protocol", Protocol.HTTP1, Protocol.values());
         var tls = section.read("tls", value -> value.object(this::tls));
         var proxyProtocol = section.read("proxy-protocol", value -> value.word(ProxyProtocol.values()));
-        var health = section.read("health", value -> HealthReader.health(value, protocol));
+        var health = section.read("health", value -> HealthReader.health(value, protocol, proxyProtocol != null));
         var ejection = ejectionOrOff(section);
         var limits = section.object("limits", PoolReader::limits);
         var retryBudget = section.object("retry-budget", PoolReader::retryBudget);

@@ -36,7 +36,7 @@ final class ConfigReaderTest {
 
         assertThat(valid.warnings()).isEmpty();
         assertThat(valid.frontDoor().summary())
-                .isEqualTo("6 listeners, 4 hosts, 7 routes, 5 pools, 7 endpoints, 3 zones");
+                .isEqualTo("7 listeners, 4 hosts, 7 routes, 6 pools, 8 endpoints, 3 zones");
     }
 
     @Test
@@ -153,6 +153,25 @@ final class ConfigReaderTest {
                 .isNotNull()
                 .extracting(HealthConfig::schedule)
                 .isEqualTo(new Schedule(Duration.ofMillis(200), Duration.ofMillis(200), 3, 2));
+    }
+
+    @Test
+    void aCheckSendsThePoolsProxyHeaderUnlessItHasItsOwnPort() {
+        assertThat(targetOf("/")).isEqualTo(new HealthConfig.Target(null, true));
+        assertThat(targetOf("{ tcp: true }")).isEqualTo(new HealthConfig.Target(null, true));
+        assertThat(targetOf("{ tcp: true, proxy-protocol: false }")).isEqualTo(new HealthConfig.Target(null, false));
+        assertThat(targetOf("{ tcp: true, port: 81 }")).isEqualTo(new HealthConfig.Target(81, false));
+        assertThat(targetOf("{ tcp: true, port: 81, proxy-protocol: true }"))
+                .isEqualTo(new HealthConfig.Target(81, true));
+    }
+
+    private static HealthConfig.Target targetOf(String health) {
+        PoolConfig pool =
+                Configurations.valid("""
+                listeners: { db: { bind: "127.0.0.1:5432", protocol: tcp, pool: db } }
+                pools: { db: { proxy-protocol: v2, health: %s, endpoints: ["127.0.0.1:9000"] } }
+                """.formatted(health)).frontDoor().pools().getFirst();
+        return Objects.requireNonNull(pool.health()).target();
     }
 
     /** A try that took too long is repeated only by a route with a time of its own for each. */

@@ -73,6 +73,7 @@ listeners:
     timeouts: { head: 10s, idle: 1h }
     limits: { connections: 10000 }
   resolver: { bind: "127.0.0.1:5432", protocol: udp, data-plane: proxy, pool: resolvers }
+  ntp: { bind: "127.0.0.1:123", protocol: udp, pool: clocks }
   envoys:
     bind: "10.0.1.5:8081"
     protocol: rate-limit
@@ -169,8 +170,21 @@ pools:
     health: { tcp: true }
     ejection: off
     endpoints: ["10.0.1.20:9000"]
-  postgres: { policy: maglev, hash: source, proxy-protocol: v2, health: { tcp: true }, endpoints: ["10.0.1.30:5432"] }
-  resolvers: { endpoints: ["10.0.1.40:53"] }
+  postgres:
+    policy: maglev
+    hash: source
+    proxy-protocol: v2
+    health: { http: /primary, port: 8008, proxy-protocol: false }
+    endpoints: ["10.0.1.30:5432"]
+  resolvers: { health: { dns: example.com }, endpoints: ["10.0.1.40:53"] }
+  clocks:
+    health:
+      udp:
+        hex: true
+        send: "230000000000000000000000000000000000000000000000000000000000000000000000000000006865616467617465"
+        expect: "6865616467617465"
+        reply: true
+    endpoints: ["10.0.1.50:123"]
 
 scaling:
   api:

@@ -75,6 +75,7 @@ final class SandboxDraft {
     private static String ready(PoolConfig pool, Address address) {
         if (pool.health() instanceof HealthConfig.Http http
                 && http.host() == null
+                && http.target().port() == null
                 && http.status().stream().allMatch(range -> range.last() < 400)
                 && pool.tls() == null
                 && pool.proxyProtocol() == null

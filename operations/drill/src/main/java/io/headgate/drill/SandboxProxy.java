@@ -141,10 +141,13 @@ final class SandboxProxy {
         for (PoolConfig pool : doors.frontDoor().pools()) {
             boolean isItsRequest =
                     pool.health() instanceof HealthConfig.Http http && sent.startsWith("GET " + http.path() + " ");
+            HealthConfig health = pool.health();
+            Integer checkPort = health == null ? null : health.target().port();
             boolean isItsEndpoint = pool.endpoints().stream()
                     .filter(endpoint -> endpoint.site() != null && !plan.to().equals(endpoint.site()))
                     .map(EndpointConfig::address)
-                    .filter(address -> to.equals(host) || to.endsWith(":" + address.port()))
+                    .filter(address ->
+                            to.equals(host) || to.endsWith(":" + (checkPort == null ? address.port() : checkPort)))
                     .anyMatch(address ->
                             called.stream().map(InetAddress::getHostAddress).anyMatch(address.host()::equals));
             if (pool.health() != null && isItsEndpoint && (isRefused || isItsRequest)) {

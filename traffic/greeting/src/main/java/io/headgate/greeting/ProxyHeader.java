@@ -58,4 +58,15 @@ public sealed interface ProxyHeader {
             case V2 -> ProxyHeaderWriter.v2(source, destination);
         };
     }
+
+    /**
+     * Returns the header of a connection that the proxy opens for itself, such as a health check. As with HAProxy,
+     * version 2 has the command LOCAL, and version 1 has the connection's own addresses.
+     */
+    static byte[] writeOwn(Version version, InetSocketAddress local, InetSocketAddress remote) {
+        return switch (version) {
+            case V1 -> ProxyHeaderWriter.v1(local, remote);
+            case V2 -> ProxyHeaderWriter.v2Local();
+        };
+    }
 }

@@ -41,6 +41,13 @@ final class ProxyHeaderWriter {
                 .array();
     }
 
+    static byte[] v2Local() {
+        return ByteBuffer.allocate(ProxyHeaderReader.FIXED_V2)
+                .put(ProxyHeaderReader.SIGNATURE_V2)
+                .put((byte) 0x20)
+                .array();
+    }
+
     private static void put(ByteBuffer header, InetSocketAddress endpoint, boolean v4) {
         byte[] address = endpoint.getAddress().getAddress();
         if (!v4 && address.length == V4_BYTES) {

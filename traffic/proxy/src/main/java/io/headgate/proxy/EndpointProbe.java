@@ -15,8 +15,7 @@ final class EndpointProbe {
     private final EventLoop loop;
     private final Transport transport;
     private final Pool pool;
-    private final Pool.Endpoint endpoint;
-    private final Pool.HealthCheck.Probe kind;
+    private final Pool.HealthCheck check;
     private final long deadlineNanos;
     private final Consumer<@Nullable String> result;
 
@@ -24,15 +23,13 @@ final class EndpointProbe {
             EventLoop loop,
             Transport transport,
             Pool pool,
-            Pool.Endpoint endpoint,
-            Pool.HealthCheck.Probe kind,
+            Pool.HealthCheck check,
             Duration timeout,
             Consumer<@Nullable String> result) {
         this.loop = loop;
         this.transport = transport;
         this.pool = pool;
-        this.endpoint = endpoint;
-        this.kind = kind;
+        this.check = check;
         this.result = result;
         deadlineNanos = System.nanoTime() + timeout.toNanos();
     }
@@ -47,14 +44,14 @@ final class EndpointProbe {
             Transport transport,
             Pool pool,
             Pool.Endpoint endpoint,
-            Pool.HealthCheck.Probe kind,
+            Pool.HealthCheck check,
             Duration timeout,
             Consumer<@Nullable String> result) {
         List<InetSocketAddress> addresses = endpoint.destination().addresses();
         if (addresses.isEmpty()) {
             loop.execute(() -> result.accept(endpoint.whereabouts()));
         } else {
-            new EndpointProbe(loop, transport, pool, endpoint, kind, timeout, result).next(addresses);
+            new EndpointProbe(loop, transport, pool, check, timeout, result).next(addresses);
         }
     }
 
@@ -63,12 +60,26 @@ final class EndpointProbe {
         long leftNanos = deadlineNanos - System.nanoTime();
         boolean isLast = left.size() == 1;
         Duration patience = Duration.ofNanos(Math.max(0, AddressChoice.patienceNanos(leftNanos, isLast)));
-        Probe.send(loop, transport, pool, endpoint.at(left.getFirst()), kind, patience, failure -> {
+        probe(target(left.getFirst()), patience, failure -> {
             if (failure == null || isLast || deadlineNanos - System.nanoTime() <= 0) {
                 result.accept(failure);
             } else {
                 next(left.subList(1, left.size()));
             }
         });
+    }
+
+    private InetSocketAddress target(InetSocketAddress address) {
+        Integer port = check.port();
+        return port == null ? address : new InetSocketAddress(address.getAddress(), port);
+    }
+
+    private void probe(InetSocketAddress address, Duration timeout, Consumer<@Nullable String> done) {
+        switch (check.probe()) {
+            case Pool.HealthCheck.Probe.Stream stream ->
+                Probe.send(loop, transport, pool, address, stream, check.proxyHeader(), timeout, done);
+            case Pool.HealthCheck.Probe.Udp udp -> DatagramProbe.of(udp).send(loop, transport, address, timeout, done);
+            case Pool.HealthCheck.Probe.Dns dns -> DatagramProbe.of(dns).send(loop, transport, address, timeout, done);
+        }
     }
 }

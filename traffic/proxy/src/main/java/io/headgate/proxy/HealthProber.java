@@ -261,6 +261,7 @@ final class HealthProber implements AutoCloseable {
         boolean sameAs(Pool otherPool, Pool.Endpoint other) {
             return sameTarget(other)
                     && config.equals(otherPool.health())
+                    && pool.protocol() == otherPool.protocol()
                     && Objects.equals(pool.tls(), otherPool.tls());
         }
 
@@ -387,7 +388,7 @@ final class HealthProber implements AutoCloseable {
 
         private void probe(Duration timeout, Consumer<@Nullable String> result) {
             long begunNanos = System.nanoTime();
-            EndpointProbe.send(loop, transport, pool, endpoint, config.probe(), timeout, failure -> {
+            EndpointProbe.send(loop, transport, pool, endpoint, config, timeout, failure -> {
                 if (failure == null && suspects.acquit(key, begunNanos)) {
                     ejectors.acquitted(key, begunNanos);
                 }

@@ -58,11 +58,6 @@ public record Pool(
             this(id, site, new Destination.Fixed(address));
         }
 
-        /** The same at one address only. */
-        Endpoint at(InetSocketAddress address) {
-            return new Endpoint(id, site, address);
-        }
-
         /** For people: what the name stands for, or why for nothing. */
         String whereabouts() {
             return destination instanceof Destination.Named(var name, var _) ? name.whereabouts() : id;
@@ -125,15 +120,26 @@ public record Pool(
      *
      * @param policy when probes go out and how many change the verdict
      * @param probe what a probe is
+     * @param port the port to probe; null for the endpoint's own
+     * @param proxyHeader the PROXY header that starts each probe's connection; null for none
      */
-    public record HealthCheck(HealthPolicy policy, Probe probe) {
+    public record HealthCheck(
+            HealthPolicy policy, Probe probe, @Nullable Integer port, ProxyHeader.@Nullable Version proxyHeader) {
+        /** Creates a check of the endpoint's own port, without a PROXY header. */
+        public HealthCheck(HealthPolicy policy, Probe probe) {
+            this(policy, probe, null, null);
+        }
+
         /** Statuses {@code first..last}. */
         public record StatusRange(int first, int last) {}
 
         /** What is sent and what passes. */
         public sealed interface Probe {
+            /** A probe over a TCP connection. */
+            sealed interface Stream extends Probe {}
+
             /** A connection is accepted. */
-            record Tcp() implements Probe {}
+            record Tcp() implements Stream {}
 
             /**
              * A GET in the pool's protocol.
@@ -146,10 +152,22 @@ public record Pool(
                     String path,
                     List<StatusRange> status,
                     @Nullable String body,
-                    @Nullable String host) implements Probe {}
+                    @Nullable String host) implements Stream {}
 
             /** The gRPC health protocol, {@code grpc.health.v1.Health/Check}. */
-            record Grpc(String service) implements Probe {}
+            record Grpc(String service) implements Stream {}
+
+            /**
+             * A UDP datagram.
+             *
+             * @param sendHex its payload, at least one byte
+             * @param expectHex bytes that a reply must contain; empty if any reply passes
+             * @param needsReply false if silence passes too, and only an ICMP error fails
+             */
+            record Udp(String sendHex, String expectHex, boolean needsReply) implements Probe {}
+
+            /** A DNS query over UDP for the A records of {@code name}. The response code NOERROR passes. */
+            record Dns(String name) implements Probe {}
         }
     }
 

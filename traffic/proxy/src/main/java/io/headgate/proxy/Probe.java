@@ -2,6 +2,7 @@ package io.headgate.proxy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.headgate.greeting.ProxyHeader;
 import io.headgate.proxy.Pool.HealthCheck;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
@@ -13,6 +14,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
@@ -45,6 +48,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -79,11 +83,11 @@ final class Probe {
             EventLoop loop,
             Transport transport,
             Pool pool,
-            Pool.Endpoint endpoint,
-            HealthCheck.Probe kind,
+            InetSocketAddress address,
+            HealthCheck.Probe.Stream kind,
+            ProxyHeader.@Nullable Version proxyHeader,
             Duration timeout,
             Consumer<@Nullable String> result) {
-        InetSocketAddress address = endpoint.address();
         ClientTls tls = pool.tls();
         ChannelFuture connected = new Bootstrap()
                 .group(loop)
@@ -92,6 +96,9 @@ final class Probe {
                 .handler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        if (proxyHeader != null) {
+                            channel.pipeline().addLast(new ProxyHeaderSender(proxyHeader));
+                        }
                         if (tls != null) {
                             SslHandler ssl =
                                     tls.newHandler(channel.alloc(), address.getHostString(), address.getPort());
@@ -128,6 +135,31 @@ final class Probe {
             // A connection that could not be made closes, too; the cause is told first.
             loop.execute(() -> probe.finish("connection closed without an answer"));
         });
+    }
+
+    /** Writes the PROXY header as part of connecting, so that it precedes the probe and any TLS handshake. */
+    private static final class ProxyHeaderSender extends ChannelOutboundHandlerAdapter {
+        private final ProxyHeader.Version version;
+
+        ProxyHeaderSender(ProxyHeader.Version version) {
+            this.version = version;
+        }
+
+        @Override
+        public void connect(
+                ChannelHandlerContext context, SocketAddress to, SocketAddress from, ChannelPromise promise) {
+            ChannelPromise connected = context.newPromise();
+            connected.addListener(_ -> {
+                if (connected.isSuccess()) {
+                    var local = (InetSocketAddress) context.channel().localAddress();
+                    byte[] header = ProxyHeader.writeOwn(version, local, (InetSocketAddress) to);
+                    context.writeAndFlush(Unpooled.wrappedBuffer(header), promise);
+                } else {
+                    promise.tryFailure(connected.cause());
+                }
+            });
+            context.connect(to, from, connected);
+        }
     }
 
     private void finish(@Nullable String failure) {

@@ -7,6 +7,7 @@ import io.headgate.balance.BalancerConfig;
 import io.headgate.balance.BalancerPlan;
 import io.headgate.balance.EndpointSpec;
 import io.headgate.balance.Health;
+import io.headgate.balance.HealthPolicy;
 import io.headgate.balance.NewWork;
 import io.headgate.testkit.FreePorts;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -227,7 +228,9 @@ class EndpointNamesTest {
                     Transport.AUTO,
                     pool,
                     pool.endpoints().getFirst(),
-                    new Pool.HealthCheck.Probe.Tcp(),
+                    new Pool.HealthCheck(
+                            new HealthPolicy(Duration.ofSeconds(10), Duration.ofSeconds(10), 1, 1, 0),
+                            new Pool.HealthCheck.Probe.Tcp()),
                     Duration.ofSeconds(10),
                     failure -> result.complete(failure == null ? "passed" : failure));
             return result.get(20, TimeUnit.SECONDS);

@@ -33,7 +33,8 @@ class Http2ProbeTest {
     }
 
     /** What a probe says: empty when the endpoint passed. */
-    private String probe(InetSocketAddress address, HealthCheck.Probe kind, @Nullable ClientTls tls) throws Exception {
+    private String probe(InetSocketAddress address, HealthCheck.Probe.Stream kind, @Nullable ClientTls tls)
+            throws Exception {
         Http2Gate gate = new Http2Gate();
         gate.clientTls = tls;
         gate.health = new HealthCheck(new HealthPolicy(Duration.ofSeconds(1), Duration.ofSeconds(1), 1, 1, 0), kind);
@@ -45,15 +46,16 @@ class Http2ProbeTest {
                     loop,
                     Transport.NIO,
                     pool,
-                    pool.endpoints().getFirst(),
+                    address,
                     kind,
+                    pool.proxyHeader(),
                     Duration.ofSeconds(5),
                     failure -> said.complete(failure == null ? "" : failure)));
             return said.get(20, TimeUnit.SECONDS);
         }
     }
 
-    private static HealthCheck.Probe http(String path, @Nullable String body, @Nullable String host) {
+    private static HealthCheck.Probe.Stream http(String path, @Nullable String body, @Nullable String host) {
         return new HealthCheck.Probe.Http(path, GOOD, body, host);
     }
 
