@@ -15,6 +15,7 @@ import io.headgate.configuration.FrontDoor;
 import io.headgate.configuration.ListenerConfig;
 import io.headgate.configuration.TakenAddresses;
 import io.headgate.proxy.Cut;
+import io.headgate.proxy.DropReason;
 import io.headgate.proxy.ListenerStats;
 import io.headgate.proxy.ProxyStats;
 import io.headgate.view.Appearance.InScrape;
@@ -142,6 +143,14 @@ record ListenerRow(String name, @Nullable ListenerConfig config, ListenerStats c
                             counter("headgate_listener_datagrams_dropped_total").of(LAYER_4),
                             shown("DROPPED").of(LAYER_4)),
                     counts(
+                            "drops",
+                            "Datagrams that udp listeners dropped, by reason; includes receive buffer overflows.",
+                            ListenerRow::drops,
+                            counter("headgate_listener_datagram_drops_total")
+                                    .by("reason")
+                                    .of(LAYER_4),
+                            shown("DROP REASONS").of(LAYER_4)),
+                    counts(
                             "cuts",
                             "Clients of tcp and udp listeners that were sent away before they were done, by reason.",
                             ListenerRow::cuts,
@@ -189,6 +198,16 @@ record ListenerRow(String name, @Nullable ListenerConfig config, ListenerStats c
         refused.put("http2-connection", counted.http2Failures());
         refused.values().removeIf(count -> count == 0);
         return refused;
+    }
+
+    private Map<String, Long> drops() {
+        Map<String, Long> drops = new LinkedHashMap<>();
+        if (config instanceof ListenerConfig.Udp) {
+            for (DropReason reason : DropReason.values()) {
+                drops.put(reason.code(), counted.drops().getOrDefault(reason, 0L));
+            }
+        }
+        return drops;
     }
 
     private Map<String, Long> cuts() {

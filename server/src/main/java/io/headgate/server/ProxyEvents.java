@@ -57,6 +57,11 @@ final class ProxyEvents implements ProxyEvent.Sink, HealthFeed.Listener {
                         Event.Kind.APPLIED,
                         "revision " + revision + " is in force",
                         fields(entry("revision", revision)));
+            case ProxyEvent.DatagramsDropped(var listener, var reason) ->
+                log.publish(
+                        Event.Kind.DATAGRAMS_DROPPED,
+                        "listener " + listener + " dropped datagrams (" + reason.code() + "): " + reason.explanation(),
+                        fields(entry("listener", listener), entry("reason", reason.code())));
             case ProxyEvent.Crowded(var descriptors) ->
                 log.publish(
                         Event.Kind.DESCRIPTORS,

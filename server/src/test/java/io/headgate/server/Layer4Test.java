@@ -2,6 +2,7 @@ package io.headgate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.testkit.FreePorts;
 import io.headgate.view.Cells;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -81,6 +82,25 @@ final class Layer4Test {
                                 "headgate_listener_cuts_total{listener=\"t\",reason=\"idle\"} 0.0");
             }
         }
+    }
+
+    @Test
+    void aDroppedDatagramIsCountedByReasonAndLogged() throws Exception {
+        node.apply("""
+                listeners: { u: { bind: "127.0.0.1:1", protocol: udp, pool: u } }
+                pools: { u: { endpoints: ["127.0.0.1:%d"] } }
+                """.formatted(FreePorts.nextAddress().getPort()), RunningNode.ANY_PORT);
+        try (var client = new DatagramSocket()) {
+            client.send(hello(node.proxy.localAddress("u")));
+        }
+        Patience.until(
+                "the event",
+                () -> node.log.since(0).stream()
+                        .anyMatch(event -> event.message().startsWith("listener u dropped datagrams (unreachable): ")));
+        assertThat(node.ask("/metrics").body())
+                .contains(
+                        "headgate_listener_datagrams_dropped_total{listener=\"u\"} 1.0",
+                        "headgate_listener_datagram_drops_total{listener=\"u\",reason=\"unreachable\"} 1.0");
     }
 
     private static DatagramPacket hello(InetSocketAddress to) {

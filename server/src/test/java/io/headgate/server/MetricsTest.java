@@ -46,6 +46,7 @@ final class MetricsTest {
         listeners:
           web: { bind: "127.0.0.1:8080" }
           pg: { bind: "127.0.0.1:8081", protocol: tcp, pool: api }
+          datagrams: { bind: "127.0.0.1:8081", protocol: udp, pool: api }
           envoys:
             bind: "127.0.0.1:8082"
             protocol: rate-limit

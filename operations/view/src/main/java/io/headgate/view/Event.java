@@ -60,6 +60,8 @@ public record Event(long id, Instant time, Kind kind, String message, SequencedM
         LIMIT,
         /** Clients are refused, as the process may not open many more files. */
         DESCRIPTORS,
+        /** A UDP listener has dropped datagrams. */
+        DATAGRAMS_DROPPED,
         /**
          * The node is told to stop: it says so to balancers, then takes no new connections and waits for what is under
          * way.

@@ -18,13 +18,13 @@ public final class ListenerStats {
     long received;
     long sent;
     long spliced;
-    long dropped;
     int open;
     /** Whether the snapshot in force names the listener; written by {@link Worker#adopt}. */
     boolean configured = true;
 
     private final Map<HeadError, Long> refusedHeads = new EnumMap<>(HeadError.class);
     private final Map<Cut, Long> cuts = new EnumMap<>(Cut.class);
+    private final Map<DropReason, Long> drops = new EnumMap<>(DropReason.class);
 
     void refusedHead(HeadError error) {
         refusedHeads.merge(error, 1L, Long::sum);
@@ -32,6 +32,10 @@ public final class ListenerStats {
 
     void cut(Cut why) {
         cuts.merge(why, 1L, Long::sum);
+    }
+
+    void dropped(DropReason reason, long count) {
+        drops.merge(reason, count, Long::sum);
     }
 
     /** Nothing will be counted here any more. */
@@ -52,7 +56,7 @@ public final class ListenerStats {
         total.received += received;
         total.sent += sent;
         total.spliced += spliced;
-        total.dropped += dropped;
+        drops.forEach(total::dropped);
         total.open += open;
         cuts.forEach((why, count) -> total.cuts.merge(why, count, Long::sum));
         refusedHeads.forEach((error, count) -> total.refusedHeads.merge(error, count, Long::sum));
@@ -119,7 +123,12 @@ public final class ListenerStats {
 
     /** Datagrams that could not be passed on, in either direction. */
     public long dropped() {
-        return dropped;
+        return drops.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** The {@link #dropped()} datagrams by reason. */
+    public Map<DropReason, Long> drops() {
+        return Map.copyOf(drops);
     }
 
     /** Clients that were sent away, by reason. */

@@ -40,6 +40,7 @@ public final class Proxy implements AutoCloseable {
     private final HealthFeed health = new HealthFeed();
     private final HealthProber prober;
     private final OncePerMinute<HealthPeers.Endpoint> tlsFailures = new OncePerMinute<>();
+    private final OncePerMinute<ProxyEvent.DatagramsDropped> drops = new OncePerMinute<>();
     /** Guarded by this object's lock. */
     private final ListenerSockets sockets;
 
@@ -237,6 +238,10 @@ public final class Proxy implements AutoCloseable {
                 prober.ejected(new HealthPeers.Endpoint(pool, endpoint), duration);
             case ProxyEvent.TlsFailed(var pool, var endpoint, var _)
             when !tlsFailures.admits(new HealthPeers.Endpoint(pool, endpoint), System.nanoTime()) -> {
+                return;
+            }
+            case ProxyEvent.DatagramsDropped dropped
+            when !drops.admits(dropped, System.nanoTime()) -> {
                 return;
             }
             default -> {}

@@ -20,6 +20,9 @@ public sealed interface ProxyEvent {
      */
     record Crowded(int descriptors) implements ProxyEvent {}
 
+    /** A UDP listener has lost datagrams. At most once a minute for each listener and reason. */
+    record DatagramsDropped(String listener, DropReason reason) implements ProxyEvent {}
+
     /** Receives events, on any thread; must not block. */
     @FunctionalInterface
     interface Sink {

@@ -2,12 +2,14 @@ package io.headgate.proxy;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client of a {@link UdpListener} and the socket by which its endpoint answers, as one process leaves it to the next.
  *
  * @param door which of the listener's sockets the client has asked, as {@link io.headgate.handover.BoundSockets#name}
  *     has it
+ * @param local the address that the client sent to, if that socket is bound to a wildcard address
  * @param endpoint its id in the listener's pool
  * @param idleMillis since something was heard of either side
  * @param asked whether an answer is awaited
@@ -16,6 +18,7 @@ import java.net.InetSocketAddress;
 public record UdpClient(
         String listener,
         String door,
+        @Nullable InetAddress local,
         InetSocketAddress address,
         String endpoint,
         long idleMillis,
@@ -24,12 +27,15 @@ public record UdpClient(
     private static final String BETWEEN = "\t";
     private static final int PARTS = 7;
 
+    /** Joins socket and local address in one part, because version 0.1.0 rejects a line with more parts. */
+    private static final String AT = "@";
+
     /** All but the descriptor, in a line. */
     public String line() {
         return String.join(
                 BETWEEN,
                 listener,
-                door,
+                local == null ? door : door + AT + local.getHostAddress(),
                 address.getAddress().getHostAddress(),
                 Integer.toString(address.getPort()),
                 endpoint,
@@ -47,9 +53,11 @@ public record UdpClient(
         if (parts.length != PARTS) {
             throw new IllegalArgumentException("client: " + line + " (expected: " + PARTS + " parts)");
         }
+        String[] socket = parts[1].split(AT, 2);
         return new UdpClient(
                 parts[0],
-                parts[1],
+                socket[0],
+                socket.length == 1 ? null : InetAddress.ofLiteral(socket[1]),
                 new InetSocketAddress(InetAddress.ofLiteral(parts[2]), Integer.parseInt(parts[3])),
                 parts[4],
                 Long.parseLong(parts[5]),

@@ -5,16 +5,17 @@ import io.headgate.balance.Health;
 import io.headgate.balance.Outcome;
 import io.headgate.proxy.AddressChoice.Place;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
 import io.netty.channel.IoEvent;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.epoll.EpollIoHandle;
 import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.epoll.LinuxSocket;
+import io.netty.channel.unix.Errors;
 import io.netty.channel.unix.FileDescriptor;
 import io.netty.channel.unix.Socket;
 import java.io.IOException;
 import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -24,12 +25,22 @@ import org.jspecify.annotations.Nullable;
  * One client of a {@link UdpListener} and its endpoint, to which it has a socket of its own: so the kernel tells whose
  * an answer is. Confined to one event loop.
  */
-final class UdpSession implements EpollIoHandle {
-    /** Who sent a datagram, and to which of the listener's sockets. */
-    record Client(Channel door, InetSocketAddress address) {}
+final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
+    /**
+     * The key of a session.
+     *
+     * @param local the address that the client sent to, if {@code socket} is bound to a wildcard address
+     */
+    record Client(
+            UdpListenSocket socket,
+            InetSocketAddress address,
+            @Nullable InetAddress local) {}
 
     /** The longest datagram there can be. */
     static final int MAX_DATAGRAM = 65_535;
+
+    /** Exceeds what a listener's socket receives per iteration, so that replies do not pile up behind requests. */
+    private static final int MAX_REPLIES_PER_ITERATION = 128;
 
     private final Worker worker;
     private final UdpWorkerListener listener;
@@ -47,6 +58,12 @@ final class UdpSession implements EpollIoHandle {
     /** Whether the last word was the client's. */
     private boolean asked;
 
+    private long requests;
+    private long replies;
+    private final long startNanos = System.nanoTime();
+    private long lastRequestNanos = startNanos;
+    private final KernelDrops kernelDrops;
+
     private UdpSession(
             Worker worker,
             UdpWorkerListener listener,
@@ -61,18 +78,21 @@ final class UdpSession implements EpollIoHandle {
         this.pool = pool;
         this.socket = socket;
         endpoint = pool.balancer().begin(index);
+        pool.udpSessionOpened();
         upstream = pool.upstream(index);
         this.place = place;
         upstream.addresses().opened(place);
         endpointStats = upstream.stats();
         endpointStats.openConnections++;
         endpointStats.connects++;
+        kernelDrops =
+                new KernelDrops(socket, worker.wheel(), count -> listener.dropped(DropReason.RECEIVE_BUFFER, count));
     }
 
     /**
      * Begins a session with the endpoint {@code index} of {@code pool}.
      *
-     * @throws IOException if there is no way to the endpoint, or no descriptor left
+     * @throws IOException if the endpoint has no address, or the process no descriptor
      */
     static UdpSession open(Worker worker, UdpWorkerListener listener, Client client, WorkerPool pool, int index)
             throws IOException {
@@ -84,14 +104,15 @@ final class UdpSession implements EpollIoHandle {
         Place place = addresses.getFirst();
         InetSocketAddress address = place.address();
         LinuxSocket socket = LinuxSocket.newSocketDgram(address.getAddress() instanceof Inet6Address);
+        if (!worker.descriptors().admits(socket.intValue())) {
+            socket.close();
+            throw new IOException("no descriptor left for a client");
+        }
         try {
-            if (!worker.descriptors().admits(socket.intValue())) {
-                throw new IOException("no descriptor left for a client");
-            }
             socket.connect(address);
         } catch (IOException e) {
-            socket.close();
-            throw e;
+            // There is no route. The first send fails too, and is handled like any other failure of the endpoint.
+            worker.connectionError(e);
         }
         UdpSession session = new UdpSession(worker, listener, client, pool, index, place, socket);
         session.listen();
@@ -115,6 +136,10 @@ final class UdpSession implements EpollIoHandle {
             boolean asked) {
         UdpSession session = new UdpSession(worker, listener, client, pool, index, place, socket);
         session.asked = asked;
+        session.requests = 1;
+        session.replies = asked ? 0 : 1;
+        session.kernelDrops.skipPast();
+        session.upstream.evictionQueue().update(session);
         session.listen();
         return session;
     }
@@ -145,9 +170,42 @@ final class UdpSession implements EpollIoHandle {
         return Optional.ofNullable(endpoint);
     }
 
-    /** Whether an answer is awaited. */
+    boolean isOpen() {
+        return endpoint != null;
+    }
+
+    /** Whether a reply is awaited. A stub resolver sends its A and AAAA queries together and awaits both. */
     boolean asked() {
-        return asked;
+        return asked || (requests > replies && requests <= EvictionQueue.SHORT_SESSION_DATAGRAMS);
+    }
+
+    long startNanos() {
+        return startNanos;
+    }
+
+    @Override
+    public long requests() {
+        return requests;
+    }
+
+    @Override
+    public long replies() {
+        return replies;
+    }
+
+    @Override
+    public long lastRequestNanos() {
+        return lastRequestNanos;
+    }
+
+    @Override
+    public boolean isOneWay() {
+        return listener.isOneWay();
+    }
+
+    /** Ends the session to make room at its endpoint. */
+    void evict() {
+        listener.evict(this);
     }
 
     /**
@@ -167,21 +225,52 @@ final class UdpSession implements EpollIoHandle {
     }
 
     /**
-     * Passes a datagram on to the endpoint.
+     * Sends a datagram to the endpoint, or counts it as dropped.
      *
-     * @param datagram direct; not released
-     * @return false if the endpoint has told that nobody listens there
+     * @param payload a memory address
+     * @return false if the endpoint is unreachable; the datagram is then neither sent nor counted
      */
-    boolean send(ByteBuf datagram) {
-        asked = true;
+    boolean send(long payload, int length) {
         try {
-            int sent = socket.sendAddress(datagram.memoryAddress(), datagram.readerIndex(), datagram.writerIndex());
-            if (sent == 0 && datagram.isReadable()) {
-                listener.stats().dropped++;
+            if (socket.sendAddress(payload, 0, length) == 0 && length > 0) {
+                listener.dropped(DropReason.SEND_BUFFER, 1);
             }
-            return true;
-        } catch (IOException _) {
-            return false;
+        } catch (IOException e) {
+            DropReason reason = reasonOf(e);
+            if (reason == DropReason.UNREACHABLE) {
+                if (requests > 0) {
+                    listener.dropped(reason, 1); // The ICMP error concerns an earlier datagram.
+                }
+                return false;
+            }
+            listener.dropped(reason, 1);
+        }
+        asked = true;
+        lastRequestNanos = worker.recentNanos();
+        if (++requests == EvictionQueue.SHORT_SESSION_DATAGRAMS + 1) {
+            enlargeBuffers();
+        }
+        upstream.evictionQueue().update(this);
+        return true;
+    }
+
+    /** Separates errors that a single datagram causes from failures of the endpoint, which count towards ejection. */
+    private static DropReason reasonOf(IOException error) {
+        int errno = error instanceof Errors.NativeIoException known ? -known.expectedErr() : 0;
+        return switch (errno) {
+            case MessageBatch.EMSGSIZE -> DropReason.TOO_LARGE;
+            case MessageBatch.ENOBUFS -> DropReason.SEND_BUFFER;
+            default -> DropReason.UNREACHABLE;
+        };
+    }
+
+    /** The default buffers hold about 250 datagrams, fewer than a forwarding resolver may have in flight. */
+    private void enlargeBuffers() {
+        try {
+            socket.setReceiveBufferSize(UdpListenSocket.RECEIVE_BUFFER_BYTES);
+            socket.setSendBufferSize(UdpListenSocket.RECEIVE_BUFFER_BYTES);
+        } catch (IOException e) {
+            worker.connectionError(e);
         }
     }
 
@@ -192,28 +281,64 @@ final class UdpSession implements EpollIoHandle {
 
     @Override
     public void handle(IoRegistration from, IoEvent event) {
+        if (receive(Math.clamp(requests - replies, burst.size(), MAX_REPLIES_PER_ITERATION))) {
+            burst.foundAll();
+        } else {
+            burst.foundLess();
+        }
+    }
+
+    /** Relays the replies that have already arrived. Ends the session if an error has arrived instead. */
+    void receiveBacklog() {
+        receive(MAX_REPLIES_PER_ITERATION);
+    }
+
+    /** Relays up to {@code max} replies, and returns whether there were that many. */
+    private boolean receive(int max) {
         ByteBuf buffer = worker.relayBuffer();
-        for (int i = 0; i < burst.size() && endpoint != null; i++) {
+        for (int i = 0; i < max; i++) {
             int length;
             try {
-                length = socket.recvAddress(buffer.memoryAddress(), 0, MAX_DATAGRAM);
-            } catch (IOException _) {
-                listener.failed(this);
-                return;
+                length = isOpen() ? socket.recvAddress(buffer.memoryAddress(), 0, MAX_DATAGRAM) : 0;
+            } catch (IOException e) {
+                DropReason reason = reasonOf(e);
+                listener.dropped(reason, 1);
+                if (reason == DropReason.UNREACHABLE) {
+                    listener.failed(this);
+                }
+                return false;
             }
             if (length == 0) {
-                burst.foundLess();
-                return;
+                return false;
             }
-            asked = false;
-            if (length < 0) {
-                // An empty datagram, which Netty's channels do not send.
-                listener.stats().dropped++;
-            } else {
-                listener.answer(client, worker.allocator().directBuffer(length).writeBytes(buffer, 0, length));
-            }
+            replied();
+            // Netty returns -1 for an empty datagram, and an empty buffer may have no memory address.
+            ByteBuf reply = worker.allocator().directBuffer(Math.max(1, length));
+            listener.answer(client, reply.writeBytes(buffer, 0, Math.max(0, length)));
         }
-        burst.foundAll();
+        return true;
+    }
+
+    private void replied() {
+        asked = false;
+        if (++replies == 1) {
+            reportSuccess();
+        } else {
+            // A buffer that has held only one datagram cannot have overflowed.
+            kernelDrops.pollSoon(worker.recentNanos());
+        }
+        upstream.evictionQueue().update(this);
+    }
+
+    /** Resets the endpoint's consecutive failures and records its latency. The session stays in flight. */
+    private void reportSuccess() {
+        upstream.addresses().accepted(place);
+        EndpointState at = endpoint;
+        if (at != null && at.index() >= 0) {
+            long nowNanos = System.nanoTime();
+            pool.balancer().end(at, Outcome.SUCCESS, nowNanos - startNanos, nowNanos);
+            endpoint = pool.balancer().begin(at.index());
+        }
     }
 
     /** Ends it. */
@@ -225,6 +350,8 @@ final class UdpSession implements EpollIoHandle {
         endpoint = null;
         pool.balancer().end(counted, outcome, 0, nowNanos);
         endpointStats.openConnections--;
+        upstream.evictionQueue().remove(this);
+        kernelDrops.finish();
         upstream.addresses().closed(place);
         if (outcome == Outcome.CONNECT_FAILURE) {
             upstream.addresses().refused(place, nowNanos);

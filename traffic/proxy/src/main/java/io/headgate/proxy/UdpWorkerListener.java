@@ -7,12 +7,10 @@ import io.headgate.balance.Tried;
 import io.headgate.handover.BoundSockets;
 import io.headgate.proxy.AddressChoice.Place;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
-import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.unix.Socket;
-import io.netty.channel.unix.UnixChannel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,15 +25,23 @@ final class UdpWorkerListener extends TimerWheel.Timer implements Worker.Drainab
     /** While ending, how often it is looked which sessions have been answered. */
     private static final long ENDING_CHECK_NANOS = 100_000_000L;
 
+    /** The age at which a session of a one-way listener no longer delays its end. */
+    private static final long ONE_WAY_DRAIN_NANOS = 1_000_000_000L;
+
+    /** Keeps a flood of drops away from the event sink, which all workers share and which limits the rate further. */
+    private static final long DROP_EVENT_INTERVAL_NANOS = 1_000_000_000L;
+
     private final Worker worker;
     private final ListenerStats stats;
     private final SessionTable<UdpSession.Client, UdpSession> sessions = new SessionTable<>();
     private UdpListener listener;
     private int maxSessions;
     /** The listener's sockets; set once, when they open. */
-    private List<Channel> doors = List.of();
-    /** Whether answers wait for the end of the loop's turn, to leave together. */
-    private boolean flushing;
+    private List<UdpListenSocket> sockets = List.of();
+
+    private final Map<DropReason, Long> lastDropEventNanos = new EnumMap<>(DropReason.class);
+    /** True until an endpoint first replies. */
+    private boolean isOneWay = true;
 
     private boolean ending;
     /** Meaningful while {@link #ending}. */
@@ -58,31 +64,30 @@ final class UdpWorkerListener extends TimerWheel.Timer implements Worker.Drainab
         return listener;
     }
 
-    ListenerStats stats() {
-        return stats;
+    /** Returns whether no endpoint has ever replied, as with syslog. */
+    boolean isOneWay() {
+        return isOneWay;
     }
 
     /** Has its sockets from now on. Datagrams are read when it is told to {@link #listen}. */
-    void open(List<Channel> sockets) {
-        doors = sockets;
+    void open(List<UdpListenSocket> opened) {
+        sockets = opened;
+        sockets.forEach(socket -> socket.open(this));
         worker.opened(this);
     }
 
     /** Reads what clients and endpoints say, or leaves it where it is. */
     void listen(boolean listens) {
-        doors.forEach(door -> {
-            door.flush();
-            door.config().setAutoRead(listens);
-        });
+        sockets.forEach(socket -> socket.read(listens));
         sessions.all().forEach(session -> session.listen(listens));
     }
 
     // -----------------------------------------------------------------------------------------------------------------
     // From one process to the next.
 
-    private static String name(Channel door) {
+    private static String name(UdpListenSocket socket) {
         try {
-            return BoundSockets.name(((UnixChannel) door).fd().intValue());
+            return BoundSockets.name(socket.fd().intValue());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -91,13 +96,14 @@ final class UdpWorkerListener extends TimerWheel.Timer implements Worker.Drainab
     /** Its clients, the one longest silent first, for another process. */
     void addClientsTo(List<UdpClient> all) {
         long nowNanos = System.nanoTime();
-        Map<Channel, String> names = new HashMap<>();
-        doors.forEach(door -> names.put(door, name(door)));
+        Map<UdpListenSocket, String> names = new HashMap<>();
+        sockets.forEach(socket -> names.put(socket, name(socket)));
         sessions.forEach((session, heardNanos) -> session.endpoint()
                 .filter(endpoint -> endpoint.index() >= 0)
                 .ifPresent(endpoint -> all.add(new UdpClient(
                         listener.name(),
-                        names.getOrDefault(session.client().door(), ""),
+                        names.getOrDefault(session.client().socket(), ""),
+                        session.client().local(),
                         session.client().address(),
                         endpoint.id(),
                         TimeUnit.NANOSECONDS.toMillis(Math.max(0, nowNanos - heardNanos)),
@@ -112,16 +118,16 @@ final class UdpWorkerListener extends TimerWheel.Timer implements Worker.Drainab
     void takeClients(List<UdpClient> all) {
         WorkerPool pool = worker.findPool(listener.pool().name());
         long nowNanos = System.nanoTime();
-        for (Channel door : doors) {
-            String name = name(door);
+        for (UdpListenSocket socket : sockets) {
+            String name = name(socket);
             all.removeIf(client -> client.listener().equals(listener.name())
                     && client.door().equals(name)
                     && pool != null
-                    && take(client, door, pool, nowNanos));
+                    && take(client, socket, pool, nowNanos));
         }
     }
 
-    private boolean take(UdpClient its, Channel door, WorkerPool pool, long nowNanos) {
+    private boolean take(UdpClient its, UdpListenSocket listenSocket, WorkerPool pool, long nowNanos) {
         int index = pool.balancer().indexOf(its.endpoint());
         Socket socket = new Socket(its.descriptor());
         Place place = index < 0
@@ -130,7 +136,8 @@ final class UdpWorkerListener extends TimerWheel.Timer implements Worker.Drainab
         if (place == null || !worker.descriptors().admits(its.descriptor())) {
             return false;
         }
-        var client = new UdpSession.Client(door, its.address());
+        var client = new UdpSession.Client(listenSocket, its.address(), its.local());
+        isOneWay &= its.asked();
         add(
                 client,
                 UdpSession.adopt(worker, this, client, pool, index, place, socket, its.asked()),
@@ -141,45 +148,42 @@ final class UdpWorkerListener extends TimerWheel.Timer implements Worker.Drainab
     // -----------------------------------------------------------------------------------------------------------------
     // Datagrams.
 
-    /** Passes on what a client says. Does not own {@code packet}. */
-    void received(Channel door, DatagramPacket packet) {
+    /** Relays a client's datagram, which is at the memory address {@code payload}. */
+    void received(UdpSession.Client client, long payload, int length) {
         long nowNanos = worker.recentNanos();
-        UdpSession.Client client = new UdpSession.Client(door, packet.sender());
-        ByteBuf datagram = packet.content();
-        stats.received += datagram.readableBytes();
+        stats.received += length;
         UdpSession session = sessions.heard(client, nowNanos);
         if (session != null && session.shouldMove(keyHash(client, session.pool()), nowNanos)) {
             forget(session, Outcome.CANCELLED);
-            session = null;
         }
-        if (session == null) {
+        if (session == null || !session.isOpen()) {
             session = begin(client, worker.nothingTried(), nowNanos);
         }
-        if (session != null && !session.send(datagram)) {
-            // The answer to an earlier datagram of this session: nobody listens there. This one has not been sent.
+        if (session != null && !session.send(payload, length)) {
+            // This datagram has not been sent, so another endpoint can have it.
             Tried tried = new Tried();
             session.endpoint().ifPresent(tried::add);
-            forget(session, Outcome.CONNECT_FAILURE);
+            failed(session);
             session = begin(client, tried, nowNanos);
-            if (session != null && !session.send(datagram)) {
-                forget(session, Outcome.CONNECT_FAILURE);
-                session = null;
+            if (session != null && !session.send(payload, length)) {
+                failed(session);
+                dropped(DropReason.UNREACHABLE, 1);
             }
-        }
-        if (session == null) {
-            stats.dropped++;
         }
     }
 
+    /** Opens a session for a datagram, or counts the datagram as dropped and returns null. */
     private @Nullable UdpSession begin(UdpSession.Client client, Tried tried, long nowNanos) {
         WorkerPool pool = worker.findPool(listener.pool().name());
         if (ending || pool == null) {
+            dropped(DropReason.DRAIN, 1);
             return null;
         }
         int index = pool.pick(keyHash(client, pool), tried, nowNanos);
         if (index < 0) {
             pool.publishEvents();
             stats.cut(index == Balancer.FULL ? Cut.OVERLOADED : Cut.NO_ENDPOINT);
+            dropped(index == Balancer.FULL ? DropReason.OVERLOADED : DropReason.NO_ENDPOINT, 1);
             return null;
         }
         UdpSession session;
@@ -187,6 +191,7 @@ final class UdpWorkerListener extends TimerWheel.Timer implements Worker.Drainab
             session = UdpSession.open(worker, this, client, pool, index);
         } catch (IOException e) {
             worker.connectionError(e);
+            dropped(pool.upstream(index).addresses().isEmpty() ? DropReason.NO_ENDPOINT : DropReason.NO_SOCKET, 1);
             return null;
         }
         add(client, session, nowNanos);
@@ -199,10 +204,7 @@ final class UdpWorkerListener extends TimerWheel.Timer implements Worker.Drainab
         if (sessions.size() == 0) {
             worker.wheel().arm(this, heardNanos + listener.idle().toNanos());
         }
-        sessions.add(client, session, heardNanos, maxSessions, evicted -> {
-            stats.cut(Cut.EVICTED);
-            ended(evicted, Outcome.CANCELLED);
-        });
+        sessions.add(client, session, heardNanos, maxSessions, this::evict);
     }
 
     private static long keyHash(UdpSession.Client client, WorkerPool pool) {
@@ -215,23 +217,39 @@ final class UdpWorkerListener extends TimerWheel.Timer implements Worker.Drainab
     /** Gives a client the answer of its endpoint. Owns {@code datagram}. */
     void answer(UdpSession.Client client, ByteBuf datagram) {
         sessions.heard(client, worker.recentNanos());
-        if (!client.door().isWritable()) {
-            // The kernel's queue and ours are full; waiting would only make the queue older.
-            datagram.release();
-            stats.dropped++;
-            return;
-        }
+        isOneWay = false;
         stats.sent += datagram.readableBytes();
-        client.door()
-                .write(
-                        new DatagramPacket(datagram, client.address()),
-                        client.door().voidPromise());
-        if (!flushing) {
-            flushing = true;
-            worker.loop().execute(() -> {
-                flushing = false;
-                doors.forEach(Channel::flush);
-            });
+        client.socket().send(client, datagram);
+    }
+
+    /** Counts lost datagrams and reports them to the log. */
+    void dropped(DropReason reason, long count) {
+        stats.dropped(reason, count);
+        long nowNanos = worker.recentNanos();
+        Long lastNanos = lastDropEventNanos.get(reason);
+        if (lastNanos == null || nowNanos - lastNanos >= DROP_EVENT_INTERVAL_NANOS) {
+            lastDropEventNanos.put(reason, nowNanos);
+            worker.publish(new ProxyEvent.DatagramsDropped(listener.name(), reason));
+        }
+    }
+
+    /** Ends a session to make room for a new one. */
+    void evict(UdpSession session) {
+        if (session.requests() > session.replies()) {
+            session.receiveBacklog();
+        }
+        if (session.isOpen()) {
+            stats.cut(Cut.EVICTED);
+            countLostReply(session, DropReason.EVICTED);
+            forget(session, Outcome.CANCELLED);
+        }
+    }
+
+    /** Counts the reply that a closing session still expects: it will arrive at a closed port. */
+    private void countLostReply(UdpSession session, DropReason reason) {
+        long waitedNanos = worker.recentNanos() - session.lastRequestNanos();
+        if (!isOneWay && session.asked() && waitedNanos < EvictionQueue.REPLY_TIMEOUT_NANOS) {
+            dropped(reason, 1);
         }
     }
 
@@ -241,13 +259,11 @@ final class UdpWorkerListener extends TimerWheel.Timer implements Worker.Drainab
     }
 
     private void forget(UdpSession session, Outcome outcome) {
-        sessions.remove(session.client());
-        ended(session, outcome);
-    }
-
-    private void ended(UdpSession session, Outcome outcome) {
-        session.end(outcome, System.nanoTime());
-        stats.open--;
+        if (session.isOpen()) {
+            sessions.remove(session.client());
+            session.end(outcome, System.nanoTime());
+            stats.open--;
+        }
     }
 
     // -----------------------------------------------------------------------------------------------------------------
@@ -260,7 +276,7 @@ final class UdpWorkerListener extends TimerWheel.Timer implements Worker.Drainab
             return;
         }
         long idleNanos = listener.idle().toNanos();
-        sessions.expire(nowNanos, idleNanos, session -> ended(session, Outcome.CANCELLED));
+        sessions.expire(nowNanos, idleNanos, session -> forget(session, Outcome.CANCELLED));
         if (sessions.size() > 0) {
             worker.wheel().arm(this, sessions.eldestNanos() + idleNanos);
         }
@@ -268,6 +284,7 @@ final class UdpWorkerListener extends TimerWheel.Timer implements Worker.Drainab
 
     /** No longer configured: sessions may go on for a while, no new ones begin. */
     void retire(long nowNanos) {
+        sockets.forEach(UdpListenSocket::receiveBacklog);
         ending = true;
         endNanos = nowNanos + listener.drain().toNanos();
         endSessions(nowNanos);
@@ -276,10 +293,13 @@ final class UdpWorkerListener extends TimerWheel.Timer implements Worker.Drainab
     private void endSessions(long nowNanos) {
         boolean over = endNanos - nowNanos <= 0;
         for (UdpSession session : sessions.all()) {
+            boolean awaitsReply =
+                    session.asked() && !(isOneWay && nowNanos - session.startNanos() >= ONE_WAY_DRAIN_NANOS);
             if (over) {
                 stats.cut(Cut.DRAIN);
+                countLostReply(session, DropReason.DRAIN);
             }
-            if (over || !session.asked()) {
+            if (over || !awaitsReply) {
                 forget(session, Outcome.CANCELLED);
             }
         }
@@ -299,7 +319,7 @@ final class UdpWorkerListener extends TimerWheel.Timer implements Worker.Drainab
         for (UdpSession session : sessions.all()) {
             forget(session, Outcome.CANCELLED);
         }
-        doors.forEach(Channel::close);
+        sockets.forEach(UdpListenSocket::close);
         worker.wheel().remove(this);
         worker.closed(this);
     }

@@ -48,6 +48,8 @@ final class Upstream {
     private boolean retired;
     /** What active checks said last; null before the first judgement. */
     private @Nullable Health checked;
+    /** Null until the first UDP session. */
+    private @Nullable EvictionQueue<UdpSession> evictionQueue;
 
     Upstream(Worker worker, Pool pool, Pool.Endpoint endpoint, EndpointStats stats) {
         this.worker = worker;
@@ -87,6 +89,13 @@ final class Upstream {
     /** Whether another connection may be made. */
     boolean hasRoom() {
         return stats.openConnections < maxConnections;
+    }
+
+    EvictionQueue<UdpSession> evictionQueue() {
+        if (evictionQueue == null) {
+            evictionQueue = new EvictionQueue<>();
+        }
+        return evictionQueue;
     }
 
     Worker worker() {

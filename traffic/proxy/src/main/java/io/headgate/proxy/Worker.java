@@ -95,6 +95,8 @@ final class Worker {
     private final Tried nothingTried = new Tried();
     /** Made when first asked for. */
     private @Nullable ByteBuf relayBuffer;
+    /** Made when first asked for. */
+    private @Nullable ByteBuf datagramBuffer;
 
     private final SplicePipe.Pool splicePipes = new SplicePipe.Pool(SPLICE_PIPES);
 
@@ -656,6 +658,14 @@ final class Worker {
         return buffer;
     }
 
+    /** Returns the buffer that UDP listeners receive into, which has a memory address. */
+    ByteBuf datagramBuffer() {
+        if (datagramBuffer == null) {
+            datagramBuffer = allocator.directBuffer(UdpListenSocket.BATCH_BYTES, UdpListenSocket.BATCH_BYTES);
+        }
+        return datagramBuffer;
+    }
+
     /** By which layer 4 passes on what comes in bulk. */
     Descriptors descriptors() {
         return descriptors;
@@ -674,6 +684,10 @@ final class Worker {
     /** The worker ends. */
     void release() {
         splicePipes.close();
+        if (datagramBuffer != null) {
+            datagramBuffer.release();
+            datagramBuffer = null;
+        }
         ByteBuf buffer = relayBuffer;
         if (buffer != null) {
             relayBuffer = null;

@@ -27,6 +27,8 @@ final class WorkerPool {
     /** Null before they are asked for. */
     private @Nullable PersistenceCookies cookies;
 
+    private boolean hasUdpSessions;
+
     WorkerPool(Worker worker, Pool pool, long nowNanos) {
         this.worker = worker;
         this.pool = pool;
@@ -115,12 +117,52 @@ final class WorkerPool {
     }
 
     /**
-     * Chooses an endpoint for a connection that it does not share: one that may have another.
+     * Chooses an endpoint for a connection that it does not share: one that may have another. Evicts finished UDP
+     * sessions from full endpoints first, so that they neither exclude a client nor override the pool's policy.
      *
      * @param tried endpoints to avoid if there are others; those that are full are added
      * @return an index, {@link Balancer#NONE} or {@link Balancer#FULL}
      */
     int pick(long keyHash, Tried tried, long nowNanos) {
+        if (hasUdpSessions) {
+            evictUdpSessions(nowNanos);
+        }
+        return pickWithRoom(keyHash, tried, nowNanos);
+    }
+
+    /** Enables eviction. Other pools do not pay for it. */
+    void udpSessionOpened() {
+        hasUdpSessions = true;
+    }
+
+    private void evictUdpSessions(long nowNanos) {
+        boolean isPoolFull = true;
+        for (int i = 0; i < upstreams.length; i++) {
+            makeRoom(i, /* isPoolFull= */ false, nowNanos);
+            isPoolFull &= isFull(i) || !balancer.accepts(i, /* persisted= */ false);
+        }
+        for (int i = 0; isPoolFull && i < upstreams.length; i++) {
+            makeRoom(i, /* isPoolFull= */ true, nowNanos);
+        }
+    }
+
+    private void makeRoom(int index, boolean isPoolFull, long nowNanos) {
+        while (isFull(index)) {
+            UdpSession session = upstreams[index].evictionQueue().next(isPoolFull, nowNanos);
+            if (session == null) {
+                return;
+            }
+            session.evict();
+        }
+    }
+
+    private boolean isFull(int index) {
+        return !upstreams[index].hasRoom()
+                || balancer.endpoint(index).inFlight()
+                        >= pool.plan().config().limits().requests();
+    }
+
+    private int pickWithRoom(long keyHash, Tried tried, long nowNanos) {
         boolean hasFailed = tried.count() > 0;
         for (int full = 0; full <= upstreams.length; full++) {
             int index = balancer.pick(keyHash, worker.random(), tried, nowNanos);

@@ -9,7 +9,9 @@ import io.headgate.handover.HandoverLink;
 import io.headgate.handover.HandoverLink.Word;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -130,6 +132,30 @@ class SuccessionTest {
             }
             assertThat(next.listenerStats().accepted()).isEqualTo(20);
             assertNobodyWaitsForEventsOfAClosedSocket();
+        }
+    }
+
+    @Test
+    void aReplyAfterTheHandoverLeavesFromTheAddressThatTheClientSentTo() throws Exception {
+        try (var endpoint = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            endpoint.setSoTimeout(20_000);
+            Layer4Snapshot configuration = Layer4Snapshot.to((InetSocketAddress) endpoint.getLocalSocketAddress());
+            old.proxy().swap(configuration.bind(new InetSocketAddress(0)).udp());
+            int port = old.proxy().localAddress(SnapshotBuilder.LISTENER).getPort();
+            try (DatagramSocket client =
+                            UdpEcho.client(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.5"), port));
+                    BoundSockets sockets = passed()) {
+                UdpEcho.send(client, "?");
+                var request = new DatagramPacket(new byte[1], 1);
+                endpoint.receive(request);
+                next.proxy().succeed(sockets, Map.of());
+                next.proxy()
+                        .swap(configuration.bind(new InetSocketAddress(port)).udp());
+                next.proxy().resumeDatagrams(passed(old.proxy().pauseDatagrams()));
+                old.proxy().leave();
+                endpoint.send(request);
+                assertThat(UdpEcho.receive(client)).isEqualTo("?");
+            }
         }
     }
 

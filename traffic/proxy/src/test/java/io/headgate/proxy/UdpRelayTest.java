@@ -5,17 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
+import java.net.DatagramPacket;
 import java.net.DatagramSocket;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The datagrams of one client go to one endpoint, and what it answers comes back from where the client had asked. */
 class UdpRelayTest {
@@ -109,20 +110,23 @@ class UdpRelayTest {
         assertThat(proxy.listenerStats().accepted()).isEqualTo(2);
     }
 
-    @Test
-    void onAWildcardTheAnswerLeavesFromTheAddressThatWasAsked() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"0.0.0.0", "::"})
+    void onAWildcardTheReplyLeavesFromTheAddressThatTheClientSentTo(String wildcard) throws Exception {
         proxy.proxy()
                 .swap(Layer4Snapshot.to(a.address())
-                        .bind(new InetSocketAddress(InetAddress.ofLiteral("0.0.0.0"), 0))
+                        .bind(new InetSocketAddress(InetAddress.ofLiteral(wildcard), 0))
                         .udp());
         int port = proxy.proxy().localAddress(SnapshotBuilder.LISTENER).getPort();
-        List<InetAddress> own = NetworkInterface.networkInterfaces()
-                .flatMap(NetworkInterface::inetAddresses)
-                .filter(Inet4Address.class::isInstance)
-                .toList();
-        for (InetAddress address : own) {
-            try (DatagramSocket client = UdpEcho.client(new InetSocketAddress(address, port))) {
-                assertThat(UdpEcho.ask(client, "1")).as(address.toString()).isEqualTo("a1");
+        try (var client = new DatagramSocket()) {
+            client.setSoTimeout(20_000);
+            // No interface has 127.0.0.5, and the routing table would reply from 127.0.0.1.
+            for (String address : List.of("127.0.0.1", "127.0.0.5", "::1", "127.0.0.6")) {
+                var to = new InetSocketAddress(InetAddress.ofLiteral(address), port);
+                client.send(new DatagramPacket(new byte[1], 1, to));
+                var reply = new DatagramPacket(new byte[2], 2);
+                client.receive(reply);
+                assertThat(reply.getSocketAddress()).isEqualTo(to);
             }
         }
     }
