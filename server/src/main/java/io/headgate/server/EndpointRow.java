@@ -135,6 +135,11 @@ record EndpointRow(
                             row -> row.counted.idleConnections(),
                             gauge("headgate_endpoint_connections_idle")),
                     count(
+                            "boundClients",
+                            "Clients with connections of their own, for NTLM or Negotiate.",
+                            row -> row.counted.boundClients(),
+                            gauge("headgate_endpoint_bound_clients")),
+                    count(
                             "connects",
                             "Connections made.",
                             row -> row.counted.connects(),

@@ -52,6 +52,9 @@ class SecurityPageTest {
             entry("Whatever a route refuses", PROXY + "SpellingsTest noSpellingReachesWhatARouteRefusesOrDoesNotGive"),
             entry("Dots behind", HTTP + "RequestPathTest dotsBehindEncodedSlashesDoNotLeadOutOfWhatARouteGivesOut"),
             entry("A field that a route", PROXY + "TrailersTest whatARouteRemovesOrSetsInRequestsIsNoTrailerEither"),
+            entry(
+                    "An upstream connection",
+                    PROXY + "ConnectionBindingTest anAuthenticatedConnectionServesOnlyItsClientAndClosesWithIt"),
             entry("A forged", PROXY + "PersistenceTest aForgedOrForeignCookieIsIgnoredAndReplaced"),
             entry(
                     "While the nodes' secret",

@@ -20,6 +20,8 @@ final class ClientConnection {
     private final HttpListener listener;
     private Pool.HashKey.@Nullable Source hashedAs;
     private long hash;
+    /** Null until a request authenticates its upstream connection. */
+    private @Nullable ClientBindings bindings;
 
     ClientConnection(HttpListener listener, InetSocketAddress peer, int certificate, RequestPath path) {
         this.path = path;
@@ -35,6 +37,33 @@ final class ClientConnection {
 
     RequestPath path() {
         return path;
+    }
+
+    /** Returns the client's binding to {@code pool}, or null if this connection has never needed one. */
+    ClientBindings.@Nullable Binding binding(Pool pool, boolean authenticatesConnection) {
+        if (bindings == null && authenticatesConnection) {
+            bindings = new ClientBindings();
+        }
+        return bindings == null ? null : bindings.binding(pool, client);
+    }
+
+    /** Returns the pool of {@code split} that the client is bound to and that still has a weight, or null. */
+    @Nullable
+    Pool boundPool(Action.Split split) {
+        for (int i = 0; bindings != null && i < split.pools().size(); i++) {
+            Pool pool = split.pools().get(i);
+            if (split.weights().get(i) > 0 && bindings.binding(pool, client).upstream() != null) {
+                return pool;
+            }
+        }
+        return null;
+    }
+
+    /** Closes the upstream connections that are bound to this connection, which has closed. */
+    void closed() {
+        if (bindings != null) {
+            bindings.close();
+        }
     }
 
     /** The hash of the client's address. The peer's is computed once per connection. */

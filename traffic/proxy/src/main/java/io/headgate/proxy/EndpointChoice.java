@@ -12,8 +12,8 @@ import io.headgate.http.RequestHead;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints that one {@link Caller} uses, one for each try. The pool's balancer picks them, or the client's cookie
- * does; the balancer and the endpoint's counters hear how each try has ended. Confined to one event loop.
+ * The endpoints that one {@link Caller} uses, one for each try. The pool's balancer picks them, or the client's binding
+ * or cookie does; the balancer and the endpoint's counters hear how each try has ended. Confined to one event loop.
  *
  * <p>Each request takes a {@link #clear}, a {@link #begin}, and for each try a {@link #next} that gives an endpoint and
  * one {@link #end}.
@@ -33,6 +33,11 @@ final class EndpointChoice {
     private Pool.@Nullable Endpoint last;
 
     private boolean setsCookie;
+
+    /** Null unless the client connection has used NTLM or Negotiate. */
+    private ClientBindings.@Nullable Binding binding;
+    /** Whether the request must not be sent on a shared connection. */
+    private boolean authenticatesConnection;
 
     // The present try; null between two.
     private @Nullable EndpointState state;
@@ -55,6 +60,7 @@ final class EndpointChoice {
         this.pool = pool;
         keyHash = 0;
         persistedTag = PersistenceCookie.INVALID;
+        binding = null;
     }
 
     /**
@@ -70,6 +76,8 @@ final class EndpointChoice {
             keyHash = keyHash(described.hashKey(), request, client);
         }
         persistedTag = persistedTag(pool, request);
+        authenticatesConnection = ClientBindings.authenticatesConnection(request);
+        binding = client.binding(described, authenticatesConnection);
     }
 
     private static long keyHash(Pool.HashKey key, RequestHead request, ClientConnection client) {
@@ -139,7 +147,11 @@ final class EndpointChoice {
         WorkerPool from = requirePool();
         Balancer balancer = from.balancer();
         PersistenceCookies cookies = from.cookies();
-        int index = cookies == null ? -1 : cookies.endpoint(persistedTag);
+        Upstream own = ownUpstream();
+        int index = own == null ? -1 : balancer.indexOf(own.endpoint().id());
+        if (index < 0 && cookies != null) {
+            index = cookies.endpoint(persistedTag);
+        }
         if (index < 0 || tried.contains(balancer.endpoint(index)) || !balancer.accepts(index, /* persisted= */ true)) {
             index = balancer.pick(keyHash, worker.random(), tried, nowNanos);
             if (index < 0) {
@@ -152,10 +164,21 @@ final class EndpointChoice {
         state = begun;
         tried.add(begun);
         Upstream chosen = from.upstream(index);
+        if (own != null && own.endpoint().equals(chosen.endpoint())) {
+            chosen = own;
+        } else if (binding != null && authenticatesConnection) {
+            chosen = binding.bindTo(chosen);
+        }
         upstream = chosen;
         last = chosen.endpoint();
         chosen.stats().inFlight++;
         return index;
+    }
+
+    /** Returns the connections that are bound to the client, unless a reload has removed their endpoint. */
+    private @Nullable Upstream ownUpstream() {
+        Upstream own = binding == null ? null : binding.upstream();
+        return own == null || own.retired() ? null : own;
     }
 
     /** Where the present try gets its connection. */

@@ -8,6 +8,7 @@ public final class EndpointStats {
     long failures;
     int openConnections;
     int idleConnections;
+    int boundClients;
     int inFlight;
     int pending;
     /** Whether the snapshot in force names the endpoint; written by {@link Worker#adopt}. */
@@ -25,6 +26,7 @@ public final class EndpointStats {
         total.failures += failures;
         total.openConnections += openConnections;
         total.idleConnections += idleConnections;
+        total.boundClients += boundClients;
         total.inFlight += inFlight;
         total.pending += pending;
     }
@@ -54,6 +56,11 @@ public final class EndpointStats {
 
     public int idleConnections() {
         return idleConnections;
+    }
+
+    /** Clients that have connections of their own, because they authenticate with NTLM or Negotiate. */
+    public int boundClients() {
+        return boundClients;
     }
 
     public int inFlight() {

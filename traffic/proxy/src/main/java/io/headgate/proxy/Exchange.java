@@ -132,7 +132,10 @@ final class Exchange {
             case Action.Redirect redirect ->
                 reply(Redirects.answer(redirect, client, request, found.matchedPrefixLength()));
             case Action.ToPool toPool -> toPool(toPool.pool(), found, request, client);
-            case Action.Split split -> toPool(split.choose(worker.random()), found, request, client);
+            case Action.Split split -> {
+                Pool bound = client.boundPool(split);
+                toPool(bound == null ? split.choose(worker.random()) : bound, found, request, client);
+            }
         }
     }
 

@@ -209,6 +209,7 @@ final class Http1Front extends ChannelInboundHandlerAdapter implements Front, Ch
             releasePending();
             cancel("client-gone", 0);
             forgetExchange();
+            client.closed();
         }
     }
 

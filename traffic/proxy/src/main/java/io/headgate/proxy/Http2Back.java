@@ -122,6 +122,10 @@ final class Http2Back implements Http2Connection.Role {
         return !goingAway && !connection.gone() && connection.streamCount() < streamsAllowed && !avoided();
     }
 
+    boolean isIdle() {
+        return idle;
+    }
+
     /** Whether this connection may be lost, and there is or will be another. */
     private boolean avoided() {
         return keepalive.doubtful(worker.recentNanos()) && (upstream.hasRoom() || upstream.connecting());

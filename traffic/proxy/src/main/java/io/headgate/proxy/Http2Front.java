@@ -318,6 +318,7 @@ final class Http2Front implements Http2Connection.Role, Worker.Drainable {
     public void closed() {
         worker.wheel().remove(timer);
         worker.closed(this);
+        client.closed();
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,12 +19,21 @@ import org.jspecify.annotations.Nullable;
  * <p>Where there is one address, the connection used last is reused first, so that those not needed end. Where a name
  * has several, it is the one longest idle, and an address that has too few connections gets another in the background:
  * so each gets its share of the requests.
+ *
+ * <p>An endpoint has one shared upstream, and one more for each client that is bound to it ({@link #bind}). They have
+ * the same addresses, counters and limits, and never pass a connection to one another.
  */
 final class Upstream {
     private final Worker worker;
     private final Pool.Endpoint endpoint;
     private final EndpointStats stats;
     private final AddressChoice addresses;
+    /** Whether the connections are for one client only. */
+    private final boolean isBound;
+    /** Common to the endpoint's upstreams; null until the first client is bound. */
+    private @Nullable BoundUpstreams bound;
+    /** Connections of this upstream alone, open or being made. */
+    private int connections;
     /** Told by the endpoint's name; one object, by which the name knows it again. */
     private final Runnable follower = this::nameHasMoved;
 
@@ -56,6 +66,7 @@ final class Upstream {
         this.endpoint = endpoint;
         this.stats = stats;
         this.pool = pool;
+        isBound = false;
         if (endpoint.destination() instanceof Destination.Named(var name, var _)) {
             // Before the addresses are read: no change is missed.
             name.follow(follower);
@@ -68,10 +79,25 @@ final class Upstream {
         }
     }
 
+    private Upstream(Upstream shared) {
+        worker = shared.worker;
+        endpoint = shared.endpoint;
+        stats = shared.stats;
+        addresses = shared.addresses;
+        isBound = true;
+        bound = shared.bound;
+        pool = shared.pool;
+        maxConnections = shared.maxConnections;
+        maxPending = shared.maxPending;
+        streamsAllowed = shared.streamsAllowed;
+        retired = shared.retired;
+    }
+
     void configure(Pool pool, int maxConnections, int maxPending) {
         this.pool = pool;
         this.maxConnections = maxConnections;
         this.maxPending = maxPending;
+        forEachBound(upstream -> upstream.configure(pool, maxConnections, maxPending));
     }
 
     Pool.Endpoint endpoint() {
@@ -107,6 +133,74 @@ final class Upstream {
     }
 
     // -----------------------------------------------------------------------------------------------------------------
+    // Bindings.
+
+    /**
+     * Returns a new upstream to the same endpoint, for one client. {@link #acquire} must follow.
+     *
+     * @param whenEnded called once it has neither connections nor pending requests; it is not used afterwards
+     */
+    Upstream bind(Consumer<Upstream> whenEnded) {
+        BoundUpstreams all = bound;
+        if (all == null) {
+            all = new BoundUpstreams(this);
+            bound = all;
+        }
+        Upstream own = new Upstream(this);
+        all.add(own, whenEnded);
+        return own;
+    }
+
+    /** Takes no new requests: idle connections close now, busy ones when their request ends. */
+    void unbind() {
+        retired = true;
+        closeAll();
+    }
+
+    private void forEachBound(Consumer<Upstream> action) {
+        if (bound != null && !isBound) {
+            bound.forEach(action);
+        }
+    }
+
+    /** Called when a connection has closed or become idle, or the queue has changed. */
+    private void shareLimit() {
+        BoundUpstreams all = bound;
+        if (all != null) {
+            all.serveWaiting(this);
+            if (isBound && connections == 0 && pending.isEmpty()) {
+                all.remove(this);
+            }
+        }
+    }
+
+    /** Whether a request is queued for which no connection is being made. */
+    boolean needsConnection() {
+        return !pending.isEmpty() && !connecting();
+    }
+
+    /** Returns false if no connection can be spared. */
+    boolean closeOneIdle() {
+        if (!pending.isEmpty()) {
+            return false;
+        }
+        Http1Back oldest = idle.pollFirst();
+        if (oldest != null) {
+            stats.idleConnections--;
+            oldest.close();
+            return true;
+        }
+        for (Http2Back back : shared) {
+            if (back.isIdle()) {
+                shared.remove(back);
+                back.retire();
+                return true;
+            }
+        }
+        return false;
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
     // Addresses.
 
     /** Where new connections go. */
@@ -130,6 +224,7 @@ final class Upstream {
         if (!addresses.hasStrays()) {
             return;
         }
+        forEachBound(Upstream::closeStrays);
         for (Http1Back back : List.copyOf(idle)) {
             if (isStray(back)) {
                 back.close();
@@ -146,13 +241,6 @@ final class Upstream {
     private boolean isStray(Object back) {
         Place place = places.get(back);
         return place != null && place.isGone();
-    }
-
-    private void ended(Object back) {
-        Place place = places.remove(back);
-        if (place != null) {
-            addresses.closed(place);
-        }
     }
 
     /** A connection could not be made: perhaps the endpoint is elsewhere by now. */
@@ -196,7 +284,7 @@ final class Upstream {
         if (pool.protocol() == Pool.Protocol.HTTP2) {
             acquireStream(caller);
         } else if (!idle.isEmpty() && !(caller.wantsNewConnection() && hasRoom())) {
-            Http1Back back = addresses.hasSeveral() ? idle.removeFirst() : idle.removeLast();
+            Http1Back back = spreads() ? idle.removeFirst() : idle.removeLast();
             stats.idleConnections--;
             back.begin(caller);
             evenOut();
@@ -205,11 +293,17 @@ final class Upstream {
         } else {
             queue(caller);
         }
+        shareLimit();
+    }
+
+    /** Whether requests take turns between connections. A bound client stays on the one that it has authenticated. */
+    private boolean spreads() {
+        return addresses.hasSeveral() && !isBound;
     }
 
     /** Gives an address that has too few connections another one. Nobody waits for it. */
     private void evenOut() {
-        if (addresses.hasSeveral() && !evening && hasRoom() && addresses.isUneven(worker.recentNanos())) {
+        if (spreads() && !evening && hasRoom() && addresses.isUneven(worker.recentNanos())) {
             evening = true;
             if (pool.protocol() == Pool.Protocol.HTTP2) {
                 connectShared();
@@ -221,7 +315,7 @@ final class Upstream {
 
     /** False when there are too many already; the caller has been told. */
     private boolean queue(Caller caller) {
-        if (pending.size() >= maxPending) {
+        if (stats.pending >= maxPending) {
             caller.tryFailed(TryFailure.OVERLOADED);
             return false;
         }
@@ -242,7 +336,7 @@ final class Upstream {
     }
 
     private @Nullable Http2Back withRoom() {
-        int first = addresses.hasSeveral() && !shared.isEmpty() ? Math.floorMod(turns++, shared.size()) : 0;
+        int first = spreads() && !shared.isEmpty() ? Math.floorMod(turns++, shared.size()) : 0;
         for (int i = 0; i < shared.size(); i++) {
             Http2Back back = shared.get((first + i) % shared.size());
             if (back.hasRoom()) {
@@ -257,6 +351,7 @@ final class Upstream {
             return;
         }
         connectingShared = true;
+        connections++;
         stats.openConnections++;
         Http2Back back = new Http2Back(this);
         Dialer.connect(worker, pool, addresses, back.handler(), new Dialer.Outcome() {
@@ -282,11 +377,13 @@ final class Upstream {
                 connectingShared = false;
                 boolean othersServe = evening && !shared.isEmpty();
                 evening = false;
+                connections--;
                 stats.openConnections--;
                 couldNotConnect();
                 if (!othersServe) {
                     failPending();
                 }
+                shareLimit();
             }
         });
     }
@@ -311,18 +408,16 @@ final class Upstream {
 
     /** A shared connection may have room for another stream. */
     void roomAgain() {
-        Http2Back back = pending.isEmpty() ? null : withRoom();
-        while (back != null) {
-            Caller next = nextPending();
-            if (next == null) {
-                return;
+        while (!pending.isEmpty()) {
+            Http2Back back = withRoom();
+            if (back == null) {
+                connectShared();
+                break;
             }
-            back.begin(next);
-            back = withRoom();
+            stats.pending--;
+            back.begin(pending.removeFirst());
         }
-        if (!pending.isEmpty()) {
-            connectShared();
-        }
+        shareLimit();
     }
 
     /** {@code back} takes no more streams. */
@@ -333,11 +428,7 @@ final class Upstream {
     /** A shared connection is gone. */
     void closed(Http2Back back) {
         shared.remove(back);
-        ended(back);
-        stats.openConnections--;
-        if (!pending.isEmpty()) {
-            connectShared();
-        }
+        connectionClosed(back);
     }
 
     private void failPending() {
@@ -352,6 +443,7 @@ final class Upstream {
 
     /** @param caller null: the connection is for whoever comes next */
     private void connect(@Nullable Caller caller) {
+        connections++;
         stats.openConnections++;
         Http1Back back = new Http1Back(this);
         if (caller != null) {
@@ -380,16 +472,17 @@ final class Upstream {
     void forget(Caller caller) {
         if (pending.remove(caller)) {
             stats.pending--;
+            shareLimit();
         }
     }
 
     /** {@code back} has finished a request and can take another. */
     void release(Http1Back back) {
-        boolean isStray = addresses.hasStrays() && isStray(back);
-        Caller next = isStray ? null : nextPending();
+        boolean mustClose = (addresses.hasStrays() && isStray(back)) || (bound != null && bound.isAnotherWaiting(this));
+        Caller next = mustClose ? null : nextPending();
         if (next != null) {
             back.begin(next);
-        } else if (isStray || retired || worker.draining()) {
+        } else if (mustClose || retired || worker.draining()) {
             back.close();
         } else {
             idle.addLast(back);
@@ -400,20 +493,35 @@ final class Upstream {
 
     /** A connection is gone; {@code wasIdle} when it was here to be reused. */
     void closed(Http1Back back, boolean wasIdle) {
-        ended(back);
-        stats.openConnections--;
         if (wasIdle && idle.remove(back)) {
             stats.idleConnections--;
         }
-        openForPending();
+        connectionClosed(back);
     }
 
-    private void openForPending() {
-        if (hasRoom()) {
-            Caller next = nextPending();
-            if (next != null) {
-                acquire(next);
-            }
+    private void connectionClosed(Object back) {
+        Place place = places.remove(back);
+        if (place != null) {
+            addresses.closed(place);
+        }
+        connections--;
+        stats.openConnections--;
+        if (bound == null) {
+            connectForPending();
+        } else {
+            shareLimit();
+        }
+    }
+
+    /** Connects for the first queued request, if there is one and the limit allows it. */
+    void connectForPending() {
+        if (!needsConnection() || !hasRoom()) {
+            return;
+        }
+        if (pool.protocol() == Pool.Protocol.HTTP2) {
+            connectShared();
+        } else {
+            connect(nextPending());
         }
     }
 
@@ -428,15 +536,21 @@ final class Upstream {
     /** No longer configured: idle connections close now, busy ones when their request ends. */
     void retire() {
         retired = true;
-        if (endpoint.destination() instanceof Destination.Named(var name, var _)) {
+        if (!isBound && endpoint.destination() instanceof Destination.Named(var name, var _)) {
             name.leave(follower);
         }
+        closeAll();
+        failPending();
+        forEachBound(Upstream::retire);
+        shareLimit();
+    }
+
+    private void closeAll() {
         for (Http1Back back : List.copyOf(idle)) {
             back.close();
         }
         for (Http2Back back : List.copyOf(shared)) {
             back.retire();
         }
-        failPending();
     }
 }

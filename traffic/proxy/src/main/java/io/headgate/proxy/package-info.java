@@ -35,6 +35,9 @@
  *   <li>The response passes through {@code Exchange} to the front; then it is counted and logged.
  * </ol>
  *
+ * <p>Clients share the connections to an endpoint, except for those that NTLM or Negotiate authenticates: see {@code
+ * ClientBindings}.
+ *
  * <h2>Admission</h2>
  *
  * <p>Whatever decides whether a request gets to its pool is an {@link io.headgate.proxy.Admission}: a limit, or a door
