@@ -360,11 +360,7 @@ public final class RequestHead extends MessageHead {
     }
 
     private void readUpgrade() {
-        upgradeRequested = minorVersion == 1
-                && upgradeOption()
-                && contentLength() <= 0
-                && framing != Framing.CHUNKED
-                && !asksForH2c();
+        upgradeRequested = minorVersion == 1 && upgradeOption() && !asksForH2c();
     }
 
     private boolean asksForH2c() {
@@ -453,9 +449,9 @@ public final class RequestHead extends MessageHead {
     }
 
     /**
-     * Whether the client asks to leave HTTP on this connection: HTTP/1.1, an Upgrade header, {@code Connection:
-     * upgrade} and no content. An Upgrade that names h2c counts as none: answering it would hand the upstream a tunnel
-     * we do not read.
+     * Whether the client asks to leave HTTP on this connection: HTTP/1.1, an Upgrade header and {@code
+     * Connection: upgrade}. The new protocol begins after the body, if there is one (RFC 9110, section 7.8). An Upgrade
+     * that names h2c counts as none: answering it would hand the upstream a tunnel we do not read.
      */
     public boolean upgradeRequested() {
         return upgradeRequested;

@@ -433,9 +433,11 @@ final class Forwarding extends TimerWheel.Timer implements Caller {
 
     /** The request body, or the client's direction of a tunnel, is complete. */
     void requestEnd(@Nullable Trailers behind) {
+        // A 101 may come before the end of the body; only the end after that is the tunnel's.
+        boolean endsTunnel = state == State.TUNNEL && requestComplete;
         requestComplete = true;
         Back to = back;
-        if (state == State.TUNNEL) {
+        if (endsTunnel) {
             requestEnded = true;
             if (to != null) {
                 to.sendEnd(null);

@@ -168,7 +168,8 @@ final class Http1Back extends ChannelInboundHandlerAdapter implements Back, Chun
     public void sendData(ByteBuf data) {
         if (outputEnded) {
             data.release();
-        } else if (!encodeChunks || state == State.TUNNEL) {
+        } else if (!encodeChunks || requestEnded) {
+            // What follows the end of the request is a tunnel's.
             write(data);
         } else if (data.isReadable()) {
             Chunks.write(requireContext(), worker, data);
@@ -179,11 +180,13 @@ final class Http1Back extends ChannelInboundHandlerAdapter implements Back, Chun
 
     @Override
     public void sendEnd(@Nullable Trailers trailers) {
+        // A 101 may come before the end of the body; only the end after that is the tunnel's.
+        boolean endsTunnel = state == State.TUNNEL && requestEnded;
         requestEnded = true;
         if (outputEnded) {
             return;
         }
-        if (state == State.TUNNEL) {
+        if (endsTunnel) {
             HalfClose.afterWrites(requireContext());
         } else if (encodeChunks) {
             write(Chunks.last(worker, trailers));

@@ -127,6 +127,8 @@ final class Http1Front extends ChannelInboundHandlerAdapter implements Front, Ch
     private boolean responseStarted;
     private Ending ending = Ending.KNOWN;
     private boolean unflushed;
+    /** The response is a 101. The state becomes TUNNEL once the request's body has been read. */
+    private boolean upgraded;
     /** The endpoint's direction of a tunnel is complete. */
     private boolean tunnelEnded;
 
@@ -486,7 +488,7 @@ final class Http1Front extends ChannelInboundHandlerAdapter implements Front, Ch
     }
 
     private void bodyRead(@Nullable Trailers trailers) {
-        state = State.WAITING;
+        state = upgraded ? State.TUNNEL : State.WAITING;
         worker.wheel().disarm(timer);
         exchange().requestEnd(trailers);
         if (isHeld()) {
@@ -559,9 +561,11 @@ final class Http1Front extends ChannelInboundHandlerAdapter implements Front, Ch
         ResponseHeadWriter.write(
                 out, head, current.responseEdits(), unknownLength && http11, current.setCookie(), connection);
         if (tunnel) {
-            state = State.TUNNEL;
-            tunnelEnded = false;
-            worker.wheel().disarm(timer);
+            upgraded = true;
+            if (state != State.BODY) {
+                state = State.TUNNEL;
+                worker.wheel().disarm(timer);
+            }
         }
         if (bodyLength == 0) {
             write(worker.copyToDirect(out));
@@ -615,7 +619,7 @@ final class Http1Front extends ChannelInboundHandlerAdapter implements Front, Ch
 
     @Override
     public void end(@Nullable Trailers trailers) {
-        if (state == State.TUNNEL) {
+        if (state == State.TUNNEL || (state == State.BODY && upgraded)) {
             tunnelEnded = true;
             HalfClose.afterWrites(requireContext());
             return;

@@ -6,11 +6,13 @@ import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What follows a 101: bytes both ways, each direction with its own end. */
 class TunnelTest {
-    private static final String UPGRADE =
-            "GET /chat HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: k\r\n\r\n";
+    private static final String UPGRADE = "GET /chat HTTP/1.1\r\nHost: a\r\n"
+            + "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: k\r\n\r\n";
     private static final String SWITCHING =
             "HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n";
     /** More than all buffers on the way hold. */
@@ -56,6 +58,56 @@ class TunnelTest {
             sent.countDown();
             assertThat(client.readHead()).startsWith("HTTP/1.1 101 ");
             assertThat(client.read(5)).isEqualTo("hasty");
+        }
+    }
+
+    /** Docker's exec and attach have this form. Chunks of a held request are decoded and encoded again. */
+    @ParameterizedTest
+    @CsvSource({
+        "length, after, direct",
+        "length, before, direct",
+        "chunked, after, direct",
+        "chunked, before, direct",
+        "chunked, before, held"
+    })
+    void anUpgradeWithABodyBecomesATunnelAfterTheBody(String framing, String switches, String admission)
+            throws Exception {
+        boolean isEarly = switches.equals("before");
+        Admission.Verdict hold = new Admission.Verdict.Hold(
+                new Admission.Queue("held", 1, 1024), System.nanoTime(), /* refusal= */ null, /* ending= */ null);
+        try (ScriptedEndpoint endpoint = new ScriptedEndpoint((self, wire) -> {
+            String head = self.receiveHead(wire);
+            String switching = SWITCHING.replace("websocket", "tcp");
+            wire.send(isEarly ? switching : "");
+            String body = wire.readBody(head);
+            wire.send(isEarly ? "" : switching);
+            wire.send(body + " then " + wire.readRest());
+        })) {
+            SnapshotBuilder configuration = SnapshotBuilder.to(endpoint);
+            proxy.serve(admission.equals("held") ? configuration.admission((_, _, _, _, _) -> hold) : configuration);
+            try (Wire client = proxy.connect()) {
+                boolean isChunked = framing.equals("chunked");
+                client.send("POST /exec/1/start HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n"
+                        + (isChunked ? "Transfer-Encoding: chunked\r\n\r\n4\r\nbo" : "Content-Length: 4\r\n\r\nbo"));
+                assertThat(endpoint.awaitRequest().head()).contains("connection: upgrade", "upgrade: tcp");
+                String head = isEarly ? client.readHead() : "";
+                client.send((isChunked ? "dy\r\n0\r\n\r\n" : "dy") + "input");
+                assertThat(isEarly ? head : client.readHead()).startsWith("HTTP/1.1 101 ");
+                client.halfClose();
+                assertThat(client.readRest()).isEqualTo("body then input");
+            }
+        }
+    }
+
+    @Test
+    void bytesAfterTheBodyOfADeclinedUpgradeAreParsedAsTheNextRequest() throws Exception {
+        try (ScriptedEndpoint endpoint = ScriptedEndpoint.echoingHeads();
+                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+            client.send(
+                    "POST / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: tcp\r\nContent-Length: 1\r\n\r\nx"
+                            + "GET /next HTTP/1.1\r\nHost: a\r\n\r\n");
+            assertThat(client.read().body()).startsWith("POST / ");
+            assertThat(client.read().body()).startsWith("GET /next ").contains("x-forwarded-for: ");
         }
     }
 
