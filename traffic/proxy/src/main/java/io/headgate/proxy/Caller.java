@@ -23,6 +23,10 @@ interface Caller {
 
     boolean upgradeRequested();
 
+    /** Returns the handshake if the request opens a WebSocket, otherwise null. */
+    @Nullable
+    WebSocketHandshake webSocket();
+
     /** Whether a connection that has been used before should not be taken if another can be made. */
     boolean wantsNewConnection();
 

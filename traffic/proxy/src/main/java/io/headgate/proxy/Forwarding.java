@@ -71,6 +71,7 @@ final class Forwarding extends TimerWheel.Timer implements Caller {
     private boolean requestComplete;
     private boolean bodySent;
     private boolean expectsUpgrade;
+    private @Nullable WebSocketHandshake webSocket;
     /** Null before the first request whose content had to wait. */
     private @Nullable WaitingContent content;
     /** Fields behind the content, if that is complete before an endpoint takes it. */
@@ -147,6 +148,11 @@ final class Forwarding extends TimerWheel.Timer implements Caller {
     }
 
     @Override
+    public @Nullable WebSocketHandshake webSocket() {
+        return webSocket;
+    }
+
+    @Override
     public boolean rawRequest() {
         return rawRequest;
     }
@@ -193,6 +199,9 @@ final class Forwarding extends TimerWheel.Timer implements Caller {
                 && !(request.framing() == Framing.LENGTH && request.contentLength() == 0);
         requestComplete = !requestHasBody;
         expectsUpgrade = request.upgradeRequested();
+        webSocket = expectsUpgrade && !requestHasBody && WebSocketHandshake.isRequested(request)
+                ? new WebSocketHandshake(request)
+                : null;
         bodySent = false;
         requestEnded = false;
         responseEnded = false;
@@ -349,7 +358,7 @@ final class Forwarding extends TimerWheel.Timer implements Caller {
         Outcome outcome = switch (failure) {
             case CONNECT -> Outcome.CONNECT_FAILURE;
             case RESET, BAD_RESPONSE, TIMEOUT -> Outcome.FAILURE;
-            case OVERLOADED, REFUSED, TRAILERS_TOO_LARGE -> Outcome.CANCELLED;
+            case OVERLOADED, REFUSED, TRAILERS_TOO_LARGE, WEBSOCKET_NOT_SUPPORTED -> Outcome.CANCELLED;
         };
         choice.end(outcome, headLatencyNanos, nowNanos);
         if (state == State.RESPONDING || state == State.TUNNEL) {

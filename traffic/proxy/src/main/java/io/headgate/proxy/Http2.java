@@ -38,6 +38,8 @@ final class Http2 {
     static final int INITIAL_WINDOW_SIZE = 4;
     static final int MAX_FRAME_SIZE = 5;
     static final int MAX_HEADER_LIST_SIZE = 6;
+    /** RFC 8441, section 3. */
+    static final int ENABLE_CONNECT_PROTOCOL = 8;
 
     // Error codes, section 7.
     static final int NO_ERROR = 0;

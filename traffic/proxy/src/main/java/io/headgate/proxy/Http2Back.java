@@ -131,8 +131,17 @@ final class Http2Back implements Http2Connection.Role {
         return keepalive.doubtful(worker.recentNanos()) && (upstream.hasRoom() || upstream.connecting());
     }
 
-    /** Opens a stream for {@code caller}. */
+    /** False while {@code caller} has to wait for the endpoint's settings, which allow WebSockets or do not. */
+    boolean isReadyFor(Caller caller) {
+        return connection.settingsSeen() || caller.webSocket() == null;
+    }
+
+    /** Opens a stream for {@code caller}, or fails its attempt if the endpoint does not support it. */
     void begin(Caller caller) {
+        if (caller.webSocket() != null && !connection.peerAllowsExtendedConnect()) {
+            caller.tryFailed(TryFailure.WEBSOCKET_NOT_SUPPORTED);
+            return;
+        }
         if (idle) {
             idle = false;
             upstream.stats().idleConnections--;

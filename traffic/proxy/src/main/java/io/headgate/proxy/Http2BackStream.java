@@ -17,10 +17,14 @@ final class Http2BackStream extends Http2Stream implements Back {
     private final Http2Back back;
     private final Method method;
     private final long begunNanos;
+    /** Null unless the stream is an extended CONNECT. */
+    private final @Nullable WebSocketHandshake webSocket;
     /** Null once the response is complete or the caller has lost interest. */
     private @Nullable Caller caller;
 
     private boolean responded;
+    /** The endpoint has accepted the WebSocket: each direction ends by itself, and the caller stays until both have. */
+    private boolean tunnel;
     /** Content still to come by Content-Length, or {@link #UNKNOWN}. */
     private long expected = UNKNOWN;
 
@@ -33,6 +37,7 @@ final class Http2BackStream extends Http2Stream implements Back {
         this.back = back;
         this.caller = caller;
         method = caller.method();
+        webSocket = caller.webSocket();
         begunNanos = back.worker().recentNanos();
     }
 
@@ -60,8 +65,12 @@ final class Http2BackStream extends Http2Stream implements Back {
         head.release();
         ByteSink out = back.worker().headSink();
         connection.beginBlock(out);
-        Http2HeadWriter.request(out, bytes, length, back.https());
-        connection.sendHeaders(this, out.bytes(), out.length(), end);
+        if (webSocket == null) {
+            Http2HeadWriter.request(out, bytes, length, back.https());
+        } else {
+            Http2HeadWriter.webSocketRequest(out, bytes, back.https());
+        }
+        connection.sendHeaders(this, out.bytes(), out.length(), end && webSocket == null);
     }
 
     @Override
@@ -106,6 +115,10 @@ final class Http2BackStream extends Http2Stream implements Back {
     @Override
     public void cancel() {
         caller = null;
+        if (localEnded && remoteEnded) {
+            // A tunnel that has ended in both directions needs no reset.
+            return;
+        }
         if (!closed) {
             back.resets();
             back.givenUp(this);
@@ -137,6 +150,10 @@ final class Http2BackStream extends Http2Stream implements Back {
             connection.reset(this, Http2.PROTOCOL_ERROR, Http2Loss.MALFORMED);
             return;
         }
+        if (webSocket != null && head.status() / 100 == 2) {
+            openTunnel(to, webSocket.switchingProtocols(head), end);
+            return;
+        }
         if (head.status() >= 200) {
             responded = true;
             expected = switch (head.framing()) {
@@ -149,6 +166,22 @@ final class Http2BackStream extends Http2Stream implements Back {
             letGo();
         }
         to.responseHead(head, Unpooled.EMPTY_BUFFER, 0, 0, end);
+    }
+
+    private void openTunnel(Caller to, byte[] switchingProtocols, boolean end) {
+        ResponseHead head = back.worker().responseHead();
+        head.reset();
+        if (head.parse(switchingProtocols, 0, switchingProtocols.length, method) != switchingProtocols.length) {
+            // The added headers have taken it beyond the limits.
+            connection.reset(this, Http2.CANCEL, Http2Loss.MALFORMED);
+            return;
+        }
+        responded = true;
+        tunnel = true;
+        to.responseHead(head, Unpooled.EMPTY_BUFFER, 0, 0, /* end= */ false);
+        if (end) {
+            receivedEnd();
+        }
     }
 
     private void trailers(Caller to, Http2Fields fields, boolean end) {
@@ -202,8 +235,11 @@ final class Http2BackStream extends Http2Stream implements Back {
         to.responseEnd(null);
     }
 
-    /** The response is complete. What the endpoint did not want of the request is not sent. */
+    /** The response is complete. What the endpoint did not want of the request is not sent, except in a tunnel. */
     private void letGo() {
+        if (tunnel) {
+            return;
+        }
         caller = null;
         if (!localEnded) {
             back.resets();
@@ -232,7 +268,10 @@ final class Http2BackStream extends Http2Stream implements Back {
     void lost(Http2Loss loss) {
         Caller to = caller;
         caller = null;
-        if (to != null) {
+        if (to != null && tunnel && remoteEnded) {
+            // Servers reset a stream that they have ended (RFC 9113, section 8.1). The client's rest is discarded.
+            to.backWritable();
+        } else if (to != null) {
             to.tryFailed(
                     switch (loss) {
                         case REFUSED -> TryFailure.REFUSED;

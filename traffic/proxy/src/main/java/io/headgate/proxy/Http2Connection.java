@@ -129,6 +129,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
     private int peerInitialWindow = Http2.DEFAULT_WINDOW_BYTES;
     private int maxSentFrame = Http2.DEFAULT_MAX_FRAME_BYTES;
     private long peerMaxStreams = Long.MAX_VALUE;
+    private boolean peerAllowsExtendedConnect;
     private boolean tableSizeSaid;
     private final ArrayDeque<Http2Stream> line = new ArrayDeque<>();
 
@@ -186,6 +187,15 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
     /** Streams the peer allows at a time. */
     long peerMaxStreams() {
         return peerMaxStreams;
+    }
+
+    /** Whether the peer's first SETTINGS frame has arrived. */
+    boolean settingsSeen() {
+        return settingsSeen;
+    }
+
+    boolean peerAllowsExtendedConnect() {
+        return peerAllowsExtendedConnect;
     }
 
     int lastPeerStream() {
@@ -676,6 +686,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
                 maxSentFrame = (int) Math.min(value, MAX_SENT_FRAME_BYTES);
             }
             case Http2.MAX_CONCURRENT_STREAMS -> peerMaxStreams = value;
+            case Http2.ENABLE_CONNECT_PROTOCOL -> peerAllowsExtendedConnect = value == 1;
             case Http2.ENABLE_PUSH -> {
                 if (value > 1) {
                     return Http2.PROTOCOL_ERROR;

@@ -17,6 +17,9 @@ final class Http2HeadWriter {
     private static final byte[] CONTENT_TYPE = RequestHeadWriter.ascii("content-type");
     private static final byte[] CONTENT_LENGTH = RequestHeadWriter.ascii("content-length");
     private static final byte[] DATE = RequestHeadWriter.ascii("date");
+    private static final byte[] CONNECT = RequestHeadWriter.ascii("CONNECT");
+    private static final byte[] PROTOCOL = RequestHeadWriter.ascii(":protocol");
+    private static final byte[] WEBSOCKET = RequestHeadWriter.ascii("websocket");
 
     private Http2HeadWriter() {}
 
@@ -75,17 +78,41 @@ final class Http2HeadWriter {
      * @param head the whole head, its empty line included, in {@code [0..length)}
      */
     static void request(ByteSink out, byte[] head, int length, boolean https) {
+        method(out, head, indexOf(head, 0, (byte) ' '));
+        lines(out, head, target(out, head, https), length);
+    }
+
+    /** The same for a WebSocket handshake, which becomes an extended CONNECT (RFC 8441, section 5). */
+    static void webSocketRequest(ByteSink out, byte[] head, boolean https) {
+        method(out, CONNECT, CONNECT.length);
+        field(out, HeaderId.OTHER, PROTOCOL, WEBSOCKET);
+        for (int line = target(out, head, https); head[line] != '\r'; ) {
+            int id = HeaderId.of(head, line, indexOf(head, line, (byte) ':'));
+            int next = indexOf(head, line, (byte) '\n') + 1;
+            if (id != HeaderId.SEC_WEBSOCKET_KEY && id != HeaderId.CONTENT_LENGTH) {
+                lines(out, head, line, next);
+            }
+            line = next;
+        }
+    }
+
+    private static void method(ByteSink out, byte[] name, int length) {
+        out.ensure(length + HpackEncoder.OVERHEAD);
+        out.advance(HpackEncoder.method(out.bytes(), out.length(), name, 0, length) - out.length());
+    }
+
+    /** Writes scheme, path and authority, and returns the offset of the first header line. */
+    private static int target(ByteSink out, byte[] head, boolean https) {
         int methodEnd = indexOf(head, 0, (byte) ' ');
         int targetEnd = indexOf(head, methodEnd + 1, (byte) ' ');
-        out.ensure(targetEnd + 4 * HpackEncoder.OVERHEAD);
+        out.ensure(targetEnd + 2 * HpackEncoder.OVERHEAD);
         byte[] to = out.bytes();
-        int at = HpackEncoder.method(to, out.length(), head, 0, methodEnd);
-        at = HpackEncoder.scheme(to, at, https);
+        int at = HpackEncoder.scheme(to, out.length(), https);
         at = HpackEncoder.path(to, at, head, methodEnd + 1, targetEnd);
         out.advance(at - out.length());
         int fields = indexOf(head, targetEnd, (byte) '\n') + 1;
         authority(out, head, fields);
-        lines(out, head, fields, length);
+        return fields;
     }
 
     static void trailers(ByteSink out, Trailers trailers) {

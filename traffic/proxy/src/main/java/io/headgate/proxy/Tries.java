@@ -109,7 +109,7 @@ final class Tries {
             case TIMEOUT -> triesAreTimed && policy.onReset() && isRepeatable(bodySent);
             case OVERLOADED -> true;
             case REFUSED -> !bodySent;
-            case TRAILERS_TOO_LARGE -> false;
+            case TRAILERS_TOO_LARGE, WEBSOCKET_NOT_SUPPORTED -> false;
         };
         // Nobody has worked yet for a request that found no connection: the next endpoint may have it in any case.
         return isAllowed && (failure == TryFailure.CONNECT || budget.tryRetry(nowNanos)) && take();

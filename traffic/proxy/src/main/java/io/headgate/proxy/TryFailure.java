@@ -12,7 +12,9 @@ enum TryFailure {
     /** The endpoint has said that it has not begun with the request. */
     REFUSED(503, "refused"),
     /** More fields behind the body than we pass on: no fault of the endpoint's. */
-    TRAILERS_TOO_LARGE(502, "trailers-too-large");
+    TRAILERS_TOO_LARGE(502, "trailers-too-large"),
+    /** An HTTP/2 endpoint does not offer extended CONNECT (RFC 8441, section 3). */
+    WEBSOCKET_NOT_SUPPORTED(502, "websocket-not-supported");
 
     private final int status;
     private final String reason;

@@ -327,10 +327,10 @@ final class Upstream {
 
     private void acquireStream(Caller caller) {
         Http2Back back = withRoom();
-        if (back != null) {
+        if (back != null && back.isReadyFor(caller)) {
             back.begin(caller);
             evenOut();
-        } else if (queue(caller)) {
+        } else if (queue(caller) && back == null) {
             connectShared();
         }
     }
@@ -403,7 +403,8 @@ final class Upstream {
 
     /** Whether those who wait do so for a connection rather than for room on one. */
     boolean connecting() {
-        return connectingShared;
+        return connectingShared
+                || (!pending.isEmpty() && shared.stream().anyMatch(back -> !back.isReadyFor(pending.getFirst())));
     }
 
     /** A shared connection may have room for another stream. */
@@ -412,6 +413,9 @@ final class Upstream {
             Http2Back back = withRoom();
             if (back == null) {
                 connectShared();
+                break;
+            }
+            if (!back.isReadyFor(pending.getFirst())) {
                 break;
             }
             stats.pending--;
@@ -428,6 +432,11 @@ final class Upstream {
     /** A shared connection is gone. */
     void closed(Http2Back back) {
         shared.remove(back);
+        if (shared.isEmpty() && !pending.isEmpty() && !back.isReadyFor(pending.getFirst())) {
+            // The endpoint closed the connection before its settings, and would do so again.
+            couldNotConnect();
+            failPending();
+        }
         connectionClosed(back);
     }
 

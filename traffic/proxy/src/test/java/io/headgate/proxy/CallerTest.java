@@ -144,6 +144,11 @@ class CallerTest {
         }
 
         @Override
+        public @Nullable WebSocketHandshake webSocket() {
+            return null;
+        }
+
+        @Override
         public boolean upgradeRequested() {
             return false;
         }
