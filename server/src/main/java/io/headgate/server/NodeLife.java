@@ -182,7 +182,7 @@ final class NodeLife {
             }
             orders.takeSignals();
             if (before != null && !serving.takeOver(before, this::openMember)) {
-                drain(configuration.inForce().drain(), serving, /* isReplaced= */ true);
+                drain(configuration.inForce(), serving, /* isReplaced= */ true);
                 return CommandLine.ExitCode.SOFTWARE;
             }
             if (before != null) {
@@ -197,7 +197,7 @@ final class NodeLife {
             if (!isReplaced) {
                 admin.draining();
             }
-            drain(configuration.inForce().drain(), serving, isReplaced);
+            drain(configuration.inForce(), serving, isReplaced);
         }
         return CommandLine.ExitCode.OK;
     }
@@ -362,7 +362,7 @@ final class NodeLife {
                 switch (orders.take()) {
                     case STOP -> {
                         FrontDoor inForce = configuration.inForce();
-                        announce(inForce.announce(), inForce.drain(), admin);
+                        announce(inForce.announce(), inForce.tunnelDrain(), admin);
                         node.end();
                         return false;
                     }
@@ -405,20 +405,23 @@ final class NodeLife {
     }
 
     /** @param isReplaced another process serves; to be told to stop once more is no reason to hurry then */
-    private void drain(Duration drain, ServingNode serving, boolean isReplaced) {
+    private void drain(FrontDoor active, ServingNode serving, boolean isReplaced) {
+        Duration drain = active.drain();
+        Duration tunnelDrain = active.tunnelDrain();
         if (isReplaced) {
-            end.beginReplaced(drain);
+            end.beginReplaced(tunnelDrain);
         } else {
-            end.begin(drain);
+            end.begin(tunnelDrain);
         }
-        events.publish(Event.Kind.DRAINING, "for up to " + drain.toSeconds() + " s");
+        String tunnels = tunnelDrain.equals(drain) ? "" : ", tunnels for up to " + tunnelDrain.toSeconds() + " s";
+        events.publish(Event.Kind.DRAINING, "for up to " + drain.toSeconds() + " s" + tunnels);
         Thread draining = Thread.currentThread();
         Runnable stopAgain = isReplaced ? () -> {} : draining::interrupt;
         Signals.on("TERM", stopAgain);
         Signals.on("INT", stopAgain);
         String how;
         try {
-            how = serving.drain(drain)
+            how = serving.drain(drain, tunnelDrain)
                     ? "every connection ended by itself"
                     : "closed connections that did not end in time";
         } catch (InterruptedException _) {

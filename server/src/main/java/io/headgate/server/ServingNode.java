@@ -387,17 +387,20 @@ final class ServingNode implements LiveConfiguration.Owner, AutoCloseable {
     /**
      * Takes nothing new, and waits for what is under way.
      *
+     * @param tunnelTimeout for upgraded HTTP connections, counted from the same moment
      * @return whether all ended in time
      */
-    boolean drain(Duration patience) throws InterruptedException {
+    boolean drain(Duration patience, Duration tunnelTimeout) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + patience.toNanos();
+        long tunnelDeadlineNanos = System.nanoTime() + tunnelTimeout.toNanos();
         // At once: it would go on taking new connections while the others are waited for.
         drainKernel(Duration.ZERO);
         inquiries.leave();
-        boolean all = proxy.drain(patience);
+        boolean all = proxy.drainRequests(patience);
         all &= dns.drain(left(deadlineNanos));
         all &= inquiries.drain(left(deadlineNanos));
-        return drainKernel(left(deadlineNanos)) && all;
+        all &= drainKernel(left(deadlineNanos));
+        return proxy.drainTunnels(left(tunnelDeadlineNanos)) && all;
     }
 
     private static Duration left(long deadlineNanos) {

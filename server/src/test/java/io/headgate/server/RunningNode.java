@@ -85,6 +85,7 @@ final class RunningNode implements AutoCloseable {
                 written.accessLog(),
                 written.announce(),
                 written.drain(),
+                written.tunnelDrain(),
                 onAnyPort(written.dns()),
                 written.listeners().stream().map(RunningNode::onAnyPort).toList(),
                 written.hosts(),

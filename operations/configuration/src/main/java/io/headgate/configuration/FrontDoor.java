@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param accessLog where requests are logged; null: nowhere
  * @param announce how long a node that is told to stop says so before it takes no new connections, {@code 0s..10m}
  * @param drain time given to running requests at shutdown, {@code 0s..1h}
+ * @param tunnelDrain the same for WebSockets and other upgraded connections, {@code drain..24h}
  * @param dns null: no DNS is served
  * @param listeners at least one unless there is {@code dns}, no two on overlapping addresses
  * @param hosts no two with the same pattern
@@ -29,6 +30,7 @@ public record FrontDoor(
         @Nullable AccessLogConfig accessLog,
         Duration announce,
         Duration drain,
+        Duration tunnelDrain,
         @Nullable DnsConfig dns,
         List<ListenerConfig> listeners,
         List<HostConfig> hosts,
@@ -38,6 +40,7 @@ public record FrontDoor(
     static final Duration DEFAULT_ANNOUNCE = Duration.ofSeconds(5);
     static final DurationRange DRAIN = new DurationRange(Duration.ZERO, Duration.ofHours(1));
     static final Duration DEFAULT_DRAIN = Duration.ofSeconds(30);
+    static final DurationRange TUNNEL_DRAIN = new DurationRange(Duration.ZERO, Duration.ofHours(24));
 
     public FrontDoor {
         listeners = List.copyOf(listeners);
@@ -45,6 +48,7 @@ public record FrontDoor(
         pools = List.copyOf(pools);
         ANNOUNCE.check("announce", announce);
         DRAIN.check("drain", drain);
+        TUNNEL_DRAIN.check("tunnel-drain", tunnelDrain);
         if (listeners.isEmpty() && dns == null) {
             throw new IllegalArgumentException("listeners: none (expected: at least one, or dns)");
         }
@@ -62,7 +66,8 @@ public record FrontDoor(
 
     /** The same with these pools, whose endpoints are others. */
     FrontDoor with(List<PoolConfig> filled) {
-        return new FrontDoor(source, objects, admin, sql, accessLog, announce, drain, dns, listeners, hosts, filled);
+        return new FrontDoor(
+                source, objects, admin, sql, accessLog, announce, drain, tunnelDrain, dns, listeners, hosts, filled);
     }
 
     /** The pool of that name. Linear time. */

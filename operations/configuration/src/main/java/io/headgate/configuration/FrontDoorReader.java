@@ -3,6 +3,7 @@ package io.headgate.configuration;
 import io.headgate.configuration.Problem.Kind;
 import io.headgate.configuration.Value.Named;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -44,6 +45,7 @@ public final class FrontDoorReader {
         var accessLog = top.read("access-log", value -> value.object(section -> accessLog(section, files)));
         var announce = top.duration("announce", FrontDoor.DEFAULT_ANNOUNCE, FrontDoor.ANNOUNCE);
         var drain = top.duration("drain", FrontDoor.DEFAULT_DRAIN, FrontDoor.DRAIN);
+        var tunnelDrain = tunnelDrain(top, drain);
         var inquiries = new InquiriesReader(limits, named.all(ObjectKind.LIMITS), files);
         var listenerConfigs = NamedObjectsReader.all(listenerNames, new ListenerReader(pools, inquiries, files)::read);
         var hostConfigs = new HostReader(
@@ -89,10 +91,19 @@ public final class FrontDoorReader {
                 accessLog,
                 announce,
                 drain,
+                tunnelDrain,
                 dns,
                 listenerConfigs,
                 hostConfigs,
                 poolConfigs);
+    }
+
+    private static Duration tunnelDrain(Section top, Duration drain) {
+        Duration tunnelDrain = top.duration("tunnel-drain", drain, FrontDoor.TUNNEL_DRAIN);
+        if (tunnelDrain.compareTo(drain) < 0) {
+            top.conflict("tunnel-drain", "shorter than drain (expected: at least " + drain.toSeconds() + "s)");
+        }
+        return tunnelDrain;
     }
 
     /**

@@ -23,7 +23,7 @@ public record ObjectId(String kind, String name) implements Comparable<ObjectId>
     private static final List<String> ORDER = Stream.of(
                     List.of("sites", "dns", "listeners", "hosts", "pools"),
                     REGISTERED,
-                    List.of("admin", "sql", "access-log", "announce", "drain"))
+                    List.of("admin", "sql", "access-log", "announce", "drain", "tunnel-drain"))
             .flatMap(List::stream)
             .distinct()
             .toList();

@@ -85,6 +85,7 @@ final class ConfigReaderTest {
         assertThat(frontDoor.admin()).isNull();
         assertThat(frontDoor.accessLog()).isNull();
         assertThat(frontDoor.drain()).isEqualTo(Duration.ofSeconds(30));
+        assertThat(frontDoor.tunnelDrain()).isEqualTo(frontDoor.drain());
         var listener = (ListenerConfig.Http) frontDoor.listeners().getFirst();
         assertThat(listener.transport()).isEqualTo(new Transport.ClearText(null));
         assertThat(listener.timeouts()).isEqualTo(ListenerConfig.Http.Timeouts.DEFAULT);

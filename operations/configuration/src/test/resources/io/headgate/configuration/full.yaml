@@ -10,6 +10,7 @@ sql: { bind: "127.0.0.1:5433", cert: shop.pem, key: shop.key, client-ca: shop.pe
 access-log: { path: "-" }
 announce: 5s
 drain: 30s
+tunnel-drain: 10m
 
 dns:
   bind: ["192.0.2.53:53", "[2001:db8::53]:53"]

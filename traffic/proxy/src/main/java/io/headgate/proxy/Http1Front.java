@@ -129,6 +129,10 @@ final class Http1Front extends ChannelInboundHandlerAdapter implements Front, Ch
     private boolean unflushed;
     /** The response is a 101. The state becomes TUNNEL once the request's body has been read. */
     private boolean upgraded;
+    /** Null unless the tunnel is a WebSocket. */
+    private @Nullable WebSocketFrames frames;
+    /** The endpoint's frames stop at the next boundary, or have stopped there, for a Close frame of ours. */
+    private boolean goingAway;
     /** The endpoint's direction of a tunnel is complete. */
     private boolean tunnelEnded;
 
@@ -562,6 +566,7 @@ final class Http1Front extends ChannelInboundHandlerAdapter implements Front, Ch
                 out, head, current.responseEdits(), unknownLength && http11, current.setCookie(), connection);
         if (tunnel) {
             upgraded = true;
+            frames = WebSocketHandshake.upgradesToWebSocket(head) ? new WebSocketFrames() : null;
             if (state != State.BODY) {
                 state = State.TUNNEL;
                 worker.wheel().disarm(timer);
@@ -603,8 +608,28 @@ final class Http1Front extends ChannelInboundHandlerAdapter implements Front, Ch
     public void data(ByteBuf data) {
         if (ending == Ending.CHUNKS) {
             writeChunk(data);
+        } else if (frames != null) {
+            writeFrames(frames, data);
         } else {
             write(data);
+        }
+    }
+
+    private void writeFrames(WebSocketFrames passed, ByteBuf data) {
+        if (!goingAway) {
+            passed.pass(data);
+            write(data);
+        } else if (passed.isAtBoundary()) {
+            data.release();
+        } else {
+            write(data.slice(data.readerIndex(), passed.passToBoundary(data)));
+            writeCloseAtBoundary(passed);
+        }
+    }
+
+    private void writeCloseAtBoundary(WebSocketFrames passed) {
+        if (passed.isAtBoundary() && !passed.closeSeen()) {
+            write(Unpooled.wrappedBuffer(WebSocketFrames.goingAway()));
         }
     }
 
@@ -893,6 +918,26 @@ final class Http1Front extends ChannelInboundHandlerAdapter implements Front, Ch
     @Override
     public boolean isBusy() {
         return state != State.HEAD || partial != null || pending != null;
+    }
+
+    @Override
+    public boolean isTunnel() {
+        return upgraded;
+    }
+
+    /**
+     * A WebSocket's client gets a Close frame. Its reply passes to the endpoint like any other frame, and the endpoint
+     * then closes the connection (RFC 6455, section 7.1.1), so both sides see an orderly close.
+     */
+    @Override
+    public void goAway() {
+        if (frames == null || state != State.TUNNEL || tunnelEnded) {
+            close();
+        } else if (!goingAway) {
+            goingAway = true;
+            writeCloseAtBoundary(frames);
+            flush();
+        }
     }
 
     private void releasePending() {

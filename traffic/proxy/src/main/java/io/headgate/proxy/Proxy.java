@@ -23,6 +23,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * are for any thread. None may be called from an event loop.
  */
 public final class Proxy implements AutoCloseable {
+    /** For the rest of a frame and a round trip; well within the six seconds that a process has after its drain. */
+    private static final Duration CLOSE_HANDSHAKE_TIMEOUT = Duration.ofSeconds(2);
+
     private final Transport transport;
     private final MultiThreadIoEventLoopGroup group;
     private final List<Worker> workers = new ArrayList<>();
@@ -349,19 +353,52 @@ public final class Proxy implements AutoCloseable {
      * @return whether nothing was cut off
      */
     public synchronized boolean drain(Duration patience) throws InterruptedException {
+        boolean requestsEnded = drainRequests(patience);
+        return drainTunnels(Duration.ZERO) && requestsEnded;
+    }
+
+    /** Like {@link #drain}, but leaves WebSockets and other tunnels open for {@link #drainTunnels}. */
+    public synchronized boolean drainRequests(Duration timeout) throws InterruptedException {
         onEachWorker(Worker::closeEntrances);
-        CountDownLatch busy = new CountDownLatch(workers.size());
-        onEachWorker(worker -> worker.drain(busy::countDown));
-        if (busy.await(patience.toNanos(), TimeUnit.NANOSECONDS)) {
-            return true;
+        onEachWorker(Worker::drain);
+        return awaitDrained(timeout) || !goAway(connection -> !connection.isTunnel());
+    }
+
+    /**
+     * Waits for the tunnels that {@link #drainRequests} has left, then closes them. A WebSocket first gets a Close
+     * frame with the status 1001, and up to two more seconds for the closing handshake.
+     *
+     * @return whether all ended by themselves
+     */
+    public synchronized boolean drainTunnels(Duration timeout) throws InterruptedException {
+        return drainTunnels(timeout, CLOSE_HANDSHAKE_TIMEOUT);
+    }
+
+    synchronized boolean drainTunnels(Duration timeout, Duration handshakeTimeout) throws InterruptedException {
+        boolean ended = awaitDrained(timeout) || !goAway(Worker.Drainable::isTunnel);
+        if (!ended) {
+            awaitDrained(handshakeTimeout);
         }
+        onEachWorker(Worker::closeConnections);
+        return ended;
+    }
+
+    /** Returns whether all connections closed within the timeout. */
+    private boolean awaitDrained(Duration timeout) throws InterruptedException {
+        CountDownLatch busy = new CountDownLatch(workers.size());
+        onEachWorker(worker -> worker.whenDrained(busy::countDown));
+        return busy.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Returns whether any of the selected connections was busy. */
+    private boolean goAway(Predicate<Worker.Drainable> selected) {
         AtomicBoolean anyBusy = new AtomicBoolean();
         onEachWorker(worker -> {
-            if (worker.closeConnections()) {
+            if (worker.goAway(selected)) {
                 anyBusy.set(true);
             }
         });
-        return !anyBusy.get();
+        return anyBusy.get();
     }
 
     /** Closes everything at once. */

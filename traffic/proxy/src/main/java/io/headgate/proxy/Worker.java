@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -135,6 +136,16 @@ final class Worker {
         /** Whether closing it would cut something off. */
         default boolean isBusy() {
             return true;
+        }
+
+        /** Whether it is an HTTP connection that has been upgraded. */
+        default boolean isTunnel() {
+            return false;
+        }
+
+        /** Ends now, or begins the closing handshake if its protocol has one. */
+        default void goAway() {
+            disconnect();
         }
 
         /** Ends now. */
@@ -534,17 +545,17 @@ final class Worker {
         }
     }
 
-    /**
-     * Stops taking new work on every connection.
-     *
-     * @param whenDone run on this loop, once, when no connection is open any more: at once if none is
-     */
-    void drain(Runnable whenDone) {
+    /** Stops taking new work on every connection. */
+    void drain() {
         draining = true;
-        whenDrained = whenDone;
         for (Drainable connection : List.copyOf(connections)) {
             connection.drain();
         }
+    }
+
+    /** Runs {@code whenDone} on this loop, once, when no connection is open; it replaces an earlier callback. */
+    void whenDrained(Runnable whenDone) {
+        whenDrained = whenDone;
         tellIfDrained();
     }
 
@@ -556,14 +567,19 @@ final class Worker {
         }
     }
 
-    /** Gives whether that cut something off. */
-    boolean closeConnections() {
-        boolean anyBusy = connections.stream().anyMatch(Drainable::isBusy);
+    /** Tells the selected connections to go away, and returns whether that cut something off. */
+    boolean goAway(Predicate<Drainable> selected) {
+        List<Drainable> leaving = connections.stream().filter(selected).toList();
+        boolean anyBusy = leaving.stream().anyMatch(Drainable::isBusy);
+        leaving.forEach(Drainable::goAway);
+        return anyBusy;
+    }
+
+    void closeConnections() {
         for (Drainable connection : List.copyOf(connections)) {
             connection.disconnect();
         }
         pools.values().forEach(WorkerPool::retire);
-        return anyBusy;
     }
 
     // -----------------------------------------------------------------------------------------------------------------

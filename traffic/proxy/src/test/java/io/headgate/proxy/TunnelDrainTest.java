@@ -1,0 +1,106 @@
+package io.headgate.proxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tunnels have a drain of their own, at whose end WebSockets get a Close frame. */
+class TunnelDrainTest {
+    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final String GOING_AWAY = "\u0088\u0002\u0003\u00e9";
+    private static final String NORMAL_CLOSURE = "\u0088\u0002\u0003\u00e8";
+    private static final String TEXT = "\u0081\u0005hello";
+
+    @AutoClose
+    private final RunningProxy proxy = new RunningProxy(1);
+
+    @AutoClose
+    private final ExecutorService control = Executors.newVirtualThreadPerTaskExecutor();
+
+    /** Echoes the tunnel's bytes, so that a client chooses what the endpoint sends. */
+    @AutoClose
+    private final ScriptedEndpoint endpoint = new ScriptedEndpoint((self, wire) -> {
+        String protocol = Wire.field(wire.readHead(), "upgrade").orElseThrow();
+        wire.send("HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: " + protocol + "\r\n\r\n");
+        StringBuilder received = new StringBuilder();
+        try {
+            while (true) {
+                String octet = wire.read(1);
+                received.append(octet);
+                wire.send(octet);
+            }
+        } finally {
+            self.arrived(received.toString());
+        }
+    });
+
+    TunnelDrainTest() throws IOException {}
+
+    @BeforeEach
+    void serve() throws IOException {
+        proxy.serve(SnapshotBuilder.to(endpoint));
+    }
+
+    private Wire open(String protocol, String echoed) throws IOException {
+        Wire client = proxy.connect();
+        client.send("GET / HTTP/1.1\r\nHost: a\r\nConnection: upgrade\r\nUpgrade: " + protocol + "\r\n\r\n");
+        client.readHead();
+        assertThat(client.send(echoed).read(echoed.length())).isEqualTo(echoed);
+        return client;
+    }
+
+    @Test
+    void aWebSocketGetsOneCloseFrameAtAFrameBoundary() throws Exception {
+        try (Wire idle = open("websocket", TEXT);
+                Wire inFrame = open("websocket", TEXT.substring(0, 4));
+                Wire closing = open("websocket", NORMAL_CLOSURE);
+                Wire other = open("tcp", TEXT)) {
+            proxy.proxy().drainRequests(Duration.ZERO);
+            Future<Boolean> drained = control.submit(() -> proxy.proxy().drainTunnels(Duration.ZERO, LONG));
+            assertThat(other.readRest()).isEmpty();
+            assertThat(endpoint.awaitRequest().body()).isEqualTo(TEXT);
+
+            assertThat(idle.read(GOING_AWAY.length())).isEqualTo(GOING_AWAY);
+            idle.send(GOING_AWAY).halfClose();
+            assertThat(idle.readRest()).isEmpty();
+            assertThat(endpoint.awaitRequest().body()).isEqualTo(TEXT + GOING_AWAY);
+
+            inFrame.send(TEXT.substring(4) + TEXT).halfClose();
+            assertThat(inFrame.readRest()).isEqualTo(TEXT.substring(4) + GOING_AWAY);
+
+            closing.halfClose();
+            assertThat(closing.readRest()).isEmpty();
+            assertThat(drained.get()).isFalse();
+        }
+    }
+
+    @Test
+    void aFrameThatDoesNotEndIsCutWithoutACloseFrameInsideIt() throws Exception {
+        try (Wire inFrame = open("websocket", TEXT.substring(0, 4))) {
+            proxy.proxy().drainRequests(Duration.ZERO);
+            assertThat(proxy.proxy().drainTunnels(Duration.ZERO, Duration.ZERO)).isFalse();
+            assertThat(inFrame.readRest()).isEmpty();
+        }
+    }
+
+    @Test
+    void tunnelsOutliveTheDrainOfRequestsAndEndTheirOwnByClosing() throws Exception {
+        try (Wire tunnel = open("websocket", TEXT);
+                Wire plain = proxy.connect()) {
+            RunningProxy.await("both to be open", () -> proxy.listenerStats().open() == 2);
+            assertThat(proxy.proxy().drainRequests(Duration.ZERO)).isTrue();
+            assertThat(plain.ended()).isTrue();
+            Future<Boolean> drained = control.submit(() -> proxy.proxy().drainTunnels(LONG));
+            tunnel.send(TEXT).halfClose();
+            assertThat(tunnel.readRest()).isEqualTo(TEXT);
+            assertThat(drained.get()).isTrue();
+        }
+    }
+}
