@@ -7,7 +7,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** {@code headgate version}. */
-@Command(name = "version", description = "Print the version of Headgate and of the Java that runs it.")
+@Command(
+        name = "version",
+        description = "Print the version of Headgate and of the Java that runs it.",
+        mixinStandardHelpOptions = true)
 final class VersionCommand implements Callable<Integer> {
 
     @Spec

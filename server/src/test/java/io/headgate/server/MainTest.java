@@ -67,6 +67,15 @@ final class MainTest {
     }
 
     @Test
+    void everyCommandHasHelp() {
+        assertThat(withAllBelow(Main.commandLine())
+                        .filter(command -> !command.usageMessage().hidden() && command.findOption("--help") == null)
+                        .map(CommandSpec::qualifiedName))
+                .isEmpty();
+        assertThat(Run.of("version", "--help").out()).startsWith("Usage: headgate version");
+    }
+
+    @Test
     void everyCommandThatOffersTheVersionSaysIt() {
         assertThat(withAllBelow(Main.commandLine()).filter(command -> command.findOption("--version") != null))
                 .hasSizeGreaterThan(20)
