@@ -37,4 +37,15 @@ final class Launch {
         command.set(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());
         return command;
     }
+
+    /**
+     * Wraps a command in a shell that outlives SIGTERM, waits for the command and exits with its exit code. Killing the
+     * shell makes the command a child of the service manager. systemd needs that of a main process: otherwise it misses
+     * a crash, and {@code systemctl stop} sends SIGKILL without waiting for the drain.
+     */
+    static List<String> detachable(List<String> command) {
+        List<String> wrapped = new ArrayList<>(List.of("/bin/sh", "-c", "trap : TERM; \"$@\"; exit $?", "headgate"));
+        wrapped.addAll(command);
+        return wrapped;
+    }
 }

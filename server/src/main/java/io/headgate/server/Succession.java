@@ -241,7 +241,7 @@ final class Succession {
             List<String> command = Launch.command(arguments);
             Path waiting = Path.of(HandoverPlace.ofThisProcess() + ".next");
             door = HandoverLink.open(waiting);
-            var builder = new ProcessBuilder(command)
+            var builder = new ProcessBuilder(manager.isPresent() ? Launch.detachable(command) : command)
                     .redirectInput(new File("/dev/null"))
                     .redirectOutput(ProcessBuilder.Redirect.INHERIT)
                     .redirectError(ProcessBuilder.Redirect.INHERIT);
@@ -262,6 +262,7 @@ final class Succession {
             try {
                 node.leave(successor);
             } finally {
+                detach();
                 // It does, whatever may still be open here.
                 manager.replacedBy(successor, what);
                 link().send(Word.ALONE);
@@ -269,6 +270,13 @@ final class Succession {
             say.accept(what + "; process " + ProcessHandle.current().pid() + " ends what is under way");
             events.publish(
                     Event.Kind.DRAINING, what + " from now on", fields(entry("successor", Long.toString(successor))));
+        }
+
+        /** Kills the shell of {@link Launch#detachable}. systemd checks the parent only once, when it gets the PID. */
+        private void detach() {
+            if (manager.isPresent() && process != null) {
+                process.destroyForcibly().onExit().join();
+            }
         }
 
         private void free() {
@@ -288,9 +296,15 @@ final class Succession {
             its.destroy();
             try {
                 if (!its.waitFor(END_PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-                    its.destroyForcibly().waitFor(END_PATIENCE_SECONDS, TimeUnit.SECONDS);
+                    // The shell of Launch.detachable is spared: its exit shows that the new process has exited.
+                    its.descendants().forEach(ProcessHandle::destroyForcibly);
+                    if (!manager.isPresent()) {
+                        its.destroyForcibly();
+                    }
+                    its.waitFor(END_PATIENCE_SECONDS, TimeUnit.SECONDS);
                 }
             } catch (InterruptedException _) {
+                its.descendants().forEach(ProcessHandle::destroyForcibly);
                 its.destroyForcibly();
                 Thread.currentThread().interrupt();
             }

@@ -12,6 +12,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,9 @@ class HandoverTest {
                 assertThat(answer.exitCode()).as(answer.err() + node.said()).isZero();
                 assertThat(answer.out())
                         .contains("process " + node.now().pid() + " serves; process " + before + " ends");
+                assertThat(node.now().parent().map(ProcessHandle::pid))
+                        .as("systemd supervises only its own children")
+                        .isNotEqualTo(Optional.of(before));
                 byte[] status = admin("/status").body().getBytes(StandardCharsets.UTF_8);
                 assertThat(StatusText.render(Json.read(status, Map.class)))
                         .contains("took over from process " + before + " at ");
@@ -77,12 +81,13 @@ class HandoverTest {
 
     @Test
     void aNewProcessThatDoesNotComeToServeChangesNothing() throws Exception {
-        try (NodeProcess node = front.run(Map.of(), "--workers", "1")) {
+        try (NodeProcess node = front.run(systemd.environment(), "--workers", "1")) {
             try (var clients = new FrontClients(front.ports())) {
                 front.write("hosts: { nonsense");
                 NodeProcess.Answer answer = node.handOver();
                 assertThat(answer.exitCode()).isEqualTo(1);
                 assertThat(answer.err()).contains("the new process refuses: ", "front.yaml:");
+                assertThat(node.now().descendants()).isEmpty();
                 clients.awaitMore(5);
                 assertThat(clients.lost()).isEmpty();
             }

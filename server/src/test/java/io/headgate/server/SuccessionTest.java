@@ -99,6 +99,19 @@ class SuccessionTest {
     }
 
     @Test
+    void underAServiceManagerTheExitCodeOfTheNewProcessIsReported() throws IOException {
+        System.setProperty(Launch.LAUNCHER, "/bin/sh");
+        PrivateFiles.createFolders(
+                Objects.requireNonNull(HandoverPlace.ofThisProcess().getParent()));
+        var manager = ServiceManager.of(
+                Map.of("NOTIFY_SOCKET", folder.resolve("notify").toString()));
+        var succession =
+                new Succession(new Node(), List.of("-c", "exit 7"), new EventLog(InstantSource.system()), manager);
+
+        assertThat(succession.handOver(_ -> {})).contains("with exit code 7");
+    }
+
+    @Test
     void whatCannotBeUndoneKeepsNothingElseFromBeingUndone() throws IOException {
         Path launcher = Files.writeString(folder.resolve("launcher"), """
             #!/bin/sh

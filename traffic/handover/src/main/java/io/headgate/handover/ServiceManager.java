@@ -28,6 +28,11 @@ public final class ServiceManager {
         return new ServiceManager(address.isEmpty() ? null : address);
     }
 
+    /** Whether a service manager supervises this process. */
+    public boolean isPresent() {
+        return address != null;
+    }
+
     /** The service has started, or is itself again after {@link #reloading}. */
     public void ready(String status) {
         tell("READY=1\nSTATUS=" + line(status));
