@@ -17,8 +17,10 @@ import java.util.zip.GZIPOutputStream;
 /**
  * The package for dpkg: the program as a service, where Debian has such things. Its format, deb(5), is an ar archive of
  * a version, what dpkg has to know, and the files; so it can be made where dpkg-deb is missing.
+ *
+ * @param maintainer the control field of that name; deb-control(5) requires {@code Name <address>}
  */
-record DebianPackage(Release release) {
+record DebianPackage(Release release, String maintainer) {
 
     /** The version as Debian orders it: 1.0-SNAPSHOT is older than 1.0. */
     String version() {
@@ -70,7 +72,7 @@ record DebianPackage(Release release) {
                 Package: headgate
                 Version: %s
                 Architecture: %s
-                Maintainer: Headgate contributors
+                Maintainer: %s
                 Installed-Size: %d
                 Depends: libc6 (>= %s), %s
                 Recommends: ca-certificates
@@ -84,6 +86,7 @@ record DebianPackage(Release release) {
                 """.formatted(
                         version(),
                         release.architecture(),
+                        maintainer,
                         installedKib(files),
                         SystemLibraries.glibc(binaries),
                         String.join(", ", others));

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
@@ -20,6 +21,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -38,6 +40,11 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true)
 public final class PackageCommand implements Callable<Integer> {
+    /** The project has no mail address, so only the person who builds a package can give one. */
+    private static final String DEFAULT_MAINTAINER = "Headgate contributors";
+
+    private static final Pattern NAME_AND_ADDRESS = Pattern.compile("[^<>\\s][^<>\\p{Cntrl}]* <[^<>@\\s]+@[^<>@\\s]+>");
+
     private enum Kind {
         ARCHIVE,
         PORTABLE,
@@ -53,6 +60,12 @@ public final class PackageCommand implements Callable<Integer> {
 
     @Option(names = "--to", paramLabel = "DIR", description = "Where to; dist/ of the checkout unless given.")
     private @Nullable Path to;
+
+    @Option(
+            names = "--maintainer",
+            paramLabel = "'NAME <ADDRESS>'",
+            description = "Maintainer of the Debian package (default: " + DEFAULT_MAINTAINER + ", without an address).")
+    private @Nullable String maintainer;
 
     /** Runs on the class path of a built Headgate, with its checkout in the property {@code headgate.root}. */
     public static void main(String[] arguments) {
@@ -70,6 +83,11 @@ public final class PackageCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (maintainer != null && !NAME_AND_ADDRESS.matcher(maintainer).matches()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--maintainer: " + maintainer + " (expected: NAME <ADDRESS>, with a mail address)");
+        }
         Path root = Path.of(System.getProperty("headgate.root", "")).toAbsolutePath();
         Path dist = Files.createDirectories(to == null ? root.resolve("dist") : to);
         Path scratch = Files.createTempDirectory(dist, ".package-");
@@ -107,7 +125,13 @@ public final class PackageCommand implements Callable<Integer> {
             done(made, dist.resolve(name + system + release.architecture() + ".tar.gz"));
         }
         if (kinds.contains(Kind.DEB)) {
-            var debian = new DebianPackage(release);
+            if (maintainer == null) {
+                spec.commandLine()
+                        .getErr()
+                        .println("headgate: the Debian package's Maintainer has no mail address. To publish the"
+                                + " package, build it with --maintainer 'NAME <ADDRESS>'.");
+            }
+            var debian = new DebianPackage(release, maintainer == null ? DEFAULT_MAINTAINER : maintainer);
             debian.write(complete, documents, made);
             done(made, dist.resolve("headgate_" + debian.version() + "_" + release.architecture() + ".deb"));
         }

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.release.OtherMachine.Running;
 import io.headgate.testkit.Counterparts;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +16,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 @Tag("system-package")
 final class DebianPackageTest {
@@ -31,6 +36,7 @@ final class DebianPackageTest {
             case "$*" in
               *is-active*) [ -e /tmp/active ] ;;
               *is-enabled*) echo enabled ;;
+              *KillMode*) echo control-group ;;
             esac
             END
             cat >/usr/local/sbin/headgate <<'END'
@@ -86,6 +92,23 @@ final class DebianPackageTest {
     }
 
     @Test
+    void theUnitLeavesReplicasToTheNode() throws IOException {
+        String unit = Files.readString(MadePackages.ROOT.resolve("release/debian/headgate.service"));
+        assertThat(value(unit, "KillMode")).isEqualTo("mixed");
+        assertThat(value(unit, "OOMPolicy")).isEqualTo("continue");
+    }
+
+    @Test
+    void aMaintainerWithoutAnAddressIsRejected() {
+        for (String maintainer : List.of("Nobody", "<a@example.com>", "A\nEssential: yes <a@example.com>")) {
+            var err = new StringWriter();
+            var command = new CommandLine(new PackageCommand()).setErr(new PrintWriter(err));
+            assertThat(command.execute("--maintainer", maintainer)).isEqualTo(2);
+            assertThat(err.toString()).contains("(expected: NAME <ADDRESS>");
+        }
+    }
+
+    @Test
     void itIsInstalledServesOnPort80IsUpgradedUnderAClientAndRemoved() throws Exception {
         Counterparts.require("curl", "systemd-analyze");
         MadePackages made = MadePackages.get();
@@ -98,6 +121,9 @@ final class DebianPackageTest {
             assertThat(machine.run("cat /tmp/headgate.log").ok()).isEqualTo("--make-cache\n");
             assertThat(machine.run("cat /tmp/systemctl.log").ok()).contains("start headgate.service");
             assertThat(machine.run("systemd-analyze verify " + UNIT).ok()).isEmpty();
+            assertThat(machine.run("dpkg-query --show --showformat '${Maintainer}' headgate")
+                            .ok())
+                    .isEqualTo(MadePackages.MAINTAINER);
             machine.run("install -d -o headgate -g headgate -m 700 /var/lib/headgate; touch /tmp/active")
                     .ok();
             machine.run("sed -i '/web:/s/{.*}/{ bind: \":80\", protocol: http, timeouts: { head: 5m } }/'"
@@ -114,7 +140,10 @@ final class DebianPackageTest {
                     List.of("bash", "-c", SLOW_CLIENT));
             client.awaitLine("begun");
             machine.run("dpkg --install --force-confold /tmp/newer.deb").ok();
-            assertThat(machine.run("tail -n 1 /tmp/systemctl.log").ok()).isEqualTo("reload headgate.service\n");
+            assertThat(machine.run("grep -cx 'reload headgate.service' /tmp/systemctl.log")
+                            .ok())
+                    .as("handovers after a version whose successor is not systemd's child")
+                    .isEqualTo("2\n");
             machine.run("touch /tmp/go-on").ok();
             client.awaitLine("hello from the front door");
             // What the old process has not loaded until now is gone from the disk.

@@ -32,6 +32,8 @@ final class MadePackages {
             .resolve(ROOT.resolve("release").relativize(BUILD))
             .resolve("headgate/lib");
 
+    static final String MAINTAINER = "Test Builder <builder@example.com>";
+
     final Path clone;
     final Path dist;
 
@@ -56,7 +58,8 @@ final class MadePackages {
             made = new MadePackages(clone);
             cloneCheckout(clone);
             made.linkBuild();
-            made.headgate(Map.of(), "package", "archive", "portable", "deb").ok();
+            made.headgate(Map.of(), "package", "archive", "portable", "deb", "--maintainer", MAINTAINER)
+                    .ok();
             all = made;
         }
         return made;
