@@ -13,6 +13,7 @@
   <name>Headgate: which requests get to their pools</name>
 
   <dependencies>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-identity</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-configuration</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-fleet</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-http</artifactId></dependency>

@@ -13,6 +13,7 @@
   <name>Headgate: what a connection says first</name>
 
   <dependencies>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-identity</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -13,6 +13,7 @@
   <name>Headgate: layer 4 in the kernel</name>
 
   <dependencies>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-identity</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-balance</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><scope>test</scope></dependency>

@@ -16,6 +16,9 @@
  * <p>{@link io.headgate.identity.Issuer} is an authority of one's own: for the nodes of a cluster, for a demo, and for
  * whoever has to be taken for others in a rehearsal.
  *
+ * <h2>Addresses</h2>
+ * <p>{@link io.headgate.identity.AddressText} formats the IP address of a peer, so that every module writes it alike.
+ *
  * <h2>Renewal</h2>
  * <p>{@link io.headgate.identity.Renewed} holds what was made of files and makes it anew when their content changes.
  * Whoever opens a connection asks it for the newest; open connections go on as they are. A renewal takes several files,

@@ -7,6 +7,7 @@ import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.FrontDoor;
 import io.headgate.configuration.Problem;
 import io.headgate.configuration.TextFile;
+import io.headgate.identity.AddressText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -126,7 +127,7 @@ final class AdminOptions {
         }
         isTlsConfigured = there.certificate() != null;
         InetSocketAddress bind = there.bind();
-        return new Address(bind.getAddress().getHostAddress(), bind.getPort());
+        return new Address(AddressText.of(bind.getAddress()), bind.getPort());
     }
 
     /**

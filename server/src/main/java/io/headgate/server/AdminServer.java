@@ -15,6 +15,7 @@ import io.headgate.configuration.ListenerConfig;
 import io.headgate.configuration.TakenAddresses;
 import io.headgate.handover.Binding;
 import io.headgate.handover.BoundSockets;
+import io.headgate.identity.AddressText;
 import io.headgate.view.Event;
 import io.headgate.view.EventLog;
 import java.io.IOException;
@@ -469,7 +470,7 @@ final class AdminServer implements AutoCloseable {
     }
 
     private void audit(String by, HttpExchange exchange, String what, String outcome) {
-        String from = exchange.getRemoteAddress().getAddress().getHostAddress();
+        String from = AddressText.of(exchange.getRemoteAddress().getAddress());
         events.publish(
                 Event.Kind.AUDIT,
                 by + " from " + from + ": " + what + ": " + outcome,

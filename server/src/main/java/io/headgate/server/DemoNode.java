@@ -2,6 +2,7 @@ package io.headgate.server;
 
 import io.headgate.configuration.Address;
 import io.headgate.configuration.Json;
+import io.headgate.identity.AddressText;
 import io.headgate.view.Cells;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -32,7 +33,7 @@ final class DemoNode implements DemoPart {
     DemoNode(String name, Path file, InetSocketAddress admin) {
         this.name = name;
         process = new DemoProcess(List.of(DemoNodeCommand.NAME, file.toString()), file.resolveSibling(name + ".log"));
-        this.admin = new AdminClient(new Address(admin.getAddress().getHostAddress(), admin.getPort()), null, null);
+        this.admin = new AdminClient(new Address(AddressText.of(admin.getAddress()), admin.getPort()), null, null);
     }
 
     @Override

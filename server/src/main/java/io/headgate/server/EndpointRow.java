@@ -18,6 +18,7 @@ import io.headgate.balance.EndpointView;
 import io.headgate.balance.Health;
 import io.headgate.configuration.EndpointConfig;
 import io.headgate.configuration.PoolConfig;
+import io.headgate.identity.AddressText;
 import io.headgate.proxy.EndpointStats;
 import io.headgate.proxy.HostName;
 import io.headgate.proxy.HostNames;
@@ -25,7 +26,6 @@ import io.headgate.proxy.ProxyStats;
 import io.headgate.proxy.ProxyStats.PoolView;
 import io.headgate.view.Cells;
 import io.headgate.view.Relation;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -51,6 +51,10 @@ record EndpointRow(
         boolean isChecked,
         EndpointStats counted,
         @Nullable HostName hostName) {
+
+    EndpointRow {
+        id = AddressText.canonical(id);
+    }
 
     private static final EndpointStats NOTHING = new EndpointStats();
     private static final double NANOS_PER_MILLI = 1e6;
@@ -224,7 +228,7 @@ record EndpointRow(
     }
 
     private static List<String> addresses(HostName name) {
-        return name.addresses().stream().map(InetAddress::getHostAddress).toList();
+        return name.addresses().stream().map(AddressText::of).toList();
     }
 
     private static long workers(List<EndpointView> views, Predicate<EndpointView> isSo) {

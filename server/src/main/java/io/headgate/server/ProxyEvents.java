@@ -5,6 +5,7 @@ import static java.util.Map.entry;
 
 import io.headgate.balance.BalanceEvent;
 import io.headgate.balance.Health;
+import io.headgate.identity.AddressText;
 import io.headgate.proxy.HealthFeed;
 import io.headgate.proxy.ProxyEvent;
 import io.headgate.proxy.Verdict;
@@ -29,7 +30,7 @@ final class ProxyEvents implements ProxyEvent.Sink, HealthFeed.Listener {
 
     private void tell(Verdict verdict) {
         String pool = verdict.endpoint().pool();
-        String endpoint = verdict.endpoint().id();
+        String endpoint = AddressText.canonical(verdict.endpoint().id());
         String from = word(verdict.from());
         String to = word(verdict.to());
         log.publish(
@@ -76,7 +77,8 @@ final class ProxyEvents implements ProxyEvent.Sink, HealthFeed.Listener {
         String where = "pool " + pool + ", worker " + worker + ": ";
         SequencedMap<String, Object> fields = fields(entry("pool", pool), entry("worker", (long) worker));
         switch (event) {
-            case BalanceEvent.Ejected(var endpoint, var failures, var duration) -> {
+            case BalanceEvent.Ejected(var id, var failures, var duration) -> {
+                String endpoint = AddressText.canonical(id);
                 fields.put("endpoint", endpoint);
                 fields.put("failures", (long) failures);
                 fields.put("seconds", duration.toSeconds());
@@ -86,7 +88,8 @@ final class ProxyEvents implements ProxyEvent.Sink, HealthFeed.Listener {
                                 + duration.toSeconds() + " s",
                         fields);
             }
-            case BalanceEvent.Returned(var endpoint) -> {
+            case BalanceEvent.Returned(var id) -> {
+                String endpoint = AddressText.canonical(id);
                 fields.put("endpoint", endpoint);
                 log.publish(Event.Kind.RETURNED, where + "endpoint " + endpoint + " is back in use", fields);
             }

@@ -1,9 +1,9 @@
 package io.headgate.server;
 
-import io.headgate.configuration.Address;
 import io.headgate.configuration.FrontDoor;
 import io.headgate.configuration.SqlConfig;
 import io.headgate.configuration.TextFile;
+import io.headgate.identity.AddressText;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -153,10 +153,7 @@ final class SqlCommand implements Callable<Integer> {
             if (there == null) {
                 throw new ParameterException(spec.commandLine(), file + ": no sql.bind (expected: a file that has it)");
             }
-            address = new Address(
-                            there.bind().getAddress().getHostAddress(),
-                            there.bind().getPort())
-                    .toString();
+            address = AddressText.of(there.bind());
         }
         return List.of(StoreEndpoint.parse(address).orElseThrow());
     }

@@ -5,6 +5,7 @@ import static java.util.Map.entry;
 
 import io.headgate.configuration.AdminConfig;
 import io.headgate.configuration.AdminRole;
+import io.headgate.identity.AddressText;
 import io.headgate.postgres.Gatekeeper;
 import io.headgate.sql.SqlEngine;
 import io.headgate.sql.SqlUser;
@@ -114,7 +115,7 @@ final class SqlGate implements Gatekeeper {
     private void deny(Visitor visitor) {
         long untold = denials.add(System.nanoTime());
         if (untold >= 0) {
-            String from = visitor.from().getHostAddress();
+            String from = AddressText.of(visitor.from());
             String outcome = "refused: neither token nor certificate is known"
                     + (untold == 0 ? "" : "; so were " + untold + " more before it");
             events.publish(

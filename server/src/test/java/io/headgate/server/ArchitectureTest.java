@@ -1,6 +1,8 @@
 package io.headgate.server;
 
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -11,6 +13,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.headgate.identity.AddressText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -270,7 +273,7 @@ class ArchitectureTest {
     /** Of java.net it has the addresses, which are values. */
     @Test
     void greetingsAreReadWithoutASocket() {
-        onlyDepends(GREETING);
+        onlyDepends(GREETING, IDENTITY);
         noClasses()
                 .that()
                 .resideInAPackage(GREETING)
@@ -364,13 +367,13 @@ class ArchitectureTest {
     }
 
     @Test
-    void theKernelsRulesKnowBalanceOnly() {
-        onlyDepends(KERNEL, BALANCE);
+    void theKernelsRulesKnowOnlyBalanceAndIdentity() {
+        onlyDepends(KERNEL, BALANCE, IDENTITY);
     }
 
     @Test
     void limitsStandBetweenThoseWhoDecideAndThoseWhoAsk() {
-        onlyDepends(ADMISSION, CONFIGURATION, FLEET, LIMIT, PROXY, HTTP, VIEW);
+        onlyDepends(ADMISSION, CONFIGURATION, FLEET, IDENTITY, LIMIT, PROXY, HTTP, VIEW);
     }
 
     @Test
@@ -479,6 +482,19 @@ class ArchitectureTest {
                 "com.fasterxml.jackson.annotation..",
                 "javax.crypto..",
                 "org.slf4j..");
+    }
+
+    @Test
+    void onlyAddressTextUsesTheJdksAddressFormat() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(PROPERTY)
+                .and()
+                .doNotBelongToAnyOf(AddressText.class)
+                .should()
+                .accessTargetWhere(target(name("getHostAddress")))
+                .because("it does not write IPv6 addresses as RFC 5952 requires")
+                .check(PRODUCT);
     }
 
     @Test

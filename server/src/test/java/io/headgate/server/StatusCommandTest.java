@@ -102,6 +102,37 @@ final class StatusCommandTest {
     }
 
     @Test
+    void anIpv6EndpointIsShownInCanonicalFormAndKeepsItsReleasedId() throws Exception {
+        int port = FreePorts.next();
+        String yaml = """
+                listeners: { web: { bind: "127.0.0.1:8080" } }
+                hosts: { "*": { routes: [{ pool: api }] } }
+                pools: { api: { health: { http: / }, endpoints: ["[0::1]:%d"] } }
+                """.formatted(port);
+        // Hash tables, cookies and gossip of other releases are derived from this text.
+        assertThat(RunningNode.read(yaml)
+                        .pools()
+                        .getFirst()
+                        .endpoints()
+                        .getFirst()
+                        .id())
+                .isEqualTo("[0:0:0:0:0:0:0:1]:" + port);
+        try (var node = new RunningNode()) {
+            node.apply(yaml, RunningNode.ANY_PORT);
+            node.admin.serving();
+            Patience.until(
+                    () -> "a health event in " + node.eventKinds(),
+                    () -> node.eventKinds().contains("health"));
+            for (String path : List.of("/status", "/metrics", "/events")) {
+                assertThat(node.ask(path).body())
+                        .as(path)
+                        .contains("[::1]:" + port)
+                        .doesNotContain("0:0:0");
+            }
+        }
+    }
+
+    @Test
     void aNodeThatIsNotReadyIsShownAndFails() throws Exception {
         try (var node = new RunningNode()) {
             node.apply(HELLO, RunningNode.ANY_PORT);

@@ -2,6 +2,7 @@ package io.headgate.admission;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.headgate.identity.AddressText;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
@@ -26,7 +27,7 @@ final class KeyText implements KeySink {
         boolean isIpv6 = length > 4;
         try {
             byte[] whole = isIpv6 ? Arrays.copyOf(Arrays.copyOf(address, length), IPV6_BYTES) : address;
-            add(InetAddress.getByAddress(whole).getHostAddress() + (isIpv6 ? "/64" : ""));
+            add(AddressText.of(InetAddress.getByAddress(whole)) + (isIpv6 ? "/64" : ""));
         } catch (UnknownHostException impossible) {
             throw new IllegalArgumentException(length + " octets (expected: 4 or 8)", impossible);
         }

@@ -1,5 +1,6 @@
 package io.headgate.bubble;
 
+import io.headgate.identity.AddressText;
 import io.headgate.view.Finding;
 import io.headgate.view.Finding.Severity;
 import java.net.InetAddress;
@@ -42,7 +43,7 @@ final class BubbleFindings {
                 .forEach(all::call);
         all.questions(seen);
         for (InetSocketAddress address : seen.silent()) {
-            String text = Hosts.withPort(address.getAddress().getHostAddress(), address.getPort());
+            String text = Hosts.withPort(AddressText.of(address.getAddress()), address.getPort());
             all.add(
                     "nothing-listens",
                     Severity.WARNING,
@@ -128,7 +129,7 @@ final class BubbleFindings {
 
     private static String connectedTo(OutsideCall call) {
         return Hosts.withPort(
-                call.address().getAddress().getHostAddress(), call.address().getPort());
+                AddressText.of(call.address().getAddress()), call.address().getPort());
     }
 
     /** Classifies a call: the HTTP method, or a word for other protocols. */
@@ -153,7 +154,7 @@ final class BubbleFindings {
         Map<String, String> evidence = new LinkedHashMap<>();
         evidence.put("to", to);
         evidence.put("kind", first.kind().name().toLowerCase(Locale.ROOT));
-        if (!first.host().equals(Hosts.text(first.address().getAddress()))) {
+        if (!first.host().equals(AddressText.of(first.address().getAddress()))) {
             evidence.put("host", first.host());
         }
         if (first.proxiedPort() != 0) {

@@ -1,5 +1,6 @@
 package io.headgate.bubble;
 
+import io.headgate.identity.AddressText;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.List;
@@ -39,7 +40,7 @@ record BubbleNetwork(List<InetAddress> addresses, List<Network> lostLoopback, Li
                         .filter(address -> !address.isLoopbackAddress())
                         .filter(address -> gone.stream().noneMatch(network -> network.contains(address)))
                         .distinct()
-                        .sorted((one, other) -> one.getHostAddress().compareTo(other.getHostAddress()))
+                        .sorted((one, other) -> AddressText.of(one).compareTo(AddressText.of(other)))
                         .toList(),
                 gone.stream().filter(network -> isLoopback4(network.address())).toList(),
                 Stream.concat(Stream.of(InetAddress.ofLiteral("127.0.0.1")), named.stream())
@@ -54,7 +55,7 @@ record BubbleNetwork(List<InetAddress> addresses, List<Network> lostLoopback, Li
 
     /** Redirects connections to a lost site's loopback addresses to the stub, which identifies the caller. */
     private String lostLoopbackRules() {
-        String own = ownLoopback.stream().map(InetAddress::getHostAddress).collect(Collectors.joining(", "));
+        String own = ownLoopback.stream().map(AddressText::of).collect(Collectors.joining(", "));
         return lostLoopback.stream()
                 .map(network -> "ip daddr %s ip daddr != { %s } meta l4proto tcp redirect to :%d"
                         .formatted(network, own, SINK_PORT))
@@ -64,7 +65,7 @@ record BubbleNetwork(List<InetAddress> addresses, List<Network> lostLoopback, Li
     private Stream<String> texts(boolean ipv4) {
         return addresses.stream()
                 .filter(address -> address instanceof Inet4Address == ipv4)
-                .map(InetAddress::getHostAddress);
+                .map(AddressText::of);
     }
 
     /** For {@code ip -batch}. */

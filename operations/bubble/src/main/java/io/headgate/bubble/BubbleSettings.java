@@ -1,5 +1,6 @@
 package io.headgate.bubble;
 
+import io.headgate.identity.AddressText;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,7 +40,7 @@ public record BubbleSettings(
     private static void check(String place, InetAddress address) {
         if (address.isAnyLocalAddress() || address.isMulticastAddress()) {
             throw new IllegalArgumentException(
-                    place + ": " + address.getHostAddress() + " (expected: an address that one machine has)");
+                    place + ": " + AddressText.of(address) + " (expected: an address that one machine has)");
         }
     }
 

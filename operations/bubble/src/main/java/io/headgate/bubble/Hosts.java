@@ -1,8 +1,7 @@
 package io.headgate.bubble;
 
+import io.headgate.identity.AddressText;
 import java.net.InetAddress;
-import java.util.Arrays;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Formats host names and IP addresses, so that one address has one spelling in calls and findings. Stateless. */
@@ -12,7 +11,7 @@ final class Hosts {
     /** Returns a name unchanged, and an address without brackets and in the short form of RFC 5952. */
     static String normalize(String host) {
         InetAddress address = host.indexOf(':') < 0 ? null : literal(host);
-        return address == null ? host : text(address);
+        return address == null ? host : AddressText.of(address);
     }
 
     /** Returns {@code host:port}, with brackets around an IPv6 address. Port 0 means unknown and is left out. */
@@ -28,24 +27,5 @@ final class Hosts {
         } catch (IllegalArgumentException _) {
             return null;
         }
-    }
-
-    /** Formats an address; the first longest run of two or more zero groups becomes {@code ::}. */
-    static String text(InetAddress address) {
-        List<String> groups = Arrays.asList(address.getHostAddress().split(":", -1));
-        int longestStart = 0;
-        int longest = 0;
-        int run = 0;
-        for (int i = 0; i < groups.size(); i++) {
-            run = groups.get(i).equals("0") ? run + 1 : 0;
-            if (run > longest) {
-                longest = run;
-                longestStart = i + 1 - run;
-            }
-        }
-        return longest < 2
-                ? address.getHostAddress()
-                : String.join(":", groups.subList(0, longestStart)) + "::"
-                        + String.join(":", groups.subList(longestStart + longest, groups.size()));
     }
 }

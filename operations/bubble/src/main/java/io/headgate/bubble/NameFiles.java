@@ -1,5 +1,6 @@
 package io.headgate.bubble;
 
+import io.headgate.identity.AddressText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +54,7 @@ final class NameFiles {
                 + settings.names().entrySet().stream()
                         .filter(entry -> entry.getKey().indexOf('.') < 0)
                         .flatMap(entry ->
-                                entry.getValue().stream().map(each -> each.getHostAddress() + " " + entry.getKey()))
+                                entry.getValue().stream().map(each -> AddressText.of(each) + " " + entry.getKey()))
                         .sorted()
                         .map(line -> line + "\n")
                         .collect(Collectors.joining());

@@ -1,5 +1,6 @@
 package io.headgate.bubble;
 
+import io.headgate.identity.AddressText;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -37,7 +38,7 @@ final class NameServer {
         }
         SinkNames.Found found = names.find(question.name());
         Callers.Caller caller = Callers.of(protocol, client);
-        String resolver = isOwn ? "" : caller.meant().getAddress().getHostAddress();
+        String resolver = isOwn ? "" : AddressText.of(caller.meant().getAddress());
         transcript.ask(new NameQuestion(caller.application(), question.name(), resolver, found.known()));
         return question.answer(found.addresses());
     }

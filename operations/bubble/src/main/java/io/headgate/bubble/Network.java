@@ -1,5 +1,6 @@
 package io.headgate.bubble;
 
+import io.headgate.identity.AddressText;
 import java.net.InetAddress;
 
 /**
@@ -54,7 +55,7 @@ public record Network(InetAddress address, int length) {
 
     @Override
     public String toString() {
-        String first = address.getHostAddress();
+        String first = AddressText.of(address);
         return length == address.getAddress().length * Byte.SIZE ? first : first + "/" + length;
     }
 }

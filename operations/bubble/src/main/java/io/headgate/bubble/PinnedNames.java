@@ -1,5 +1,6 @@
 package io.headgate.bubble;
 
+import io.headgate.identity.AddressText;
 import io.headgate.view.Finding;
 import io.headgate.view.Finding.Severity;
 import java.net.InetAddress;
@@ -48,9 +49,9 @@ final class PinnedNames {
                 "pinned-name",
                 site.isEmpty() ? Severity.WARNING : Severity.CRITICAL,
                 "names." + name,
-                place + " binds " + name + " to " + address.getHostAddress()
+                place + " binds " + name + " to " + AddressText.of(address)
                         + (site.isEmpty() ? "" : ", an address of " + site),
                 "no line there, so that DNS moves it",
-                new LinkedHashMap<>(Map.of("to", address.getHostAddress(), "line", place))));
+                new LinkedHashMap<>(Map.of("to", AddressText.of(address), "line", place))));
     }
 }

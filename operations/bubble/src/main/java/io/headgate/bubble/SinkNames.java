@@ -1,5 +1,6 @@
 package io.headgate.bubble;
 
+import io.headgate.identity.AddressText;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -58,6 +59,6 @@ final class SinkNames {
 
     /** Whose address it is; the address itself if it is nobody's. */
     synchronized String nameOf(InetAddress address) {
-        return names.getOrDefault(address, address.getHostAddress());
+        return names.getOrDefault(address, AddressText.of(address));
     }
 }

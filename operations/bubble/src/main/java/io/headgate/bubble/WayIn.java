@@ -1,5 +1,6 @@
 package io.headgate.bubble;
 
+import io.headgate.identity.AddressText;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -60,9 +61,7 @@ record WayIn(Path door) {
     }
 
     private static String host(InetSocketAddress address) {
-        return address.isUnresolved()
-                ? address.getHostString()
-                : address.getAddress().getHostAddress();
+        return address.isUnresolved() ? address.getHostString() : AddressText.of(address.getAddress());
     }
 
     boolean reaches(InetSocketAddress inside) {

@@ -2,6 +2,7 @@ package io.headgate.bubble;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.headgate.identity.AddressText;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -45,7 +46,7 @@ final class Wire {
     }
 
     static void writeAddress(DataOutput out, InetAddress address) throws IOException {
-        writeText(out, address.getHostAddress());
+        writeText(out, AddressText.of(address));
     }
 
     static InetAddress readAddress(DataInput in) throws IOException {

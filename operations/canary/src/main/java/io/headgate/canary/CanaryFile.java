@@ -139,7 +139,8 @@ final class CanaryFile implements AutoCloseable {
                         line.path("client").asString("").intern(),
                         line.path("probe").asString(""),
                         line.path("atMillis").asLong(0) + laterMillis,
-                        line.path("address").asString("").intern(),
+                        Probe.canonicalAddress(line.path("address").asString(""))
+                                .intern(),
                         line.path("ttlMillis").asLong(0),
                         line.path("site").asString("").intern(),
                         act(line.path("write")),

@@ -70,7 +70,7 @@ record ClientMove(
         if (!probe.site().isEmpty()) {
             return probe.site();
         }
-        String host = probe.address().replaceFirst(":[0-9]+$", "");
+        String host = probe.address().replaceAll("^\\[|]?:[0-9]+$", "");
         return move.sites().getOrDefault(probe.address(), move.sites().getOrDefault(host, ""));
     }
 

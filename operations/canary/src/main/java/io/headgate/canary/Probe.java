@@ -1,5 +1,7 @@
 package io.headgate.canary;
 
+import io.headgate.identity.AddressText;
+
 /**
  * One probe of a client: a write and a read.
  *
@@ -27,5 +29,16 @@ public record Probe(
     /** Whether its client had what it wanted. */
     public boolean passed() {
         return write.passed() && read.passed();
+    }
+
+    /**
+     * Returns an address, with or without a port, in the form that probes record. Logs of earlier releases have all
+     * eight groups of an IPv6 address and then the port, without brackets.
+     */
+    static String canonicalAddress(String text) {
+        boolean lacksBrackets =
+                !text.startsWith("[") && text.chars().filter(c -> c == ':').count() == 8;
+        int port = text.lastIndexOf(':');
+        return AddressText.canonical(lacksBrackets ? "[" + text.substring(0, port) + "]" + text.substring(port) : text);
     }
 }

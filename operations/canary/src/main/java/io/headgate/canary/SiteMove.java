@@ -25,7 +25,9 @@ public record SiteMove(
     public static final SiteMove NONE = of("", "");
 
     public SiteMove {
-        sites = Collections.unmodifiableMap(new LinkedHashMap<>(sites));
+        Map<String, String> canonical = new LinkedHashMap<>();
+        sites.forEach((address, site) -> canonical.put(Probe.canonicalAddress(address), site));
+        sites = Collections.unmodifiableMap(canonical);
         Map<Phase, Instant> ordered = new EnumMap<>(Phase.class);
         ordered.putAll(ends);
         ends = Collections.unmodifiableMap(ordered);

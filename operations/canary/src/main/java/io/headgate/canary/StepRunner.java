@@ -6,6 +6,7 @@ import io.headgate.canary.SingleExchange.Answer;
 import io.headgate.canary.SingleExchange.Field;
 import io.headgate.canary.SingleExchange.Request;
 import io.headgate.canary.StepResult.Outcome;
+import io.headgate.identity.AddressText;
 import io.headgate.view.Shown;
 import java.io.IOException;
 import java.net.CookieManager;
@@ -104,7 +105,7 @@ final class StepRunner {
                 new StepResult(
                         step.name(),
                         problems.isEmpty() ? Outcome.PASSED : Outcome.FAILED,
-                        asked == null ? "" : asked.getAddress().getHostAddress() + ":" + asked.getPort(),
+                        asked == null ? "" : AddressText.of(asked),
                         shown(request.method() + " " + request.url(), request.fields(), request.body()),
                         answer == null ? "" : shown(String.valueOf(answer.status()), answer.fields(), answer.body()),
                         problems.stream().map(this::hidden).toList(),

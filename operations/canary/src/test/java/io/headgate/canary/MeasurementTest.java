@@ -91,6 +91,19 @@ class MeasurementTest {
         return new CanaryLog("shop", BEGAN, INTERVAL, probes, audits);
     }
 
+    @Test
+    void anIpv6AddressNamesItsSiteInEverySpelling() {
+        var act = new Probe.Act(1, "");
+        for (String logged : List.of("[2001:db8::1]:80", "2001:db8:0:0:0:0:0:1:80")) {
+            var probe = new Probe("asking", "a", 0, Probe.canonicalAddress(logged), 0, "", act, act);
+            for (String given : List.of("2001:db8::1", "2001:db8:0:0:0:0:0:1", "[2001:db8::1]:80", logged)) {
+                assertThat(ClientMove.siteOf(probe, SiteMove.of("east", "west").at("east", given)))
+                        .as(logged + " by " + given)
+                        .isEqualTo("east");
+            }
+        }
+    }
+
     private static SiteMove move() {
         return SiteMove.of("east", "west").at("east", "192.0.2.1").at("west", "198.51.100.1");
     }

@@ -7,6 +7,7 @@ import io.headgate.configuration.Address;
 import io.headgate.configuration.EndpointConfig;
 import io.headgate.configuration.PoolConfig;
 import io.headgate.configuration.ScalingConfig.Actuator.Local;
+import io.headgate.identity.AddressText;
 import io.headgate.usage.LocalReplica;
 import io.headgate.usage.LocalUsage;
 import io.headgate.usage.UsageSource;
@@ -73,7 +74,7 @@ final class LocalActuator implements Actuator {
         @Override
         public boolean isUsed(InetSocketAddress address) {
             String at = EndpointConfig.id(
-                    new Address(address.getAddress().getHostAddress(), address.getPort()),
+                    new Address(AddressText.expanded(address.getAddress()), address.getPort()),
                     plan().config().site());
             return isUsed.test(pool().name(), at);
         }

@@ -6,6 +6,7 @@ import io.headgate.capacity.ProcessPolicy.Seen;
 import io.headgate.capacity.ProcessPolicy.Stage;
 import io.headgate.capacity.ProcessPolicy.Wish;
 import io.headgate.configuration.ScalingConfig.Actuator.Local;
+import io.headgate.identity.AddressText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -83,7 +84,7 @@ final class LocalProcess {
     Replica replica() {
         Running its = running;
         return isServing && its != null
-                ? new Replica(place.host().getHostAddress(), its.port(), wish == Wish.DRAIN)
+                ? new Replica(AddressText.expanded(place.host()), its.port(), wish == Wish.DRAIN)
                 : null;
     }
 
@@ -219,7 +220,7 @@ final class LocalProcess {
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
             builder.environment()
-                    .putAll(Map.of("PORT", text, "HOST", place.host().getHostAddress(), "HEADGATE_SCALING", target));
+                    .putAll(Map.of("PORT", text, "HOST", AddressText.of(place.host()), "HEADGATE_SCALING", target));
             Process process = builder.start();
             var next = new Running(
                     target, slot, process.pid(), LocalPlace.startedMillis(process.toHandle()), port, command);

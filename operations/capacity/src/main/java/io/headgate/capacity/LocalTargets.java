@@ -1,6 +1,7 @@
 package io.headgate.capacity;
 
 import io.headgate.configuration.ScalingConfig.Actuator.Local;
+import io.headgate.identity.AddressText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +53,8 @@ final class LocalTargets {
         return its != null
                 ? its.replicas()
                 : place.of(target).stream()
-                        .map(left -> new Replica(place.host().getHostAddress(), left.port(), /* isLeaving= */ false))
+                        .map(left ->
+                                new Replica(AddressText.expanded(place.host()), left.port(), /* isLeaving= */ false))
                         .toList();
     }
 

@@ -2,9 +2,9 @@ package io.headgate.capacity;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.headgate.configuration.Address;
 import io.headgate.configuration.HealthConfig;
 import io.headgate.configuration.PoolConfig;
+import io.headgate.identity.AddressText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -39,7 +39,7 @@ final class ReadyProbe {
 
     /** An IPv6 address in brackets. */
     private static String at(InetSocketAddress address) {
-        return new Address(address.getAddress().getHostAddress(), address.getPort()).toString();
+        return AddressText.of(address);
     }
 
     private static boolean passes(Socket socket, HealthConfig.Http check, InetSocketAddress address)

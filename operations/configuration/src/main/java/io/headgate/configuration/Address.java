@@ -1,9 +1,12 @@
 package io.headgate.configuration;
 
+import io.headgate.identity.AddressText;
+
 /**
  * Where an endpoint listens.
  *
- * @param host an IP literal (IPv6 without brackets, in canonical form) or a lower-case DNS name without a trailing dot
+ * @param host an IP literal or a lower-case DNS name without a trailing dot. IPv6 has no brackets, and is
+ *     {@linkplain AddressText#expanded expanded} if it comes from a configuration
  * @param port {@code 1..65535}
  */
 public record Address(String host, int port) {
@@ -17,6 +20,6 @@ public record Address(String host, int port) {
     /** {@code 127.0.0.1:9000}, {@code [::1]:9000}, {@code api.internal:9000}. */
     @Override
     public String toString() {
-        return host.indexOf(':') < 0 ? host + ":" + port : "[" + host + "]:" + port;
+        return AddressText.withPort(host, port);
     }
 }

@@ -3,6 +3,7 @@ package io.headgate.configuration;
 import io.headgate.configuration.YamlNode.Scalar;
 import io.headgate.configuration.YamlNode.ScalarKind;
 import io.headgate.dns.IpAddress;
+import io.headgate.identity.AddressText;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Locale;
@@ -56,7 +57,7 @@ public final class AddressReader {
         String host = text.substring(0, colon);
         InetAddress literal = literal(host);
         if (literal != null) {
-            return new Address(literal.getHostAddress(), port);
+            return new Address(AddressText.expanded(literal), port);
         }
         String name = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
         boolean isName =

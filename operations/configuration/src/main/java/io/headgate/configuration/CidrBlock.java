@@ -1,5 +1,6 @@
 package io.headgate.configuration;
 
+import io.headgate.identity.AddressText;
 import io.headgate.proxy.Networks;
 import java.net.InetAddress;
 import java.util.List;
@@ -19,8 +20,8 @@ public record CidrBlock(InetAddress network, int prefixLength) {
                     "prefixLength: " + prefixLength + " (expected: 0.." + bytes.length * 8 + ")");
         }
         if (!isZeroFrom(prefixLength, bytes)) {
-            throw new IllegalArgumentException("network: " + network.getHostAddress() + "/" + prefixLength
-                    + " (expected: zeros after the prefix)");
+            throw new IllegalArgumentException(
+                    "network: " + AddressText.of(network) + "/" + prefixLength + " (expected: zeros after the prefix)");
         }
     }
 
@@ -57,6 +58,6 @@ public record CidrBlock(InetAddress network, int prefixLength) {
 
     @Override
     public String toString() {
-        return network.getHostAddress() + "/" + prefixLength;
+        return AddressText.of(network) + "/" + prefixLength;
     }
 }

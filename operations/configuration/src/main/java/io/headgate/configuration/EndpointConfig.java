@@ -1,5 +1,6 @@
 package io.headgate.configuration;
 
+import io.headgate.identity.AddressText;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,13 +25,18 @@ public record EndpointConfig(
         return new EndpointConfig(source, address, site, weight, /* drain= */ true);
     }
 
-    /** What it is called in its pool, here and in everything that people read: {@code site/address:port}. */
+    /**
+     * Returns its identifier in its pool: {@code site/address:port}. Consistent hashing, persistence cookies, gossip
+     * and handover depend on this text, so it must not change between releases. {@link AddressText#canonical} formats
+     * it for display.
+     */
     public String id() {
         return id(address, site);
     }
 
     /** What an endpoint at this address is called. */
     public static String id(Address address, @Nullable String site) {
-        return site == null ? address.toString() : site + "/" + address;
+        String host = address.host().indexOf(':') < 0 ? address.host() : "[" + address.host() + "]";
+        return (site == null ? "" : site + "/") + host + ":" + address.port();
     }
 }

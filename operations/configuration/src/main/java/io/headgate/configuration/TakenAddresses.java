@@ -1,5 +1,6 @@
 package io.headgate.configuration;
 
+import io.headgate.identity.AddressText;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
@@ -36,7 +37,6 @@ public final class TakenAddresses {
 
     /** As configurations write it: {@code 127.0.0.1:80}, {@code [::1]:80}. */
     public static String shown(InetSocketAddress address) {
-        String host = address.getAddress().getHostAddress();
-        return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + address.getPort();
+        return AddressText.of(address);
     }
 }

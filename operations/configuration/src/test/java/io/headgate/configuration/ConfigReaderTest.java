@@ -346,7 +346,7 @@ final class ConfigReaderTest {
 
         var wildcardFirst = new TakenAddresses();
         assertThat(wildcardFirst.take("a", any)).isNull();
-        assertThat(wildcardFirst.take("b", one)).isEqualTo("a, [0:0:0:0:0:0:0:0]:80");
+        assertThat(wildcardFirst.take("b", one)).isEqualTo("a, [::]:80");
     }
 
     @Test

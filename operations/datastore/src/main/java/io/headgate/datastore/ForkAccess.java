@@ -2,6 +2,7 @@ package io.headgate.datastore;
 
 import io.headgate.datastore.HbaAddress.Block;
 import io.headgate.datastore.PostgresSession.Row;
+import io.headgate.identity.AddressText;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -65,7 +66,7 @@ record ForkAccess(String text, List<String> differences) {
         try {
             return Stream.concat(
                             Stream.of(host),
-                            Stream.of(InetAddress.getAllByName(host)).map(InetAddress::getHostAddress))
+                            Stream.of(InetAddress.getAllByName(host)).map(AddressText::of))
                     .map(HbaAddress::literal);
         } catch (UnknownHostException _) {
             return Stream.of(HbaAddress.literal(host));

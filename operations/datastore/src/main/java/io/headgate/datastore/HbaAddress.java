@@ -1,5 +1,6 @@
 package io.headgate.datastore;
 
+import io.headgate.identity.AddressText;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -128,7 +129,7 @@ sealed interface HbaAddress {
 
         /** Returns the first address, without a prefix length. */
         String host() {
-            return inet().getHostAddress();
+            return AddressText.of(inet());
         }
 
         @Override

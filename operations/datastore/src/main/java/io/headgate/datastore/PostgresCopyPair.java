@@ -2,6 +2,7 @@ package io.headgate.datastore;
 
 import io.headgate.datastore.DataStoreException.Kind;
 import io.headgate.datastore.Machine.Script;
+import io.headgate.identity.AddressText;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -87,7 +88,7 @@ record PostgresCopyPair(Path directory, Path programs, Machine machine, String a
         InetSocketAddress outside = entrance.apply(new InetSocketAddress(InetAddress.ofLiteral(address), itsPort));
         Path data = directory.resolve(name);
         return new PostgresServer(
-                outside.getAddress().getHostAddress(),
+                AddressText.of(outside.getAddress()),
                 outside.getPort(),
                 directory.toString(),
                 itsPort,

@@ -199,7 +199,7 @@ class HbaComparisonTest {
     @Test
     void onlyContiguousMasksBecomeBlocks() {
         assertThat(HbaAddress.parse("10.1.2.3", "255.255.0.0")).hasToString("10.1.0.0/16");
-        assertThat(HbaAddress.parse("::", "::")).hasToString("0:0:0:0:0:0:0:0/0");
+        assertThat(HbaAddress.parse("::", "::")).hasToString("::/0");
         assertThat(HbaAddress.parse("10.0.0.1", "255.0.255.0")).isInstanceOf(HbaAddress.Named.class);
     }
 }

@@ -9,6 +9,7 @@ import io.headgate.canary.Probing;
 import io.headgate.canary.SiteMove;
 import io.headgate.configuration.Attempt;
 import io.headgate.drill.DrillReport.ServiceReport;
+import io.headgate.identity.AddressText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -155,7 +156,7 @@ final class Canaries implements AutoCloseable {
         SiteMove move = SiteMove.of(from, to);
         for (Map.Entry<String, List<InetAddress>> site : addresses.entrySet()) {
             for (InetAddress address : site.getValue()) {
-                move = move.at(site.getKey(), address.getHostAddress());
+                move = move.at(site.getKey(), AddressText.of(address));
             }
         }
         for (Map.Entry<Phase, Instant> end : ends.entrySet()) {

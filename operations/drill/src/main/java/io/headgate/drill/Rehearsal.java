@@ -16,6 +16,7 @@ import io.headgate.datastore.ForkPlace;
 import io.headgate.datastore.StoreCheck;
 import io.headgate.datastore.StoreSpec;
 import io.headgate.drill.DrillReport.PartTime;
+import io.headgate.identity.AddressText;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
 import io.headgate.store.Store;
@@ -304,10 +305,7 @@ final class Rehearsal {
                 Fork fork = data.fork(
                         plan.to(),
                         new ForkPlace(
-                                copies(folder),
-                                bubble.prefix(""),
-                                place.getAddress().getHostAddress(),
-                                place.getPort()),
+                                copies(folder), bubble.prefix(""), AddressText.of(place.getAddress()), place.getPort()),
                         progress -> {});
                 forks.put(each.getKey(), fork);
                 told.accept(each.getKey() + " is copied, and answers at " + fork.address());

@@ -8,7 +8,7 @@ import io.headgate.configuration.Address;
 import io.headgate.configuration.EndpointConfig;
 import io.headgate.configuration.HealthConfig;
 import io.headgate.configuration.PoolConfig;
-import java.net.InetAddress;
+import io.headgate.identity.AddressText;
 import java.net.URI;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -36,9 +36,8 @@ final class SandboxDraft {
             yaml.line(2, "names: # as they resolve now; give a name that moves in a failover its new address");
         }
         for (String name : names) {
-            List<String> resolved = addresses.resolve(name).stream()
-                    .map(InetAddress::getHostAddress)
-                    .toList();
+            List<String> resolved =
+                    addresses.resolve(name).stream().map(AddressText::of).toList();
             if (resolved.isEmpty()) {
                 yaml.todo(3, name + " does not resolve on this machine. Add its address under `names`.");
             } else {
@@ -86,6 +85,7 @@ final class SandboxDraft {
                 // The host or the path is not valid in a URI.
             }
         }
-        return list(List.of("bash", "-c", "exec 3<>/dev/tcp/" + address.host() + "/" + address.port()));
+        return list(List.of(
+                "bash", "-c", "exec 3<>/dev/tcp/" + AddressText.canonical(address.host()) + "/" + address.port()));
     }
 }

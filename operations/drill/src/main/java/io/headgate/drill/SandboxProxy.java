@@ -11,6 +11,7 @@ import io.headgate.configuration.SiteDrain;
 import io.headgate.fleet.ConfigChange;
 import io.headgate.fleet.ConfigEditor;
 import io.headgate.fleet.SharedConfiguration;
+import io.headgate.identity.AddressText;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
 import io.headgate.view.Finding;
@@ -149,7 +150,7 @@ final class SandboxProxy {
                     .filter(address ->
                             to.equals(host) || to.endsWith(":" + (checkPort == null ? address.port() : checkPort)))
                     .anyMatch(address ->
-                            called.stream().map(InetAddress::getHostAddress).anyMatch(address.host()::equals));
+                            called.stream().map(AddressText::expanded).anyMatch(address.host()::equals));
             if (pool.health() != null && isItsEndpoint && (isRefused || isItsRequest)) {
                 return true;
             }

@@ -5,6 +5,7 @@ import io.headgate.configuration.EndpointConfig;
 import io.headgate.configuration.FrontDoor;
 import io.headgate.configuration.PoolConfig;
 import io.headgate.configuration.SiteConfig;
+import io.headgate.identity.AddressText;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -111,7 +112,7 @@ final class SiteAddresses {
             boolean ownsSubnet = address instanceof Inet4Address
                     && address.isSiteLocalAddress()
                     && foreign.stream().noneMatch(new Network(address, 24)::contains);
-            String text = address.getHostAddress();
+            String text = AddressText.of(address);
             networks.add(ownsSubnet ? text.replaceFirst("\\d+$", "0/24") : text);
         }
         return List.copyOf(networks);

@@ -1,6 +1,7 @@
 package io.headgate.drill;
 
 import io.headgate.configuration.ListenerConfig;
+import io.headgate.identity.AddressText;
 import io.headgate.identity.CertifiedNames;
 import io.headgate.identity.Validity;
 import io.headgate.view.Finding;
@@ -69,7 +70,7 @@ final class SiteLook {
     }
 
     private void listener(InetSocketAddress at, boolean isTls, List<String> hosts) {
-        String place = at.getAddress().getHostAddress() + ":" + at.getPort();
+        String place = AddressText.of(at);
         boolean isDated = false;
         for (String host : hosts) {
             try (Socket socket = new Socket()) {

@@ -127,7 +127,7 @@ class PlanDraftTest {
         assertThat(plan.applications().getFirst().ready())
                 .isEqualTo(new ReadyCheck.Answers(URI.create("http://10.1.1.10:9000/up")));
         assertThat(plan.applications().getLast().ready())
-                .isEqualTo(new ReadyCheck.Succeeds(List.of("bash", "-c", "exec 3<>/dev/tcp/fd00:0:0:0:0:0:0:7/81")));
+                .isEqualTo(new ReadyCheck.Succeeds(List.of("bash", "-c", "exec 3<>/dev/tcp/fd00::7/81")));
     }
 
     @Test

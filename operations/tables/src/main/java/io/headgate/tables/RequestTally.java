@@ -1,5 +1,6 @@
 package io.headgate.tables;
 
+import io.headgate.identity.AddressText;
 import io.headgate.proxy.EndedExchange;
 import io.headgate.proxy.ExchangeWatch;
 import io.headgate.proxy.Route;
@@ -110,9 +111,7 @@ public final class RequestTally {
 
     private static @Nullable String shown(byte[] address) {
         try {
-            return address.length == 0
-                    ? null
-                    : InetAddress.getByAddress(address).getHostAddress();
+            return address.length == 0 ? null : AddressText.of(InetAddress.getByAddress(address));
         } catch (UnknownHostException e) {
             throw new IllegalStateException(address.length + " bytes (expected: 4 or 16)", e);
         }

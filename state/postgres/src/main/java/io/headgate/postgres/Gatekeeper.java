@@ -1,5 +1,6 @@
 package io.headgate.postgres;
 
+import io.headgate.identity.AddressText;
 import io.headgate.sql.SqlSession;
 import java.net.InetAddress;
 import java.security.cert.X509Certificate;
@@ -30,7 +31,7 @@ public interface Gatekeeper {
         /** Without what nobody is to read in a log. */
         @Override
         public String toString() {
-            return user + " from " + from.getHostAddress();
+            return user + " from " + AddressText.of(from);
         }
     }
 

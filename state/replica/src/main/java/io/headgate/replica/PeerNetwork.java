@@ -1,5 +1,6 @@
 package io.headgate.replica;
 
+import io.headgate.identity.AddressText;
 import io.headgate.identity.CertifiedNames;
 import io.headgate.identity.ConnectionFailure;
 import io.netty.bootstrap.Bootstrap;
@@ -371,7 +372,7 @@ final class PeerNetwork implements AutoCloseable {
                 hasEnded = true;
                 complain(
                         "cannot speak to member " + Long.toHexString(peer.member),
-                        peer.address.getHostString() + ":" + peer.address.getPort(),
+                        AddressText.withPort(peer.address.getHostString(), peer.address.getPort()),
                         why);
             }
             context.close();
@@ -440,7 +441,7 @@ final class PeerNetwork implements AutoCloseable {
         private void refuse(ChannelHandlerContext context, String why) {
             // Its port is another one each time.
             Object from = context.channel().remoteAddress() instanceof InetSocketAddress address
-                    ? address.getAddress()
+                    ? AddressText.of(address.getAddress())
                     : context.channel().remoteAddress();
             complain("does not listen to a peer", from, why);
             context.close();

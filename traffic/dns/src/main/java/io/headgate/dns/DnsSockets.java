@@ -14,6 +14,7 @@ import io.netty.channel.IoEventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
@@ -151,7 +152,7 @@ final class DnsSockets {
 
     private static IOException cannotBind(InetSocketAddress address, Throwable cause) {
         return new IOException(
-                address.getAddress().getHostAddress() + ":" + address.getPort() + ": " + cause.getMessage()
+                NetUtil.toSocketAddressString(address) + ": " + cause.getMessage()
                         + " (expected: an address of this machine and a port that is free for UDP and TCP)",
                 cause);
     }

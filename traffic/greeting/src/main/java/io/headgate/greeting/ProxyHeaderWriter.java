@@ -2,6 +2,7 @@ package io.headgate.greeting;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.headgate.identity.AddressText;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
@@ -20,7 +21,7 @@ final class ProxyHeaderWriter {
     }
 
     private static String text(InetSocketAddress endpoint, boolean v4) {
-        String literal = endpoint.getAddress().getHostAddress();
+        String literal = AddressText.of(endpoint.getAddress());
         int scope = literal.indexOf('%');
         boolean mapped = !v4 && endpoint.getAddress().getAddress().length == V4_BYTES;
         return (mapped ? "::ffff:" : "") + (scope < 0 ? literal : literal.substring(0, scope));

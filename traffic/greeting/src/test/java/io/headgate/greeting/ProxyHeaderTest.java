@@ -50,6 +50,15 @@ class ProxyHeaderTest {
     }
 
     @Test
+    void version1WritesIpv6AddressesInCanonicalForm() {
+        var source = new InetSocketAddress(InetAddress.ofLiteral("2001:db8:0:0:0:0:0:1"), 1024);
+        var destination = new InetSocketAddress(InetAddress.ofLiteral("192.0.2.1"), 443);
+        assertThat(ProxyHeader.write(Version.V1, source, destination))
+                .asString(ISO_8859_1)
+                .isEqualTo("PROXY TCP6 2001:db8::1 ::ffff:192.0.2.1 1024 443\r\n");
+    }
+
+    @Test
     void theLinesOfTheSpecificationAreRead() {
         assertThat(read("PROXY TCP4 192.168.0.1 192.168.0.11 56324 443\r\nGET / HTTP/1.1\r\n"))
                 .isEqualTo(new Proxied(

@@ -1,5 +1,6 @@
 package io.headgate.kernel;
 
+import io.headgate.identity.AddressText;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
@@ -28,7 +29,7 @@ final class Forwards {
                     && NetworkInterface.getByInetAddress(endpoint.getAddress()) == null) {
                 throw new IOException("listeners." + listener.name() + ": " + setting.replace('/', '.')
                         + " is 0 (expected: 1, as endpoint "
-                        + endpoint.getAddress().getHostAddress()
+                        + AddressText.of(endpoint.getAddress())
                         + " is on another machine: sysctl -w " + setting.replace('/', '.') + "=1)");
             }
         }

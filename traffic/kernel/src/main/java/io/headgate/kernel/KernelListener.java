@@ -1,6 +1,7 @@
 package io.headgate.kernel;
 
 import io.headgate.balance.BalancerPlan;
+import io.headgate.identity.AddressText;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -95,6 +96,6 @@ public record KernelListener(
     }
 
     private static String shown(InetSocketAddress address) {
-        return address.getAddress().getHostAddress() + ", port " + address.getPort();
+        return AddressText.of(address.getAddress()) + ", port " + address.getPort();
     }
 }

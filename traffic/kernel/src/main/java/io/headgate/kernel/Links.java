@@ -1,5 +1,6 @@
 package io.headgate.kernel;
 
+import io.headgate.identity.AddressText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,7 +25,7 @@ final class Links {
         SequencedSet<String> incoming = new LinkedHashSet<>(outgoing);
         NetworkInterface own = NetworkInterface.getByInetAddress(bind);
         if (own == null) {
-            throw new IOException("listeners." + listener + ".bind: " + bind.getHostAddress()
+            throw new IOException("listeners." + listener + ".bind: " + AddressText.of(bind)
                     + " (expected: an address of this machine, on loopback if a router sends it here)");
         }
         if (!own.isLoopback()) {
@@ -41,7 +42,7 @@ final class Links {
                 }
             }
         }
-        throw new IOException("listeners." + listener + ": endpoint " + endpoint.getHostAddress()
+        throw new IOException("listeners." + listener + ": endpoint " + AddressText.of(endpoint)
                 + " (expected: an address on a link of this machine, data-plane: direct)");
     }
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.headgate.balance.BalancerPlan;
 import io.headgate.balance.Health;
 import io.headgate.balance.KeyHash;
+import io.headgate.identity.AddressText;
 import io.headgate.kernel.KernelListener.ClientKey;
 import io.headgate.kernel.KernelListener.Protocol;
 import io.headgate.kernel.Ruleset.Served;
@@ -57,7 +58,7 @@ final class TableBuilder {
 
     /** The name of an endpoint's chain and counter. */
     static String target(KernelListener listener, InetSocketAddress endpoint) {
-        String address = endpoint.getAddress().getHostAddress().replaceAll("[^0-9A-Za-z.]", "_");
+        String address = AddressText.expanded(endpoint.getAddress()).replaceAll("[^0-9A-Za-z.]", "_");
         return "to/" + listener.name() + "/" + address + "_" + endpoint.getPort();
     }
 
@@ -67,7 +68,7 @@ final class TableBuilder {
         targets(
                 listener,
                 index -> List.of("meta l4proto " + listener.protocol().word() + " dnat " + family + " to "
-                        + shown(listener.endpoints().get(index))));
+                        + AddressText.of(listener.endpoints().get(index))));
         String opens = listener.protocol() == Protocol.TCP ? OPENS : "";
         arrivals.add(arrival(listener) + opens + " goto " + choice(served, List.of()));
         if (!keepsClientAddress) {
@@ -106,7 +107,7 @@ final class TableBuilder {
             return List.of(
                     // A rule of its own: in a full table it fails, and ends with it.
                     "update @" + known + " { " + flow + " : " + number(target(listener, endpoint)) + " }",
-                    "fwd " + family + " to " + endpoint.getAddress().getHostAddress() + " device \""
+                    "fwd " + family + " to " + AddressText.of(endpoint.getAddress()) + " device \""
                             + direction.outgoing().get(index) + "\"");
         });
         String remembered = "meta mark set " + flow + " map @" + known + " meta mark vmap @" + endpoints;
@@ -200,7 +201,7 @@ final class TableBuilder {
             mask[bit / 8] |= (byte) (0x80 >> bit % 8);
         }
         try {
-            return InetAddress.getByAddress(mask).getHostAddress();
+            return AddressText.of(InetAddress.getByAddress(mask));
         } catch (UnknownHostException impossible) {
             throw new AssertionError(impossible);
         }
@@ -212,7 +213,7 @@ final class TableBuilder {
         String family = family(address);
         String to = address.isAnyLocalAddress()
                 ? "meta nfproto " + (family.equals("ip") ? "ipv4" : "ipv6") + " fib daddr type local"
-                : family + " daddr " + address.getHostAddress();
+                : family + " daddr " + AddressText.of(address);
         return to + " " + listener.protocol().word() + " dport "
                 + listener.bind().getPort();
     }
@@ -223,17 +224,12 @@ final class TableBuilder {
         String family = family(address);
         String to = address.isAnyLocalAddress()
                 ? "meta nfproto " + (family.equals("ip") ? "ipv4" : "ipv6")
-                : "ct original " + family + " daddr " + address.getHostAddress();
+                : "ct original " + family + " daddr " + AddressText.of(address);
         return to + " meta l4proto " + listener.protocol().word() + " ct original proto-dst "
                 + listener.bind().getPort();
     }
 
     private static String family(InetAddress address) {
         return address instanceof Inet4Address ? "ip" : "ip6";
-    }
-
-    private static String shown(InetSocketAddress address) {
-        String host = address.getAddress().getHostAddress();
-        return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + address.getPort();
     }
 }

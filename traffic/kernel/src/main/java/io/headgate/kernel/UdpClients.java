@@ -1,6 +1,7 @@
 package io.headgate.kernel;
 
 import io.headgate.balance.Health;
+import io.headgate.identity.AddressText;
 import io.headgate.kernel.KernelListener.Protocol;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -100,7 +101,7 @@ final class UdpClients {
                 "--orig-port-dst",
                 Integer.toString(target.port()),
                 "--reply-src",
-                endpoint.getAddress().getHostAddress(),
+                AddressText.of(endpoint.getAddress()),
                 "--reply-port-src",
                 Integer.toString(endpoint.getPort()));
         if (outcome.exitCode() != 0 && !outcome.said().contains(DONE)) {

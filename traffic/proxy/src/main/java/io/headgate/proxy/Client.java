@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.headgate.http.HeaderId;
 import io.headgate.http.RequestHead;
+import io.headgate.identity.AddressText;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +64,7 @@ public final class Client {
         peerTrusted = trusted.contains(peer);
         peerSecure = secure;
         peerAddress = peer.getAddress();
-        String literal = peer.getHostAddress();
+        String literal = AddressText.of(peer);
         int scope = literal.indexOf('%');
         peerText = ascii(scope < 0 ? literal : literal.substring(0, scope));
         address = peerAddress;

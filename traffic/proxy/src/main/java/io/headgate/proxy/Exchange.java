@@ -320,7 +320,7 @@ final class Exchange {
                     client,
                     route,
                     pool == null ? null : pool.pool().name(),
-                    last == null ? null : last.id(),
+                    last == null ? null : last.label(),
                     status,
                     reason,
                     nowNanos - startNanos));

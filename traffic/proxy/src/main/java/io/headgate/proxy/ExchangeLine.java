@@ -53,7 +53,7 @@ final class ExchangeLine {
                         reason,
                         route,
                         pool == null ? null : pool.pool().name(),
-                        last == null ? null : last.id(),
+                        last == null ? null : last.label(),
                         choice.tries(),
                         requestBytes,
                         responseBytes,

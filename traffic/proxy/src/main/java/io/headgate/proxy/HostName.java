@@ -1,5 +1,6 @@
 package io.headgate.proxy;
 
+import io.headgate.identity.AddressText;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -219,7 +220,7 @@ public final class HostName {
     /** For people: what the name stands for, or why for nothing. */
     String whereabouts() {
         NameStanding now = standing;
-        String shown = now.addresses().stream().map(InetAddress::getHostAddress).collect(Collectors.joining(", "));
+        String shown = now.addresses().stream().map(AddressText::of).collect(Collectors.joining(", "));
         return shown.isEmpty() ? String.valueOf(now.problem()) : name + " is " + shown;
     }
 }

@@ -2,6 +2,7 @@ package io.headgate.proxy;
 
 import io.headgate.handover.Binding;
 import io.headgate.handover.BoundSockets;
+import io.headgate.identity.AddressText;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -85,7 +86,7 @@ final class ListenerSockets {
     private static IOException cannotBind(Listener listener, InetSocketAddress address, Throwable cause) {
         return new IOException(
                 "listeners." + listener.name() + ".bind: "
-                        + address.getAddress().getHostAddress() + ":" + address.getPort() + ": " + cause.getMessage()
+                        + AddressText.of(address) + ": " + cause.getMessage()
                         + " (expected: an address of this machine and a free port)",
                 cause);
     }

@@ -1,5 +1,6 @@
 package io.headgate.proxy;
 
+import io.headgate.identity.AddressText;
 import io.headgate.proxy.AddressQuestion.Answer;
 import io.headgate.proxy.AddressQuestion.Family;
 import java.io.DataInputStream;
@@ -86,9 +87,9 @@ final class NameLookup {
                 try {
                     ask(name, new InetSocketAddress(server, port));
                 } catch (SocketTimeoutException _) {
-                    problem = name + ": no answer from " + server.getHostAddress();
+                    problem = name + ": no answer from " + AddressText.of(server);
                 } catch (IOException e) {
-                    problem = name + ": " + server.getHostAddress() + ": " + e.getMessage();
+                    problem = name + ": " + AddressText.of(server) + ": " + e.getMessage();
                 }
                 if (found.size() == Family.values().length || hasAddresses()) {
                     return finding();
@@ -164,7 +165,7 @@ final class NameLookup {
             case Answer.Addresses addresses -> found.put(question.family(), addresses);
             case Answer.NoName() -> found.put(question.family(), new Answer.Addresses(List.of(), 0));
             case Answer.Failed(var code) ->
-                problem = question.name() + ": " + server.getAddress().getHostAddress() + " cannot say, code " + code;
+                problem = question.name() + ": " + AddressText.of(server.getAddress()) + " cannot say, code " + code;
             case Answer.Truncated() -> take(question, askWhole(question, server), server);
         }
     }

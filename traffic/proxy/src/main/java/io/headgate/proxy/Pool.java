@@ -4,6 +4,7 @@ import io.headgate.balance.BalancerPlan;
 import io.headgate.balance.CookieSecret;
 import io.headgate.balance.HealthPolicy;
 import io.headgate.greeting.ProxyHeader;
+import io.headgate.identity.AddressText;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -52,15 +53,20 @@ public record Pool(
      * One server, or as many as a name stands for: chosen, limited and counted as one.
      *
      * @param id the same as in the plan: {@code site/address:port}
+     * @param label the id as logs show it, with an IPv6 address in canonical form
      */
-    public record Endpoint(String id, String site, Destination destination) {
+    public record Endpoint(String id, String label, String site, Destination destination) {
+        public Endpoint(String id, String site, Destination destination) {
+            this(id, AddressText.canonical(id), site, destination);
+        }
+
         public Endpoint(String id, String site, InetSocketAddress address) {
             this(id, site, new Destination.Fixed(address));
         }
 
         /** For people: what the name stands for, or why for nothing. */
         String whereabouts() {
-            return destination instanceof Destination.Named(var name, var _) ? name.whereabouts() : id;
+            return destination instanceof Destination.Named(var name, var _) ? name.whereabouts() : label;
         }
 
         /** The address to use now, the first one of several; where a name has none, one that takes no connections. */

@@ -1,5 +1,6 @@
 package io.headgate.proxy;
 
+import io.headgate.identity.AddressText;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +36,8 @@ public record UdpClient(
         return String.join(
                 BETWEEN,
                 listener,
-                local == null ? door : door + AT + local.getHostAddress(),
-                address.getAddress().getHostAddress(),
+                local == null ? door : door + AT + AddressText.of(local),
+                AddressText.of(address.getAddress()),
                 Integer.toString(address.getPort()),
                 endpoint,
                 Long.toString(idleMillis),

@@ -99,7 +99,7 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
         List<Place> addresses = pool.upstream(index).addresses().order(worker.recentNanos());
         if (addresses.isEmpty()) {
             throw new IOException(
-                    "no address for " + pool.upstream(index).endpoint().id());
+                    "no address for " + pool.upstream(index).endpoint().label());
         }
         Place place = addresses.getFirst();
         InetSocketAddress address = place.address();

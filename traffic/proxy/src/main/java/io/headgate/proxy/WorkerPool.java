@@ -233,7 +233,7 @@ final class WorkerPool {
     private String idOf(InetSocketAddress address) {
         for (Pool.Endpoint endpoint : pool.endpoints()) {
             if (endpoint.destination().addresses().contains(address)) {
-                return endpoint.id();
+                return endpoint.label();
             }
         }
         return NetUtil.toSocketAddressString(address);

@@ -142,7 +142,7 @@ class RequestHeadWriterTest {
         assertThat(lines(write(
                         "GET / HTTP/1.1\r\nHost: a\r\nForwarded: for=x\r\nX-Request-Id: 1\r\n\r\n",
                         client("fd00:0:0:0:0:0:0:1", "http", /* trusted= */ true))))
-                .contains("forwarded: for=x, for=\"[fd00:0:0:0:0:0:0:1]\";proto=http");
+                .contains("forwarded: for=x, for=\"[fd00::1]\";proto=http");
     }
 
     @Test
