@@ -45,7 +45,7 @@ final class JavaUpdateTest {
 
         Path helper = home.resolve("runtime/lib/jspawnhelper");
         Files.delete(helper);
-        Files.createSymbolicLink(helper, Path.of("/bin/false"));
+        Files.copy(Path.of("/bin/false"), helper);
 
         handOver(node, home, home.resolve("runtime"));
     }

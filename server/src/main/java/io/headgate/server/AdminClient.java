@@ -3,12 +3,14 @@ package io.headgate.server;
 import io.headgate.configuration.Address;
 import io.headgate.configuration.Attempt;
 import io.headgate.configuration.Json;
+import io.headgate.identity.AddressText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.Proxy;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -46,7 +48,7 @@ final class AdminClient {
         try {
             InetAddress found = InetAddress.getByName(address.host());
             if (found.isLoopbackAddress()) {
-                return new Address(found.getHostAddress(), address.port());
+                return new Address(AddressText.of(found), address.port());
             }
         } catch (UnknownHostException _) {
             // It may be known a moment later.
@@ -105,13 +107,41 @@ final class AdminClient {
             secure.setSSLSocketFactory(tls.getSocketFactory());
         }
         try {
-            int status = connection.getResponseCode();
+            int status = responseCode(connection);
             try (InputStream body = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
                 return new Reply(status, body == null ? new byte[0] : limited(body));
             }
         } finally {
             connection.disconnect();
         }
+    }
+
+    private int responseCode(HttpURLConnection connection) throws IOException {
+        connection.connect();
+        try {
+            return connection.getResponseCode();
+        } catch (SocketException e) {
+            // A node with a certificate closes the connection when it reads plain HTTP.
+            throw tls == null ? new TlsExpectedException(address, e) : e;
+        }
+    }
+
+    /** A plain HTTP request that the server accepted and then dropped. The message is complete. */
+    private static final class TlsExpectedException extends IOException {
+        TlsExpectedException(Address address, IOException cause) {
+            super(
+                    address + " closed the connection without an HTTP response, as an admin port with TLS does. Use"
+                            + " --admin https://" + address
+                            + ", with --cacert FILE if a private CA signed its certificate.",
+                    cause);
+        }
+    }
+
+    /** Returns the error message for a request that failed. */
+    String describe(IOException failure) {
+        return failure instanceof TlsExpectedException
+                ? String.valueOf(failure.getMessage())
+                : address + ": " + failure.getMessage() + " (expected: a Headgate node's admin address)";
     }
 
     /** What is done with a node's status. */
@@ -142,8 +172,7 @@ final class AdminClient {
                     "nobody answers on " + address + " (expected: a node that runs with admin: { bind: \"" + address
                             + "\" })");
         } catch (IOException e) {
-            return CommandError.say(
-                    spec, address + ": " + e.getMessage() + " (expected: a Headgate node's admin address)");
+            return CommandError.say(spec, describe(e));
         }
     }
 

@@ -49,8 +49,7 @@ final class ScaleReleaseCommand implements Callable<Integer> {
             out.flush();
             return CommandLine.ExitCode.OK;
         } catch (IOException e) {
-            return CommandError.say(
-                    spec, client.address() + ": " + e.getMessage() + " (expected: a Headgate node's admin address)");
+            return CommandError.say(spec, client.describe(e));
         }
     }
 

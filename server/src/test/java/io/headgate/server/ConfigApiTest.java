@@ -215,6 +215,19 @@ class ConfigApiTest {
     }
 
     @Test
+    void adminCommandsWithoutHttpsReportThatThePortUsesTls() {
+        String plain = admin.replace("https://", "");
+        for (String command :
+                List.of("status", "limit list", "dns map", "dns explain a.example 192.0.2.1", "scale release api")) {
+            assertThat(RunningStore.headgate((command + " --admin " + plain).split(" "))
+                            .err())
+                    .as(command)
+                    .startsWith(plain + " closed the connection")
+                    .contains("Use --admin https://" + plain);
+        }
+    }
+
+    @Test
     void theCommandLineShowsItsToken() throws Exception {
         Path token = Files.writeString(folder.resolve("token"), tokens.get(AdminRole.READ) + "\n");
         String[] trusting = {
