@@ -52,10 +52,6 @@ record EndpointRow(
         EndpointStats counted,
         @Nullable HostName hostName) {
 
-    EndpointRow {
-        id = AddressText.canonical(id);
-    }
-
     private static final EndpointStats NOTHING = new EndpointStats();
     private static final double NANOS_PER_MILLI = 1e6;
 
@@ -139,11 +135,6 @@ record EndpointRow(
                             row -> row.counted.idleConnections(),
                             gauge("headgate_endpoint_connections_idle")),
                     count(
-                            "boundClients",
-                            "Clients with connections of their own, for NTLM or Negotiate.",
-                            row -> row.counted.boundClients(),
-                            gauge("headgate_endpoint_bound_clients")),
-                    count(
                             "connects",
                             "Connections made.",
                             row -> row.counted.connects(),
@@ -180,7 +171,16 @@ record EndpointRow(
                             EndpointRow::latencyMillis,
                             gauge("headgate_endpoint_latency_seconds"),
                             shown("LATENCY")),
-                    part("name", "What its name stands for; null: it has an address.", NAME, EndpointRow::hostName));
+                    part("name", "What its name stands for; null: it has an address.", NAME, EndpointRow::hostName),
+                    count(
+                            "boundClients",
+                            "Clients with connections of their own, for NTLM or Negotiate.",
+                            row -> row.counted.boundClients(),
+                            gauge("headgate_endpoint_bound_clients")));
+
+    EndpointRow {
+        id = AddressText.canonical(id);
+    }
 
     /** All that are configured, then those that still have connections open. */
     static List<EndpointRow> of(PoolConfig pool, List<PoolView> workers, ProxyStats stats) {

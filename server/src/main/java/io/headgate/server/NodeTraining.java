@@ -55,8 +55,8 @@ final class NodeTraining {
         int web = TrainingPorts.next();
         String client = "127.0.0.1:" + TrainingPorts.next();
         String sql = "127.0.0.1:" + TrainingPorts.next();
-        Path file = Files.writeString(
-                folder.resolve("node.yaml"), """
+        Path file =
+                Files.writeString(folder.resolve("node.yaml"), """
             node: { name: train }
             member: { client: "http://%s", peer: "http://127.0.0.1:%d" }
             store: {}
