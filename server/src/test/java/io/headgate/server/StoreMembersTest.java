@@ -232,14 +232,14 @@ final class StoreMembersTest {
         join.addAll(List.of(peerTls("other")));
         try (HeardLibraries log = new HeardLibraries()) {
             start(fourth, join.toArray(String[]::new)).ready();
-            log.await("PeerNetwork", "does not listen to a peer at /127.0.0.1", "a certificate for its address");
+            log.await("PeerNetwork", "does not listen to a peer at 127.0.0.1", "a certificate for its address");
             log.await("PeerNetwork", "cannot speak to member 1 at", "a certificate for its address");
             demandOutside(fourth);
         }
         Place plain = new Place(fourth.name(), "http", fourth.clientPort(), fourth.peerPort());
         try (HeardLibraries log = new HeardLibraries()) {
             start(plain).ready();
-            log.await("PeerNetwork", "does not listen to a peer at /127.0.0.1", "not an SSL/TLS record");
+            log.await("PeerNetwork", "does not listen to a peer at 127.0.0.1", "not an SSL/TLS record");
             log.await("PeerNetwork", "cannot speak to member 1 at", "it has ended the connection");
             demandOutside(fourth);
         }
@@ -278,7 +278,7 @@ final class StoreMembersTest {
             }
             log.await(
                     "PeerNetwork",
-                    "does not listen to a peer at /127.0.0.1",
+                    "does not listen to a peer at 127.0.0.1",
                     "a certificate that is not for 127.0.0.1");
         }
     }
