@@ -277,9 +277,7 @@ final class StoreMembersTest {
                         file + ".key");
             }
             log.await(
-                    "PeerNetwork",
-                    "does not listen to a peer at 127.0.0.1",
-                    "a certificate that is not for 127.0.0.1");
+                    "PeerNetwork", "does not listen to a peer at 127.0.0.1", "a certificate that is not for 127.0.0.1");
         }
     }
 
