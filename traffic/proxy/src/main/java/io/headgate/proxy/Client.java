@@ -191,6 +191,11 @@ public final class Client {
         return text == ForwardedFields.NONE;
     }
 
+    /** Whether the address is a trusted proxy's, and so may stand for many clients. */
+    boolean isTrustedProxy() {
+        return peerTrusted && trusted.contains(address);
+    }
+
     void putText(ByteSink out) {
         if (isPeer()) {
             out.put(peerText);

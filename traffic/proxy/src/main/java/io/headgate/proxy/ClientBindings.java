@@ -1,11 +1,12 @@
 package io.headgate.proxy;
 
-import io.headgate.http.HeaderId;
-import io.headgate.http.RequestHead;
+import io.headgate.http.ResponseHead;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,72 +20,103 @@ import org.jspecify.annotations.Nullable;
  * <p>A binding begins before the credentials are sent, whatever the response: only the endpoint knows whether it has
  * accepted them. A challenge alone authenticates nothing and binds nothing. {@code Proxy-Authorization} is hop-by-hop
  * and never reaches an endpoint.
+ *
+ * <p>A trusted proxy may carry the requests of many clients on one connection. If it sends no client address, its next
+ * request may be another user's, so a binding lasts for one handshake only: it takes one request at a time, none
+ * without credentials, and ends with the first response that does not continue the handshake. Rejecting the request
+ * instead would lock out proxies that have a connection for each client, and nothing tells the two kinds apart.
  */
 final class ClientBindings {
-    /** Lower-case prefixes of schemes: NTLM, Negotiate and Nego2, and the two others that WinRM uses. */
-    private static final byte[][] SCHEMES = {
-        RequestHeadWriter.ascii("ntlm"),
-        RequestHeadWriter.ascii("nego"),
-        RequestHeadWriter.ascii("kerberos"),
-        RequestHeadWriter.ascii("credssp")
-    };
+    /**
+     * The requests that may use the same authenticated connection.
+     *
+     * @param routeCredentials those that the route sets; the client must not inherit that identity on other routes
+     * @param isHandshakeOnly whether the credentials are those of an unidentified client of a trusted proxy
+     */
+    private record Key(
+            String pool, ByteBuffer clientAddress, List<HeaderEdits.Field> routeCredentials, boolean isHandshakeOnly) {}
 
-    /** A trusted proxy carries the requests of many clients on one connection; their addresses tell them apart. */
-    private record Key(String pool, ByteBuffer clientAddress) {}
-
-    /** One client's binding to one pool, which need not exist yet. */
+    /** One request's view of its binding to one pool, which need not exist yet. */
     final class Binding {
         private final Key key;
+        private final boolean hasCredentials;
+        /** Whether the response to the present try asks for another message of the handshake. */
+        private boolean isChallenged;
 
-        private Binding(Key key) {
+        private Binding(Key key, boolean hasCredentials) {
             this.key = key;
+            this.hasCredentials = hasCredentials;
         }
 
         /** Returns the client's own connections to an endpoint of the pool, or null if it has none. */
         @Nullable
         Upstream upstream() {
-            return upstreams.get(key);
+            Upstream own = upstreams.get(key);
+            boolean isUsable = own != null && !own.retired() && (!key.isHandshakeOnly() || challenged.contains(own));
+            return isUsable ? own : null;
         }
 
-        /** Binds the client to the endpoint of {@code shared}, in place of any other endpoint of the pool. */
-        Upstream bindTo(Upstream shared) {
-            Upstream bound = shared.bind(ended -> upstreams.remove(key, ended));
+        /**
+         * Begins a try at the endpoint of {@code shared}, and returns the upstream for it. Credentials bind the client
+         * to that endpoint, in place of any other endpoint of the pool.
+         */
+        Upstream beginTry(Upstream shared) {
+            isChallenged = false;
+            Upstream own = upstream();
+            if (own != null && own.endpoint().equals(shared.endpoint())) {
+                challenged.remove(own);
+                return own;
+            }
+            return hasCredentials ? bindTo(shared) : shared;
+        }
+
+        private Upstream bindTo(Upstream shared) {
+            Upstream bound = shared.bind(this::forget);
             Upstream replaced = upstreams.put(key, bound);
             if (replaced != null) {
                 replaced.unbind();
             }
             return bound;
         }
+
+        private void forget(Upstream bound) {
+            upstreams.remove(key, bound);
+            challenged.remove(bound);
+        }
+
+        void responded(ResponseHead response) {
+            isChallenged = key.isHandshakeOnly() && ConnectionAuth.continuesHandshake(response);
+        }
+
+        /** Ends the try for which {@link #beginTry} returned {@code used}. */
+        void endTry(Upstream used) {
+            if (isChallenged && used.equals(upstreams.get(key))) {
+                challenged.add(used);
+            } else if (key.isHandshakeOnly()) {
+                forget(used);
+                used.unbind();
+            }
+        }
     }
 
     /** Each entry has a connection or a pending request, so the pools' limits bound the size. */
     private final Map<Key, Upstream> upstreams = new HashMap<>();
+    /** The handshake-only upstreams that await the next message of their handshake. */
+    private final Set<Upstream> challenged = new HashSet<>();
 
-    /** Whether the request has credentials that authenticate the connection it is sent on. */
-    static boolean authenticatesConnection(RequestHead request) {
-        int first = request.find(HeaderId.AUTHORIZATION);
-        for (int i = first; first >= 0 && i < request.headerCount(); i++) {
-            if (request.headerId(i) == HeaderId.AUTHORIZATION && hasConnectionScheme(request, i)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean hasConnectionScheme(RequestHead request, int header) {
-        int from = request.valueStart(header);
-        for (byte[] scheme : SCHEMES) {
-            int to = Math.min(from + scheme.length, request.valueEnd(header));
-            if (HeaderEdits.equalsIgnoreCase(scheme, request.bytes(), from, to)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Returns the binding to {@code pool} of the client whose request was read last. */
-    Binding binding(Pool pool, Client client) {
-        return new Binding(new Key(pool.name(), ByteBuffer.wrap(client.keptAddress())));
+    /**
+     * Returns the binding to {@code pool} of the client whose request was read last.
+     *
+     * @param edits the route's rules for request headers
+     * @param hasClientCredentials see {@link ConnectionAuth#isForwarded}
+     */
+    Binding binding(Pool pool, Client client, HeaderEdits edits, boolean hasClientCredentials) {
+        Key key = new Key(
+                pool.name(),
+                ByteBuffer.wrap(client.keptAddress()),
+                edits.connectionCredentials(),
+                hasClientCredentials && client.isTrustedProxy());
+        return new Binding(key, hasClientCredentials || !key.routeCredentials().isEmpty());
     }
 
     /** Ends every binding, because the client connection has closed. */

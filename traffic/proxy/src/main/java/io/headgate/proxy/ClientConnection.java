@@ -39,20 +39,24 @@ final class ClientConnection {
         return path;
     }
 
-    /** Returns the client's binding to {@code pool}, or null if this connection has never needed one. */
-    ClientBindings.@Nullable Binding binding(Pool pool, boolean authenticatesConnection) {
-        if (bindings == null && authenticatesConnection) {
+    /** Returns the request's binding to {@code pool}, or null if this connection has never needed one. */
+    ClientBindings.@Nullable Binding binding(Pool pool, Route route, RequestHead request) {
+        HeaderEdits edits = route.requestEdits();
+        boolean hasClientCredentials = ConnectionAuth.isForwarded(request, edits);
+        if (bindings == null
+                && (hasClientCredentials || !edits.connectionCredentials().isEmpty())) {
             bindings = new ClientBindings();
         }
-        return bindings == null ? null : bindings.binding(pool, client);
+        return bindings == null ? null : bindings.binding(pool, client, edits, hasClientCredentials);
     }
 
-    /** Returns the pool of {@code split} that the client is bound to and that still has a weight, or null. */
+    /** Returns the pool of {@code split} that the request is bound to and that still has a weight, or null. */
     @Nullable
-    Pool boundPool(Action.Split split) {
+    Pool boundPool(Action.Split split, Route route, RequestHead request) {
         for (int i = 0; bindings != null && i < split.pools().size(); i++) {
             Pool pool = split.pools().get(i);
-            if (split.weights().get(i) > 0 && bindings.binding(pool, client).upstream() != null) {
+            ClientBindings.Binding binding = binding(pool, route, request);
+            if (split.weights().get(i) > 0 && binding != null && binding.upstream() != null) {
                 return pool;
             }
         }

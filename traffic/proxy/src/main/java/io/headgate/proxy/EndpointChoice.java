@@ -9,6 +9,7 @@ import io.headgate.balance.PersistenceCookies;
 import io.headgate.balance.Policy;
 import io.headgate.balance.Tried;
 import io.headgate.http.RequestHead;
+import io.headgate.http.ResponseHead;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,8 +37,6 @@ final class EndpointChoice {
 
     /** Null unless the client connection has used NTLM or Negotiate. */
     private ClientBindings.@Nullable Binding binding;
-    /** Whether the request must not be sent on a shared connection. */
-    private boolean authenticatesConnection;
 
     // The present try; null between two.
     private @Nullable EndpointState state;
@@ -68,7 +67,7 @@ final class EndpointChoice {
      *
      * @param isHeld whether the pool may choose in another way by the time of the first try
      */
-    void begin(WorkerPool pool, RequestHead request, ClientConnection client, boolean isHeld) {
+    void begin(WorkerPool pool, Route route, RequestHead request, ClientConnection client, boolean isHeld) {
         begin(pool);
         Pool described = pool.pool();
         // Only this policy looks at the key.
@@ -76,8 +75,7 @@ final class EndpointChoice {
             keyHash = keyHash(described.hashKey(), request, client);
         }
         persistedTag = persistedTag(pool, request);
-        authenticatesConnection = ClientBindings.authenticatesConnection(request);
-        binding = client.binding(described, authenticatesConnection);
+        binding = client.binding(described, route, request);
     }
 
     private static long keyHash(Pool.HashKey key, RequestHead request, ClientConnection client) {
@@ -147,7 +145,7 @@ final class EndpointChoice {
         WorkerPool from = requirePool();
         Balancer balancer = from.balancer();
         PersistenceCookies cookies = from.cookies();
-        Upstream own = ownUpstream();
+        Upstream own = binding == null ? null : binding.upstream();
         int index = own == null ? -1 : balancer.indexOf(own.endpoint().id());
         if (index < 0 && cookies != null) {
             index = cookies.endpoint(persistedTag);
@@ -164,10 +162,8 @@ final class EndpointChoice {
         state = begun;
         tried.add(begun);
         Upstream chosen = from.upstream(index);
-        if (own != null && own.endpoint().equals(chosen.endpoint())) {
-            chosen = own;
-        } else if (binding != null && authenticatesConnection) {
-            chosen = binding.bindTo(chosen);
+        if (binding != null) {
+            chosen = binding.beginTry(chosen);
         }
         upstream = chosen;
         last = chosen.endpoint();
@@ -175,10 +171,11 @@ final class EndpointChoice {
         return index;
     }
 
-    /** Returns the connections that are bound to the client, unless a reload has removed their endpoint. */
-    private @Nullable Upstream ownUpstream() {
-        Upstream own = binding == null ? null : binding.upstream();
-        return own == null || own.retired() ? null : own;
+    /** Records the final response head of the present try. */
+    void responded(ResponseHead response) {
+        if (binding != null) {
+            binding.responded(response);
+        }
     }
 
     /** Where the present try gets its connection. */
@@ -208,6 +205,9 @@ final class EndpointChoice {
         from.balancer().end(used, outcome, headLatencyNanos, nowNanos);
         if (outcome != Outcome.SUCCESS) {
             from.publishEvents();
+        }
+        if (binding != null) {
+            binding.endTry(at);
         }
     }
 

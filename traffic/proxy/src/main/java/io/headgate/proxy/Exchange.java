@@ -133,7 +133,7 @@ final class Exchange {
                 reply(Redirects.answer(redirect, client, request, found.matchedPrefixLength()));
             case Action.ToPool toPool -> toPool(toPool.pool(), found, request, client);
             case Action.Split split -> {
-                Pool bound = client.boundPool(split);
+                Pool bound = client.boundPool(split, found, request);
                 toPool(bound == null ? split.choose(worker.random()) : bound, found, request, client);
             }
         }

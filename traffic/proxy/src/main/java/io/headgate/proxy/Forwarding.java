@@ -209,7 +209,7 @@ final class Forwarding extends TimerWheel.Timer implements Caller {
         ByteSink out = worker.headSink();
         RequestHeadWriter.write(out, request, client.path(), route, client.client(), idHigh, idLow);
         head.keep(out);
-        choice.begin(worker.pool(pool), request, client, isHeld);
+        choice.begin(worker.pool(pool), route, request, client, isHeld);
         tries.begin(route, method, startNanos);
     }
 
@@ -488,6 +488,7 @@ final class Forwarding extends TimerWheel.Timer implements Caller {
         }
         long nowNanos = System.nanoTime();
         headLatencyNanos = nowNanos - tryStartNanos;
+        choice.responded(response);
         if (code == 429 || code == 503) {
             exchange.refusedByEndpoint(response);
         }

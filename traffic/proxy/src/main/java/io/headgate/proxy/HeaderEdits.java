@@ -31,6 +31,7 @@ public final class HeaderEdits {
     private final byte[] appended;
 
     private final List<Field> fields;
+    private final List<Field> connectionCredentials;
 
     /** A name (lower case) and value to append: what {@link #appended} holds as bytes. */
     public record Field(String name, String value) {}
@@ -54,6 +55,8 @@ public final class HeaderEdits {
         set.forEach((name, value) -> appends.add(field(name, value)));
         add.forEach(entry -> appends.add(field(entry.getKey(), entry.getValue())));
         fields = List.copyOf(appends);
+        connectionCredentials =
+                fields.stream().filter(ConnectionAuth::isCredentials).toList();
         StringBuilder lines = new StringBuilder();
         fields.forEach(field -> lines.append(line(field)));
         appended = lines.toString().getBytes(StandardCharsets.ISO_8859_1);
@@ -116,6 +119,11 @@ public final class HeaderEdits {
 
     List<Field> fields() {
         return fields;
+    }
+
+    /** Returns those of the {@link #fields} that authenticate the connection they are sent on. */
+    List<Field> connectionCredentials() {
+        return connectionCredentials;
     }
 
     /** Compares with a name that is lower case already; {@code bytes} are token characters. */

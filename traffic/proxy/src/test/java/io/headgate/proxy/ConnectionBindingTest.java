@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +21,7 @@ class ConnectionBindingTest {
     private static final String ANONYMOUS = "anonymous";
     private static final String ALICE = "Authorization: NTLM alice";
     private static final String BOB = "Authorization: NTLM bob";
+    private static final String IGNORED = "Authorization: NTLM ignored";
 
     @AutoClose
     private final RunningProxy proxy = new RunningProxy(1);
@@ -30,21 +33,35 @@ class ConnectionBindingTest {
 
     ConnectionBindingTest() throws IOException {}
 
-    /** Responds with the last user that has sent credentials on this connection. */
+    /**
+     * Responds with the last user that has sent credentials on this connection. The tokens {@code hello} and {@code
+     * answer} are a handshake of two messages for alice, and {@code ignored} changes nothing.
+     */
     private void authenticateConnection(ScriptedEndpoint self, Wire wire) throws IOException, InterruptedException {
         String user = ANONYMOUS;
         while (true) {
             Wire.Message request = self.receive(wire);
             for (String line : request.head().split("\r\n", -1)) {
-                if (line.matches("(?i)(proxy-)?authorization: (?!basic).*")) {
-                    user = line.replaceAll(".*\\s", "");
+                if (line.matches("(?i)(proxy-)?authorization: (?!basic).*") && !line.endsWith("ignored")) {
+                    String token = line.replaceAll(".*\\s", "");
+                    user = token.equals("answer") && user.equals("hello") ? "alice" : token;
                 }
             }
             if (request.body().equals("slow")) {
                 slowResponse.await();
             }
-            wire.send(ScriptedEndpoint.ok(user));
+            wire.send(
+                    switch (user) {
+                        case "hello" -> unauthorized("NTLM challenge", user);
+                        case "denied" -> unauthorized("Negotiate, NTLM", user);
+                        default -> ScriptedEndpoint.ok(user);
+                    });
         }
+    }
+
+    private static String unauthorized(String challenge, String body) {
+        return "HTTP/1.1 401 Unauthorized\r\nWWW-Authenticate: %s\r\nContent-Length: %d\r\n\r\n%s"
+                .formatted(challenge, body.length(), body);
     }
 
     private TestClient connect(TestClient.Version version) throws IOException {
@@ -175,6 +192,70 @@ class ConnectionBindingTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "X-Real-IP: 192.0.2.1",
+                "Forwarded: for=_hidden",
+                "X-Forwarded-For: unknown",
+                "X-Forwarded-For: 127.0.0.2"
+            })
+    void withoutAClientAddressATrustedProxyIsBoundForOneHandshake(String source) throws Exception {
+        proxy.serve(SnapshotBuilder.to(endpoint).trusted("127.0.0.0/8"));
+        try (TestClient balancer = connect()) {
+            assertThat(user(balancer, source, "Authorization: NTLM hello")).isEqualTo("hello");
+            assertThat(user(balancer, source)).isEqualTo(ANONYMOUS);
+            assertThat(user(balancer, source, "Authorization: NTLM answer")).isEqualTo("alice");
+            assertThat(user(balancer, source)).isEqualTo(ANONYMOUS);
+            assertThat(user(balancer, source, IGNORED)).isEqualTo(ANONYMOUS);
+            assertThat(user(balancer, source, "Authorization: NTLM denied")).isEqualTo("denied");
+            assertThat(user(balancer, source, IGNORED)).isEqualTo(ANONYMOUS);
+            RunningProxy.await("the bindings to end", () -> stats().boundClients() == 0);
+        }
+    }
+
+    @Test
+    void concurrentRequestsWithoutAClientAddressDoNotShareAnHttp2Connection() throws Exception {
+        try (Http2ScriptedEndpoint numbering = numberingEndpoint()) {
+            proxy.serve(toHttp2(numbering).trusted("127.0.0.0/8"));
+            try (Http2Wire balancer = Http2Wire.client(proxy.proxy().localAddress(SnapshotBuilder.LISTENER))) {
+                balancer.headers(1, /* end= */ true, Http2Wire.request("GET", "/", "authorization: NTLM alice"));
+                balancer.headers(3, /* end= */ true, Http2Wire.request("GET", "/", "authorization: NTLM bob"));
+                List<String> first = balancer.over(1).blocks.getFirst();
+                List<String> second = balancer.over(3).blocks.getFirst();
+                assertThat(Stream.concat(first.stream(), second.stream())).contains("number: 0", "number: 1");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void credentialsThatARouteWritesServeNoOtherClientOrRoute(boolean replaces) throws Exception {
+        Map.Entry<String, String> rule = Map.entry("Authorization", " Negotiate service");
+        HeaderEdits edits = replaces
+                ? new HeaderEdits(Map.ofEntries(rule), List.of(), List.of())
+                : new HeaderEdits(Map.of(), List.of(rule), List.of());
+        proxy.serve(SnapshotBuilder.to(endpoint).edits(edits, HeaderEdits.NONE));
+        try (TestClient client = connect()) {
+            assertThat(user(client)).isEqualTo("service");
+            assertThat(user(client)).isEqualTo("service");
+            assertThat(endpoint.accepted()).isEqualTo(1);
+            proxy.serve(SnapshotBuilder.to(endpoint));
+            assertThat(proxy.get("/").body()).isEqualTo(ANONYMOUS);
+            assertThat(user(client)).isEqualTo(ANONYMOUS);
+        }
+    }
+
+    @Test
+    void credentialsThatARouteRemovesBindNothing() throws Exception {
+        HeaderEdits removes = new HeaderEdits(Map.of(), List.of(), List.of("Authorization"));
+        proxy.serve(SnapshotBuilder.to(endpoint).edits(removes, HeaderEdits.NONE));
+        try (TestClient alice = connect()) {
+            assertThat(user(alice, ALICE)).isEqualTo(ANONYMOUS);
+            assertThat(stats().boundClients()).isZero();
+        }
+    }
+
     @Test
     void theIdleTimeoutEndsABinding() throws Exception {
         Duration patient = Duration.ofSeconds(20);
@@ -221,20 +302,28 @@ class ConnectionBindingTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 10})
-    void connectionsToAnHttp2PoolAreBoundToo(int connectionLimit) throws Exception {
-        try (Http2ScriptedEndpoint numbering = new Http2ScriptedEndpoint((connection, wire) -> {
+    /** Responds with the number of the connection. */
+    private static Http2ScriptedEndpoint numberingEndpoint() throws IOException {
+        return new Http2ScriptedEndpoint((connection, wire) -> {
             for (int answered = 0; wire.read() != null; ) {
                 for (; answered < wire.opened.size(); answered++) {
                     wire.headers(wire.opened.get(answered), /* end= */ true, ":status: 200", "number: " + connection);
                 }
             }
-        })) {
-            proxy.serve(new SnapshotBuilder()
-                    .endpoint(numbering.address(), /* draining= */ false)
-                    .protocol(Pool.Protocol.HTTP2)
-                    .endpointLimits(new EndpointLimits(connectionLimit, 10, 10)));
+        });
+    }
+
+    private static SnapshotBuilder toHttp2(Http2ScriptedEndpoint endpoint) {
+        return new SnapshotBuilder()
+                .endpoint(endpoint.address(), /* draining= */ false)
+                .protocol(Pool.Protocol.HTTP2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 10})
+    void connectionsToAnHttp2PoolAreBoundToo(int connectionLimit) throws Exception {
+        try (Http2ScriptedEndpoint numbering = numberingEndpoint()) {
+            proxy.serve(toHttp2(numbering).endpointLimits(new EndpointLimits(connectionLimit, 10, 10)));
             List<String> numbers = new ArrayList<>();
             try (TestClient alice = connect();
                     TestClient other = connect()) {
