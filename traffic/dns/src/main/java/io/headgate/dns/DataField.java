@@ -12,7 +12,7 @@ record DataField(String name, Form form) {
         U8,
         U16,
         U32,
-        /** Up to 2^31-1, with units or without. */
+        /** Up to 2^32-1, with units or without. */
         SECONDS,
         IPV4,
         IPV6,

@@ -55,7 +55,7 @@ final class DataOctets {
      */
     static RecordData read(int code, byte[] octets, int from, int to) {
         return switch (RecordType.of(code)) {
-            case A -> new RecordData.A(new IpAddress.V4(u32(octets, from)));
+            case A -> new RecordData.A(new IpAddress.V4((int) u32(octets, from)));
             case AAAA -> new RecordData.Aaaa(IpAddress.V6.of(octets, from));
             case NS -> new RecordData.Ns(DnsName.ofWire(octets, from, to));
             case CNAME -> new RecordData.Cname(DnsName.ofWire(octets, from, to));
@@ -80,7 +80,7 @@ final class DataOctets {
                 yield new RecordData.Soa(
                         DnsName.ofWire(octets, from, mailbox),
                         DnsName.ofWire(octets, mailbox, numbers),
-                        u32(octets, numbers) & 0xFFFF_FFFFL,
+                        u32(octets, numbers),
                         u32(octets, numbers + 4),
                         u32(octets, numbers + 8),
                         u32(octets, numbers + 12),
@@ -125,8 +125,7 @@ final class DataOctets {
         return switch (form) {
             case U8, ALGORITHM, DIGEST_TYPE -> at + 1;
             case U16, CERTIFICATE_TYPE -> at + 2;
-            case U32, IPV4 -> at + 4;
-            case SECONDS -> at + 4 <= to && octets[at] >= 0 ? at + 4 : -1;
+            case U32, SECONDS, IPV4 -> at + 4;
             case EUI48 -> at + 6;
             case EUI64 -> at + 8;
             case IPV6, LOCATION -> at + 16;
@@ -156,7 +155,7 @@ final class DataOctets {
         return (octets[at] & 0xFF) << 8 | (octets[at + 1] & 0xFF);
     }
 
-    private static int u32(byte[] octets, int at) {
-        return u16(octets, at) << 16 | u16(octets, at + 2);
+    private static long u32(byte[] octets, int at) {
+        return (long) u16(octets, at) << 16 | u16(octets, at + 2);
     }
 }

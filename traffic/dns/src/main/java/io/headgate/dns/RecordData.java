@@ -138,27 +138,27 @@ public sealed interface RecordData {
      * @param primary its first name server
      * @param mailbox whom to write to, the {@code @} as a dot
      * @param serial {@code 0..2^32-1}
-     * @param refreshSeconds of secondaries, {@code 0..2^31-1}
-     * @param retrySeconds of secondaries, {@code 0..2^31-1}
-     * @param expireSeconds of secondaries, {@code 0..2^31-1}
-     * @param minimumSeconds how long resolvers may remember that something is not there (RFC 2308), {@code 0..2^31-1}
+     * @param refreshSeconds of secondaries, {@code 0..2^32-1}
+     * @param retrySeconds of secondaries, {@code 0..2^32-1}
+     * @param expireSeconds of secondaries, {@code 0..2^32-1}
+     * @param minimumSeconds how long resolvers may remember that something is not there (RFC 2308), {@code 0..2^32-1}
      */
     record Soa(
             DnsName primary,
             DnsName mailbox,
             long serial,
-            int refreshSeconds,
-            int retrySeconds,
-            int expireSeconds,
-            int minimumSeconds)
+            long refreshSeconds,
+            long retrySeconds,
+            long expireSeconds,
+            long minimumSeconds)
             implements RecordData {
         /** Checks ranges. */
         public Soa {
             within("serial", serial, 0, 0xFFFF_FFFFL, "");
-            within("refresh", refreshSeconds, 0, Integer.MAX_VALUE, "");
-            within("retry", retrySeconds, 0, Integer.MAX_VALUE, "");
-            within("expire", expireSeconds, 0, Integer.MAX_VALUE, "");
-            within("minimum", minimumSeconds, 0, Integer.MAX_VALUE, "");
+            within("refresh", refreshSeconds, 0, Seconds.MAX, "");
+            within("retry", retrySeconds, 0, Seconds.MAX, "");
+            within("expire", expireSeconds, 0, Seconds.MAX, "");
+            within("minimum", minimumSeconds, 0, Seconds.MAX, "");
         }
 
         @Override

@@ -45,25 +45,16 @@ record ServiceParameter(int key, Octets value) {
 
     private static final int MAX_KEY = 0xFFFE;
 
-    private static final Map<String, Integer> KEYS = Map.of(
-            "mandatory",
-            MANDATORY,
-            "alpn",
-            ALPN,
-            "no-default-alpn",
-            NO_DEFAULT_ALPN,
-            "port",
-            PORT,
-            "ipv4hint",
-            IPV4_HINT,
-            "ech",
-            ECH,
-            "ipv6hint",
-            IPV6_HINT,
-            "dohpath",
-            DOH_PATH,
-            "ohttp",
-            OHTTP);
+    private static final Map<String, Integer> KEYS = Map.ofEntries(
+            Map.entry("mandatory", MANDATORY),
+            Map.entry("alpn", ALPN),
+            Map.entry("no-default-alpn", NO_DEFAULT_ALPN),
+            Map.entry("port", PORT),
+            Map.entry("ipv4hint", IPV4_HINT),
+            Map.entry("ech", ECH),
+            Map.entry("ipv6hint", IPV6_HINT),
+            Map.entry("dohpath", DOH_PATH),
+            Map.entry("ohttp", OHTTP));
 
     /**
      * Reads {@code text[from..to)}, such as {@code alpn=h2,h3}.

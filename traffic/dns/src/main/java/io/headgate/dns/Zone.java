@@ -282,12 +282,6 @@ public final class Zone {
         return (flags(closest) & WILDCARD_CHILD) == 0 ? NONE : u32(flagsAt(closest) + 1);
     }
 
-    /** Whether the zone has a delegation at exactly this name, which is within the zone. */
-    boolean hasCutAt(LookupName name) {
-        int node = node(name, 0);
-        return node != NONE && (flags(node) & (CUT | OCCLUDED)) == CUT;
-    }
-
     /**
      * Whether a DNAME record of the node applies to the name. It does not apply to its own owner, nor to a name that
      * matches the owner as a wildcard (RFC 6672, sections 2.3 and 3.3).

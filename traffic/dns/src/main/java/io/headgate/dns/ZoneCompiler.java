@@ -517,7 +517,7 @@ final class ZoneCompiler {
         int end = draft.dataEnd(soa);
         writer.clear();
         writer.own(
-                Math.min(draft.ttlSeconds(soa), draft.lastNumber(soa)),
+                (int) Math.min(draft.ttlSeconds(soa), draft.lastNumber(soa)),
                 RecordType.SOA.code(),
                 draft.dataArray(),
                 draft.dataAt(soa),

@@ -258,8 +258,8 @@ final class ZoneDraft {
     /**
      * The last four octets of the data: of an SOA record, how long resolvers may remember that something is not there.
      */
-    int lastNumber(int record) {
-        return records.u32At(dataEnd(record) - 4);
+    long lastNumber(int record) {
+        return Integer.toUnsignedLong(records.u32At(dataEnd(record) - 4));
     }
 
     /** Whether two records of one type say the same; the case of names does not matter. */

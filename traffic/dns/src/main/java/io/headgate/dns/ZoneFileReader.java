@@ -160,7 +160,7 @@ final class ZoneFileReader {
             if (field == fields.count()) {
                 throw new IllegalArgumentException("the record ends (expected: a type and data)");
             } else if (ttlSeconds == NONE && isNumber(fields)) {
-                ttlSeconds = Seconds.read("ttl", fields, field++);
+                ttlSeconds = readTtl(fields);
                 lastTtlSeconds = ttlSeconds;
             } else if (!hasClass && isClass(fields)) {
                 hasClass = true;
@@ -181,7 +181,7 @@ final class ZoneFileReader {
             field = reader.field();
             throw e;
         }
-        int kept = ttlSeconds == NONE ? ttlSeconds(type) : ttlSeconds;
+        int kept = ttlSeconds == NONE ? ttlSeconds(type, fields) : ttlSeconds;
         if (name != ZoneDraft.NONE) {
             draft.add(name, place(fields.line(0)), kept, type, data.array(), 0, data.length());
         }
@@ -238,10 +238,25 @@ final class ZoneFileReader {
         return TypeWords.code(word);
     }
 
+    private int readTtl(Fields fields) {
+        int seconds = ttlOrZero(Seconds.read("ttl", fields, field), fields);
+        field++;
+        return seconds;
+    }
+
+    /** A TTL of 2^31 or more counts as 0 (RFC 2181, section 8). */
+    private int ttlOrZero(long seconds, Fields fields) {
+        if (seconds <= Integer.MAX_VALUE) {
+            return (int) seconds;
+        }
+        warn(fields, "ttl: " + seconds + " is served as 0 (expected: 0.." + Integer.MAX_VALUE + ")");
+        return 0;
+    }
+
     /** What a record without a time has (RFC 2308, section 4; RFC 1035, section 5.1). */
-    private int ttlSeconds(int type) {
+    private int ttlSeconds(int type, Fields fields) {
         if (defaultTtlSeconds == NONE && lastTtlSeconds == NONE && type == RecordType.SOA.code()) {
-            defaultTtlSeconds = data.u32At(data.length() - 4);
+            defaultTtlSeconds = ttlOrZero(Integer.toUnsignedLong(data.u32At(data.length() - 4)), fields);
         }
         int seconds = defaultTtlSeconds == NONE ? lastTtlSeconds : defaultTtlSeconds;
         if (seconds == NONE) {
@@ -257,7 +272,7 @@ final class ZoneFileReader {
             origin = absolute(fields, "origin");
         } else if (fields.is(0, "$TTL")) {
             need(fields, "a time, such as 1h");
-            defaultTtlSeconds = Seconds.read("ttl", fields, field++);
+            defaultTtlSeconds = readTtl(fields);
         } else if (fields.is(0, "$INCLUDE")) {
             include(fields);
         } else if (fields.is(0, "$GENERATE")) {

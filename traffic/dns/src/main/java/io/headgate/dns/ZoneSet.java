@@ -62,12 +62,12 @@ public final class ZoneSet {
 
     /**
      * As {@link #find}, for a DS query. The DS records of a zone's apex belong to the parent (RFC 4035, section
-     * 3.1.4.1), so the parent answers if it is in this set and delegates the zone.
+     * 3.1.4.1), so the closest zone above it answers if this set has one. As in BIND and Knot, that holds even if
+     * that zone does not delegate the name.
      */
     int findForDs(LookupName name) {
         int above = find(name, 1);
-        Zone parent = above == NONE ? null : slots[above];
-        return parent != null && parent.hasCutAt(name) ? above : find(name, 0);
+        return above == NONE ? find(name, 0) : above;
     }
 
     private int find(LookupName name, int firstLabel) {

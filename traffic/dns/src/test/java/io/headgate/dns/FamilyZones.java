@@ -23,6 +23,7 @@ final class FamilyZones {
             ns.signed 60 A 192.0.2.2
             stale.signed A 192.0.2.3
             plain NS ns1.other.test.
+            elsewhere NS ns1.other.test.
             to-apex CNAME signed
             to-www CNAME www.signed
             to-nothing CNAME nothing.plain

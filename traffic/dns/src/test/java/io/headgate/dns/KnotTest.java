@@ -107,12 +107,17 @@ class KnotTest {
                 "plain.example.test.",
                 FamilyZones.CHILD,
                 "inner.signed.example.test.",
+                FamilyZones.GRANDCHILD,
+                "undelegated.example.test.",
+                FamilyZones.GRANDCHILD,
+                "below.elsewhere.example.test.",
                 FamilyZones.GRANDCHILD);
         assertKnotAgrees(files, """
                 @ www nothing to-apex to-www to-nothing to-ns x.moved www.moved moved
                 signed ns.signed www.signed stale.signed nothing.signed up.signed down.signed www.back.signed
                 plain ns.plain www.plain nothing.plain inner.plain x.inner.plain
-                inner.signed www.inner.signed nothing.inner.signed""");
+                inner.signed www.inner.signed nothing.inner.signed
+                undelegated www.undelegated elsewhere below.elsewhere www.below.elsewhere""");
     }
 
     @Test

@@ -46,7 +46,8 @@ class RecordDataTest {
                 "HTTPS 0 other.test.",
                 "HTTPS 1 .",
                 "HTTPS 1 . alpn=h2,h3 port=8443",
-                "HTTPS 16 a.example.test. mandatory=alpn,port alpn=h2 no-default-alpn port=1 ipv4hint=192.0.2.1,192.0.2.2 ech=AQID"
+                "HTTPS 16 a.example.test. mandatory=alpn,port alpn=h2 no-default-alpn port=1"
+                        + " ipv4hint=192.0.2.1,192.0.2.2 ech=AQID"
                         + " ipv6hint=2001:db8::1 key667=hello",
                 "SVCB 16 foo.example.org. alpn=h2,h3-19 mandatory=alpn,ipv4hint ipv4hint=192.0.2.1",
                 "SVCB 1 . ipv6hint=\"2001:db8:122:344::192.0.2.33\" key667=\"hello\\210qoo\"",
@@ -95,20 +96,25 @@ class RecordDataTest {
                     MX    | 1 a..b                      | MX exchange: name: a..b (expected: labels of 1..63 octets)
                     SRV   | 1 2 70000 a.                | SRV port: 70000 (expected: 0..65535)
                     TXT   | "open                       | TXT data: "open (expected: a closing quote)
-                    TXT   | a\\300                      | TXT string: a\\300 (expected: \\DDD up to \\255, or \\ before a character that is no digit)
+                    TXT   | a\\300                      | TXT string: a\\300 \
+                    (expected: \\DDD up to \\255, or \\ before a character that is no digit)
                     CAA   | 256 issue x                 | CAA flags: 256 (expected: 0..255)
-                    CAA   | 0 is-sue x                  | CAA tag: is-sue (expected: 1..15 lower-case letters and digits)
+                    CAA   | 0 is-sue x                  | CAA tag: is-sue \
+                    (expected: 1..15 lower-case letters and digits)
                     HTTPS | 0 a. port=1                 | HTTPS parameters: 1 (expected: none with priority 0)
                     HTTPS | 1 a. port=1 port=2          | HTTPS parameter: key3 (expected: ascending keys, each once)
-                    HTTPS | 1 a. mandatory=alpn         | HTTPS parameter: mandatory (expected: other keys that are there, each once)
+                    HTTPS | 1 a. mandatory=alpn         | HTTPS parameter: mandatory \
+                    (expected: other keys that are there, each once)
                     HTTPS | 1 a. no-default-alpn        | HTTPS parameter: no-default-alpn (expected: alpn beside it)
-                    HTTPS | 1 a. colour=red             | HTTPS parameter: colour (expected: mandatory, alpn, no-default-alpn, port, ipv4hint, ech, ipv6hint, dohpath, ohttp or key0..key65534)
                     SVCB  | 1                           | SVCB data ends (expected: target)
-                    DS    | 1 13 2 0                    | DS digest: an odd number of digits (expected: two hexadecimal digits for each octet)
+                    DS    | 1 13 2 0                    | DS digest: an odd number of digits \
+                    (expected: two hexadecimal digits for each octet)
                     TLSA  | 3 1 1                       | TLSA data ends (expected: certificate data)
                     SSHFP | 4 2 xy                      | SSHFP fingerprint: xy (expected: hexadecimal digits)
-                    A     | \\# 3 c00002               | A address: not in these octets (expected: data as messages have them, names whole)
-                    MX    | \\# 3 00 0a c0             | MX exchange: not in these octets (expected: data as messages have them, names whole)
+                    A     | \\# 3 c00002               | A address: not in these octets \
+                    (expected: data as messages have them, names whole)
+                    MX    | \\# 3 00 0a c0             | MX exchange: not in these octets \
+                    (expected: data as messages have them, names whole)
                     CNAME | \\# 2 0000                 | CNAME 1 octets (expected: nothing behind the data)
                     SOA   | a. b. 4294967296 1 1 1 1    | SOA serial: 4294967296 (expected: 0..4294967295)
                     """)
@@ -116,6 +122,14 @@ class RecordDataTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> RecordData.parse(type, text))
                 .withMessage(message);
+    }
+
+    @Test
+    void anUnknownServiceParameterIsRejectedWithTheKnownOnes() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> RecordData.parse(RecordType.HTTPS, "1 a. colour=red"))
+                .withMessage("HTTPS parameter: colour (expected: mandatory, alpn, no-default-alpn, port, ipv4hint, ech,"
+                        + " ipv6hint, dohpath, ohttp or key0..key65534)");
     }
 
     /** Whatever somebody writes: data that can be served, or an error that begins with the type. */

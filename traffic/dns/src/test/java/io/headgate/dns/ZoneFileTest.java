@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.xbill.DNS.Message;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
@@ -288,6 +289,23 @@ class ZoneFileTest {
                         "zone:10:1 ns.sub.example.test. TXT: delegated (expected: only A and AAAA at and below a delegation,"
                                 + " and DS at it)");
         assertThat(answers(read, "www.example.test.", Type.A)).containsExactly("3600 192.0.2.1", "3600 192.0.2.3");
+    }
+
+    @Test
+    void aTtlOf32BitsIsServedAsZeroButAnSoaRecordKeepsItsTimes() throws IOException {
+        Outcome.Read read = read("""
+                @ 60 SOA ns1 admin 1 2 3 4294967295 2147483648
+                @ NS ns1.other.test.
+                www 2147483648 A 192.0.2.1
+                """);
+        assertThat(shown(read.warnings()))
+                .containsExactly("zone:3:5 ttl: 2147483648 is served as 0 (expected: 0..2147483647)");
+        assertThat(answers(read, "www.example.test.", Type.A)).containsExactly("0 192.0.2.1");
+        assertThat(answers(read, "example.test.", Type.SOA))
+                .containsExactly("60 ns1.example.test. admin.example.test. 1 2 3 4294967295 2147483648");
+        assertThat(read.soa().expireSeconds()).isEqualTo(4_294_967_295L);
+        Message denial = Asked.plain(read.zone()).ask("nothing.example.test.", Type.A);
+        assertThat(denial.getSection(Section.AUTHORITY).getFirst().getTTL()).isEqualTo(60);
     }
 
     @Test
