@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warns about syntax of nginx, Caddy, Traefik and HAProxy in a route, where it has no special meaning. It inspects the
- * YAML rather than the parsed route, so that a rejected value gets the advice too. Confined to one reading.
+ * Warns about syntax of nginx, Caddy, Traefik and HAProxy in a host name or a route, where it has no special meaning.
+ * It inspects the YAML rather than the parsed route, so that a rejected value gets the advice too. Confined to one
+ * reading.
  */
 final class ForeignSyntax {
     private static final Pattern TRAEFIK_RULE = Pattern.compile("(?:Path|Host)\\w{0,10}\\(`");
@@ -24,6 +25,9 @@ final class ForeignSyntax {
 
     /** Anchored at one end only, as for a proxy that searches the path: {@code ^/api/} or {@code \.php$}. */
     private static final Pattern PARTIAL_REGEX = Pattern.compile("\\^[^|]*[\\w/]|\\\\\\..*\\$");
+
+    /** A slash and an asterisk at the end, before another slash, or before a file extension. */
+    private static final Pattern GLOB_IN_REGEX = Pattern.compile("/\\*(?:$|/|\\\\?\\.\\w)");
 
     /** Caddy's prefix and suffix matches; not a media range or the asterisk alone. */
     private static final Pattern WILDCARD_VALUE = Pattern.compile("\\*[^/].*|.*[^/]\\*");
@@ -42,6 +46,14 @@ final class ForeignSyntax {
         new ForeignSyntax(groups).route(route);
     }
 
+    static void reviewHostName(Named host) {
+        if (host.name().equals("_")) {
+            host.warnOfName(
+                    Kind.VALUE,
+                    "_ looks like the catch-all server name of nginx, but matches only the host _. Write \"*\".");
+        }
+    }
+
     private void route(Value route) {
         path(at(route, "match", "path"));
         path(at(route, "match", "path", "prefix"));
@@ -52,9 +64,9 @@ final class ForeignSyntax {
         for (String key : List.of("location", "scheme", "host", "path", "prefix")) {
             variables(at(route, "redirect", key), Use.REDIRECT);
         }
-        for (String key : List.of("host", "path", "prefix")) {
-            variables(at(route, "rewrite", key), Use.REWRITE);
-        }
+        variables(at(route, "rewrite", "host"), Use.REWRITE_HOST);
+        variables(at(route, "rewrite", "path"), Use.REWRITE_PATH);
+        variables(at(route, "rewrite", "prefix"), Use.REWRITE_PATH);
         variables(at(route, "respond", "body"), Use.BODY);
         headers(at(route, "headers", "request"), Use.REQUEST_HEADER);
         headers(at(route, "headers", "response"), Use.RESPONSE_HEADER);
@@ -95,6 +107,10 @@ final class ForeignSyntax {
                     value,
                     "must match the whole path, unlike in nginx, Caddy and Traefik."
                             + " Add .* at the open end, or anchor both ends.");
+        } else if (GLOB_IN_REGEX.matcher(text(value)).find()) {
+            warn(
+                    value,
+                    "looks like a wildcard, but /* in a regular expression matches only slashes. Write /.* instead.");
         }
     }
 

@@ -16,8 +16,9 @@ final class ForeignVariables {
     enum Use {
         REQUEST_HEADER,
         RESPONSE_HEADER,
-        /** Part of a rewrite. */
-        REWRITE,
+        REWRITE_HOST,
+        /** The path or prefix of a rewrite. */
+        REWRITE_PATH,
         /** Part of a redirect. */
         REDIRECT,
         BODY,
@@ -72,11 +73,11 @@ final class ForeignVariables {
         if (text.indexOf('$') < 0 && text.indexOf('{') < 0 && text.indexOf('%') < 0) {
             return Optional.empty();
         }
-        boolean isUrl = use == Use.REWRITE || use == Use.REDIRECT;
+        boolean hasPath = use == Use.REWRITE_PATH || use == Use.REDIRECT;
         for (Matcher capture = CAPTURE.matcher(text); capture.find(); ) {
             int group = Integer.parseInt(capture.group(capture.group(1) == null ? 2 : 1));
-            if (isUrl || group <= groups) {
-                String advice = isUrl ? prefixAdvice(use) : "Write a route with a fixed value for each case.";
+            if (hasPath || group <= groups) {
+                String advice = hasPath ? prefixAdvice(use) : "Write a route with a fixed value for each case.";
                 return warning(capture.group(), "a reference to a capture group", advice);
             }
         }
@@ -116,7 +117,8 @@ final class ForeignVariables {
             case REQUEST_HEADER -> requestHeaderAdvice(variable);
             case REDIRECT ->
                 "Set only the parts that change (scheme, host, port, path or prefix); the rest of the URL is kept.";
-            case REWRITE -> "The client's host and query are kept by default. " + prefixAdvice(use);
+            case REWRITE_HOST -> "Write a fixed name, or remove rewrite.host to keep the client's Host.";
+            case REWRITE_PATH -> "The query is kept. " + prefixAdvice(use);
             case RESPONSE_HEADER, BODY -> "Write a fixed value, or let the endpoint generate it.";
             case CONDITION -> "Write a fixed value, or use regex.";
         };
@@ -124,7 +126,7 @@ final class ForeignVariables {
 
     private static String prefixAdvice(Use use) {
         return "To keep the rest of the path, match a prefix and replace it with "
-                + (use == Use.REWRITE ? "rewrite" : "redirect") + ".prefix.";
+                + (use == Use.REWRITE_PATH ? "rewrite" : "redirect") + ".prefix.";
     }
 
     private static String requestHeaderAdvice(String variable) {

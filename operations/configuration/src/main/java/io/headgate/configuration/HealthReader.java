@@ -76,7 +76,7 @@ final class HealthReader {
             case "tcp" -> section.read("tcp", value -> value.isTrue() ? new HealthConfig.Tcp(target, schedule) : null);
             case "udp" -> section.read("udp", value -> value.object(udp -> udp(udp, target, schedule)));
             case "dns" -> {
-                String name = section.read("dns", value -> value.text(TextRule.HOST));
+                String name = section.read("dns", HealthReader::queryName);
                 yield name == null ? null : new HealthConfig.Dns(name, target, schedule);
             }
             default -> {
@@ -101,6 +101,16 @@ final class HealthReader {
             section.conflict("proxy-protocol", "the pool has no proxy-protocol (expected: v1 or v2 on the pool)");
         }
         return new Target(port, proxyProtocol);
+    }
+
+    /** The name is absolute with or without a trailing dot, and is returned without one. */
+    private static @Nullable String queryName(Value value) {
+        String text = value.text(TextRule.ANY);
+        if (text == null) {
+            return null;
+        }
+        String name = text.endsWith(".") ? text.substring(0, text.length() - 1) : text;
+        return TextRule.HOST.accepts(name) ? name : value.wrong(TextRule.HOST.expected());
     }
 
     private static @Nullable HealthConfig udp(Section section, Target target, Schedule schedule) {

@@ -47,6 +47,7 @@ final class HostReader {
         List<HostConfig> hosts = new ArrayList<>(entries.size());
         for (Named entry : entries) {
             HostPattern pattern = pattern(entry);
+            ForeignSyntax.reviewHostName(entry);
             HostConfig host = entry.value().object(section -> host(section, entry, pattern));
             if (host != null) {
                 hosts.add(host);

@@ -166,6 +166,16 @@ final class ConfigReaderTest {
                 .isEqualTo(new HealthConfig.Target(81, true));
     }
 
+    @Test
+    void theNameOfADnsCheckMayHaveATrailingDot() {
+        PoolConfig pool = Configurations.valid("""
+                listeners: { dns: { bind: "127.0.0.1:5353", protocol: udp, pool: dns } }
+                pools: { dns: { health: { dns: example.com. }, endpoints: ["127.0.0.1:9000"] } }
+                """).frontDoor().pools().getFirst();
+        assertThat(pool.health())
+                .isEqualTo(new HealthConfig.Dns("example.com", new HealthConfig.Target(null, false), Schedule.DEFAULT));
+    }
+
     private static HealthConfig.Target targetOf(String health) {
         PoolConfig pool =
                 Configurations.valid("""

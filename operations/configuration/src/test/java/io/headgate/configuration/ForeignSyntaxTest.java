@@ -19,6 +19,8 @@ final class ForeignSyntaxTest {
                 "match: { path: { regex: '^/api/.*' } }, pool: app",
                 "match: { path: { regex: '^/health$' } }, pool: app",
                 "match: { path: { regex: '.*\\.php$' } }, pool: app",
+                "match: { path: { regex: '^/health/*$' } }, pool: app",
+                "match: { path: { regex: '/a/[^/*]+/[^/]*' } }, pool: app",
                 "match: { headers: { Accept: '*/*', X-Type: 'text/*', If-Match: '*' } }, pool: app",
                 "pool: app, headers: { response: { set: { X-Price: $5, Access-Control-Allow-Origin: '*' } } }",
                 "pool: app, headers: { response: { add: { Link: '</users/{id}{?page}>; rel=item' } } }",

@@ -37,6 +37,9 @@ hosts:
       - { match: { path: { regex: '\.php$' } }, pool: app }
       - { match: { path: { regex: "~* /x" } }, pool: app }
       - { match: { headers: { Content-Type: application/grpc* }, query: { from: $host } }, pool: app }
+      - { match: { path: { regex: /static/* } }, pool: app }
+      - { match: { path: { regex: /img/*.png } }, pool: app }
+  _: { routes: [{ pool: app }] }
 #> 8:26 hosts.a.routes[0].rewrite.path: warning: $1 looks like a reference to a capture group, but Headgate takes it literally. To keep the rest of the path, match a prefix and replace it with rewrite.prefix.
 #> 12:26 hosts.a.routes[0].headers.request.set.X-Real-IP: warning: $remote_addr looks like an nginx variable, but Headgate takes it literally. Remove this header: endpoints get the client's address in X-Forwarded-For.
 #> 13:32 hosts.a.routes[0].headers.request.set.X-Forwarded-For: warning: $proxy_add_x_forwarded_for looks like an nginx variable, but Headgate takes it literally. Remove this header: endpoints get the client's address in X-Forwarded-For.
@@ -56,7 +59,7 @@ hosts:
 #> 27:22 hosts.a.routes[0].headers.response.remove[0]: warning: X-Debug-* matches only a literal *. List each header by its name.
 #> 28:54 hosts.a.routes[1].redirect.location: warning: $1 looks like a reference to a capture group, but Headgate takes it literally. To keep the rest of the path, match a prefix and replace it with redirect.prefix.
 #> 29:54 hosts.a.routes[2].redirect.location: warning: $request_uri looks like an nginx variable, but Headgate takes it literally. Set only the parts that change (scheme, host, port, path or prefix); the rest of the URL is kept.
-#> 30:60 hosts.a.routes[3].rewrite.path: warning: $uri looks like an nginx variable, but Headgate takes it literally. The client's host and query are kept by default. To keep the rest of the path, match a prefix and replace it with rewrite.prefix.
+#> 30:60 hosts.a.routes[3].rewrite.path: warning: $uri looks like an nginx variable, but Headgate takes it literally. The query is kept. To keep the rest of the path, match a prefix and replace it with rewrite.prefix.
 #> 31:49 hosts.a.routes[4].respond.body: warning: {remote_host} looks like a Caddy placeholder, but Headgate takes it literally. Write a fixed value, or let the endpoint generate it.
 #> 32:26 hosts.a.routes[5].match.path: warning: /api/* matches only a literal *. Write the prefix /api, which covers all paths below it.
 #> 33:36 hosts.a.routes[6].match.path.prefix: warning: /* matches only a literal *. Write the prefix /, which covers all paths below it.
@@ -67,3 +70,6 @@ hosts:
 #> 38:35 hosts.a.routes[11].match.path.regex: warning: ~* /x begins with a modifier of nginx. Remove it; (?i) ignores case.
 #> 39:45 hosts.a.routes[12].match.headers.Content-Type: warning: application/grpc* matches only a literal *. Write { regex: ... } with .* in its place.
 #> 39:81 hosts.a.routes[12].match.query.from: warning: $host looks like an nginx variable, but Headgate takes it literally. Write a fixed value, or use regex.
+#> 40:35 hosts.a.routes[13].match.path.regex: warning: /static/* looks like a wildcard, but /* in a regular expression matches only slashes. Write /.* instead.
+#> 41:35 hosts.a.routes[14].match.path.regex: warning: /img/*.png looks like a wildcard, but /* in a regular expression matches only slashes. Write /.* instead.
+#> 42:3 hosts._: warning: _ looks like the catch-all server name of nginx, but matches only the host _. Write "*".

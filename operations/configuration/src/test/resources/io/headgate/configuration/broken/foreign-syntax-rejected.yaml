@@ -15,7 +15,7 @@ hosts:
 #> 7:54 hosts.a.routes[1].redirect.location: warning: {host} looks like a Caddy placeholder, but Headgate takes it literally. Set only the parts that change (scheme, host, port, path or prefix); the rest of the URL is kept.
 #> 7:63 hosts.a.routes[1].redirect.location: https://{host}{uri}: Illegal character in authority (expected: an absolute http or https URL, or a path with leading slash)
 #> 8:60 hosts.a.routes[2].rewrite.host: $host (expected: a DNS name such as api.internal)
-#> 8:60 hosts.a.routes[2].rewrite.host: warning: $host looks like an nginx variable, but Headgate takes it literally. The client's host and query are kept by default. To keep the rest of the path, match a prefix and replace it with rewrite.prefix.
+#> 8:60 hosts.a.routes[2].rewrite.host: warning: $host looks like an nginx variable, but Headgate takes it literally. Write a fixed name, or remove rewrite.host to keep the client's Host.
 #> 8:73 hosts.a.routes[2].rewrite.path: /new/${1} (expected: a path that begins with '/', without query, spaces or unescaped non-ASCII)
 #> 8:73 hosts.a.routes[2].rewrite.path: warning: ${1} looks like a reference to a capture group, but Headgate takes it literally. To keep the rest of the path, match a prefix and replace it with rewrite.prefix.
 #> 9:83 hosts.a.routes[3].headers.request.set.X-Real-IP: a mapping (expected: printable ASCII, no line break, no space at either end, at most 4096 characters)
