@@ -7,7 +7,6 @@ import io.headgate.gateway.ForeignPages;
 import io.headgate.gateway.HttpExchange;
 import io.headgate.gateway.HttpService;
 import io.headgate.gateway.JsonMethod;
-import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.HashMap;
@@ -16,10 +15,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is asked over HTTP on the clients' port, as of etcd: every method in JSON, {@link OperatorPages},
- * {@link HealthProbes} and the {@link MetricsEndpoint}. Any event loop.
+ * Routes the HTTP requests on the client port, with etcd's paths: to the JSON gateway of the gRPC methods,
+ * {@link OperatorPages}, {@link HealthProbes} or the {@link MetricsEndpoint}. Called on any event loop.
  *
- * <p>etcd lets any web page ask that a browser shows beside it. Here foreign pages are refused.
+ * <p>Unlike etcd, it rejects cross-origin requests from browsers.
  */
 final class HttpPaths implements HttpService {
     /** Releases of etcd have had these, clients with an old configuration ask for them still. */
@@ -128,10 +127,10 @@ final class HttpPaths implements HttpService {
                 endpoints.stream().filter(each -> each.knows(path)).findFirst().orElse(null);
         if (endpoint == null) {
             refuse(exchange, HttpResponseStatus.NOT_FOUND, Status.NOT_FOUND);
-        } else if (exchange.head().method().equals(HttpMethod.GET)) {
+        } else if (endpoint.methods().contains(exchange.head().method())) {
             endpoint.answer(exchange, query);
         } else {
-            exchange.refuseMethod(HttpMethod.GET);
+            exchange.refuseMethod(endpoint.methods());
         }
     }
 

@@ -4,10 +4,12 @@ import io.grpc.Status;
 import io.headgate.gateway.HttpExchange;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,11 @@ final class MetricsEndpoint implements HttpEndpoint {
     @Override
     public boolean knows(String path) {
         return source != null && path.equals("/metrics");
+    }
+
+    @Override
+    public List<HttpMethod> methods() {
+        return List.of(HttpMethod.GET, HttpMethod.HEAD);
     }
 
     @Override

@@ -12,9 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/**
- * What operators and clients ask of a member itself, as of etcd: {@code /health} and {@code /version}. Any event loop.
- */
+/** Serves etcd's {@code /health} and {@code /version}. Called on any event loop. */
 final class OperatorPages implements HttpEndpoint {
     private static final String HEALTH = "/health";
     private static final String VERSION = "/version";

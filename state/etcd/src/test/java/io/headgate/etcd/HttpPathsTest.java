@@ -80,6 +80,20 @@ class HttpPathsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {HTTP_1, HTTP_2})
+    void headIsAcceptedOnlyForMetricsAsInEtcd(String http) throws Exception {
+        assertThat(curl(http, "/metrics", "--head"))
+                .contains("content-length: 4")
+                .endsWith("\n 200");
+        for (String path : List.of("/livez", "/readyz", "/health", "/version")) {
+            assertThat(curl(http, path, "--head"))
+                    .as(path)
+                    .contains("allow: GET")
+                    .endsWith("\n 405");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {HTTP_1, HTTP_2})
     void whatAForeignWebPageSendsIsRefusedAndChangesNothing(String http) throws Exception {
         for (String header : List.of("Origin: http://evil.example", "Origin: null", "Host: evil.example:2379")) {
             assertThat(curl(http, "/v3/kv/put", "--data", PUT, "--header", header))

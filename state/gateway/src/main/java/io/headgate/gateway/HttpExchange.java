@@ -19,8 +19,10 @@ import java.nio.channels.ClosedChannelException;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -173,6 +175,9 @@ public abstract class HttpExchange {
             return;
         }
         begin(status, headers.set(HttpHeaderNames.CONTENT_LENGTH, content.readableBytes()));
+        if (head().method().equals(HttpMethod.HEAD)) {
+            content.skipBytes(content.readableBytes());
+        }
         write(content, /* isLast= */ true).addListener(_ -> over());
     }
 
@@ -186,14 +191,15 @@ public abstract class HttpExchange {
         answer(http, Errors.body(ctx.alloc(), status));
     }
 
-    /** Answers that this path is asked with another method. */
-    public final void refuseMethod(HttpMethod expected) {
+    /** Responds with 405 and the methods that the path allows. */
+    public final void refuseMethod(List<HttpMethod> allowed) {
+        String allow = allowed.stream().map(HttpMethod::name).collect(Collectors.joining(", "));
         answer(
                 HttpResponseStatus.METHOD_NOT_ALLOWED,
                 Errors.body(
                         ctx.alloc(),
                         Status.UNIMPLEMENTED.withDescription(HttpResponseStatus.METHOD_NOT_ALLOWED.reasonPhrase())),
-                new DefaultHttpHeaders().set(HttpHeaderNames.ALLOW, expected.name()));
+                new DefaultHttpHeaders().set(HttpHeaderNames.ALLOW, allow));
     }
 
     /** Begins an answer of unknown length. */

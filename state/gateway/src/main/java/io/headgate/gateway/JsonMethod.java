@@ -37,7 +37,7 @@ public record JsonMethod<Q, R>(ServerMethodDefinition<Q, R> method, int maxBodyB
         if (exchange.head().method().equals(HttpMethod.POST)) {
             exchange.read(maxBodyBytes, body -> call(exchange, body));
         } else {
-            exchange.refuseMethod(HttpMethod.POST);
+            exchange.refuseMethod(List.of(HttpMethod.POST));
         }
     }
 

@@ -38,7 +38,7 @@ class KeyspaceBuilderTest {
             original.apply(original.slot() + 1, 0, new Command.Compact(compacted));
             original.tidy(Integer.MAX_VALUE);
         }
-        // A compaction that is under way has removed what was superseded, up to some revision before its own.
+        // A compaction in progress has removed superseded versions up to a revision below the compaction revision.
         long swept = tc.draw(integers(0, (int) Math.max(0, compacted - 1)), "swept");
 
         var leases = new TreeMap<Long, Long>();
