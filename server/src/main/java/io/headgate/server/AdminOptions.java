@@ -25,19 +25,19 @@ import picocli.CommandLine.ParameterException;
 final class AdminOptions {
     private static final Address DEFAULT_ADDRESS = new Address("127.0.0.1", 9901);
 
+    private static final String HTTP = "http://";
     private static final String HTTPS = "https://";
 
     /** Whether the file of {@code --config} says so. */
     private boolean isTlsConfigured;
 
-    private static final Pattern HOST_AND_PORT =
-            Pattern.compile("([a-zA-Z0-9.-]{1,253}|\\[[0-9a-fA-F:.]+]):([0-9]{1,5})");
+    private static final Pattern ADDRESS =
+            Pattern.compile("(?:https?://)?([a-zA-Z0-9.-]{1,253}|\\[[0-9a-fA-F:.]+]):([0-9]{1,5})/?");
 
     @Option(
             names = "--admin",
             paramLabel = "HOST:PORT",
-            description =
-                    "The node's admin address; 127.0.0.1:9901 unless given. With https:// before it, it speaks TLS.")
+            description = "The node's admin address, optionally after http:// or https:// (default: 127.0.0.1:9901).")
     private @Nullable String admin;
 
     @Option(
@@ -66,6 +66,10 @@ final class AdminOptions {
      */
     AdminClient client(CommandSpec spec) {
         Address address = address(spec);
+        if (authority != null && admin != null && admin.startsWith(HTTP)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--admin: " + admin + " with --cacert (expected: https://, or no --cacert)");
+        }
         boolean isTls = authority != null || isTlsConfigured || (admin != null && admin.startsWith(HTTPS));
         String token;
         SSLContext tls;
@@ -97,7 +101,7 @@ final class AdminOptions {
             throw new ParameterException(spec.commandLine(), "--admin and --config (expected: one of them)");
         }
         if (given != null) {
-            return parsed(given.startsWith(HTTPS) ? given.substring(HTTPS.length()) : given)
+            return parsed(given)
                     .orElseThrow(() -> new ParameterException(
                             spec.commandLine(),
                             "--admin: " + given + " (expected: host:port, such as 127.0.0.1:9901)"));
@@ -106,7 +110,7 @@ final class AdminOptions {
     }
 
     private static Optional<Address> parsed(String text) {
-        Matcher parts = HOST_AND_PORT.matcher(text);
+        Matcher parts = ADDRESS.matcher(text);
         if (!parts.matches()) {
             return Optional.empty();
         }

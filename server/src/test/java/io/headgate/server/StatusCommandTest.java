@@ -92,7 +92,7 @@ final class StatusCommandTest {
                     .contains(": serving, up ", "revision 1 since", "1 listener, 1 host, 1 route")
                     .containsPattern("\\*\\s+hello\\s+respond 200\\s+1\\s+0.00");
 
-            Run json = Run.of("status", "--admin", admin, "-o", "json");
+            Run json = Run.of("status", "--admin", "http://" + admin + "/", "-o", "json");
             assertThat(json.exitCode()).isZero();
             assertThat(Cells.of(Status.RELATION, Json.read(json.out().getBytes(UTF_8), Map.class))
                             .rows("listeners"))
@@ -219,6 +219,9 @@ final class StatusCommandTest {
         assertThat(Run.of("status", "--admin", "127.0.0.1:1", "--config", "front.yaml")
                         .exitCode())
                 .isEqualTo(2);
+        assertThat(Run.of("status", "--admin", "http://127.0.0.1:1", "--cacert", "system")
+                        .err())
+                .contains("--admin: http://127.0.0.1:1 with --cacert (expected: https://, or no --cacert)");
         Path without = Files.writeString(folder.resolve("front.yaml"), HELLO);
         Run run = Run.of("status", "--config", without.toString());
         assertThat(run.exitCode()).isEqualTo(2);
