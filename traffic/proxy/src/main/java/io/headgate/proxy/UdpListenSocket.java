@@ -139,13 +139,13 @@ final class UdpListenSocket implements EpollIoHandle {
         if (to == null || !isReading || !socket.isOpen()) {
             return;
         }
-        long payloads = worker.datagramBuffer().memoryAddress();
+        ByteBuf payloads = worker.datagramBuffer();
         int count = MessageBatch.SIZE;
         for (int batch = 0; batch < maxBatches && count == MessageBatch.SIZE; batch++) {
-            count = incoming.receive(socket.intValue(), payloads, UdpSession.MAX_DATAGRAM);
+            count = incoming.receive(socket.intValue(), payloads.memoryAddress(), UdpSession.MAX_DATAGRAM);
             for (int i = 0; i < count; i++) {
                 var client = new UdpSession.Client(this, incoming.sender(i), incoming.localAddress(i));
-                to.received(client, payloads + (long) i * UdpSession.MAX_DATAGRAM, incoming.length(i));
+                to.received(client, payloads, i * UdpSession.MAX_DATAGRAM, incoming.length(i));
             }
         }
         kernelDrops.pollSoon(worker.recentNanos());

@@ -46,11 +46,17 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
     private final UdpWorkerListener listener;
     private final Client client;
     private final WorkerPool pool;
-    private final Socket socket;
     private final Upstream upstream;
-    private final Place place;
     private final EndpointStats endpointStats;
+
+    // These change together when the session moves to another address of its endpoint.
+    private Place place;
+    private Socket socket;
+    private KernelDrops kernelDrops;
     private @Nullable IoRegistration registration;
+
+    /** Null unless the endpoint has several addresses and the session is new and has had no reply. */
+    private @Nullable UdpFallback fallback;
     /** Counts as a request in flight; null once the session has ended. */
     private @Nullable EndpointState endpoint;
 
@@ -62,7 +68,6 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
     private long replies;
     private final long startNanos = System.nanoTime();
     private long lastRequestNanos = startNanos;
-    private final KernelDrops kernelDrops;
 
     private UdpSession(
             Worker worker,
@@ -85,8 +90,11 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
         endpointStats = upstream.stats();
         endpointStats.openConnections++;
         endpointStats.connects++;
-        kernelDrops =
-                new KernelDrops(socket, worker.wheel(), count -> listener.dropped(DropReason.RECEIVE_BUFFER, count));
+        kernelDrops = new KernelDrops(socket, worker.wheel(), this::overflowed);
+    }
+
+    private void overflowed(long datagrams) {
+        listener.dropped(DropReason.RECEIVE_BUFFER, datagrams);
     }
 
     /**
@@ -102,6 +110,15 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
                     "no address for " + pool.upstream(index).endpoint().label());
         }
         Place place = addresses.getFirst();
+        UdpSession session = new UdpSession(worker, listener, client, pool, index, place, connect(worker, place));
+        if (addresses.size() > 1) {
+            session.fallback = new UdpFallback(addresses.subList(1, addresses.size()));
+        }
+        session.listen();
+        return session;
+    }
+
+    private static Socket connect(Worker worker, Place place) throws IOException {
         InetSocketAddress address = place.address();
         LinuxSocket socket = LinuxSocket.newSocketDgram(address.getAddress() instanceof Inet6Address);
         if (!worker.descriptors().admits(socket.intValue())) {
@@ -114,9 +131,7 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
             // There is no route. The first send fails too, and is handled like any other failure of the endpoint.
             worker.connectionError(e);
         }
-        UdpSession session = new UdpSession(worker, listener, client, pool, index, place, socket);
-        session.listen();
-        return session;
+        return socket;
     }
 
     /**
@@ -227,23 +242,17 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
     /**
      * Sends a datagram to the endpoint, or counts it as dropped.
      *
-     * @param payload a memory address
+     * @param buffer holds the datagram at {@code index}, and has a memory address
      * @return false if the endpoint is unreachable; the datagram is then neither sent nor counted
      */
-    boolean send(long payload, int length) {
-        try {
-            if (socket.sendAddress(payload, 0, length) == 0 && length > 0) {
-                listener.dropped(DropReason.SEND_BUFFER, 1);
-            }
-        } catch (IOException e) {
-            DropReason reason = reasonOf(e);
-            if (reason == DropReason.UNREACHABLE) {
-                if (requests > 0) {
-                    listener.dropped(reason, 1); // The ICMP error concerns an earlier datagram.
-                }
+    boolean send(ByteBuf buffer, int index, int length) {
+        while (!transmit(buffer.memoryAddress() + index, length)) {
+            if (!recoverFromUnreachable()) {
                 return false;
             }
-            listener.dropped(reason, 1);
+        }
+        if (fallback != null && !fallback.keep(buffer, index, length, worker.recentNanos())) {
+            fallback = null;
         }
         asked = true;
         lastRequestNanos = worker.recentNanos();
@@ -251,6 +260,68 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
             enlargeBuffers();
         }
         upstream.evictionQueue().update(this);
+        return true;
+    }
+
+    /** Returns false if the present address is unreachable. Counts a datagram that is lost for another reason. */
+    private boolean transmit(long memoryAddress, int length) {
+        try {
+            if (socket.sendAddress(memoryAddress, 0, length) == 0 && length > 0) {
+                listener.dropped(DropReason.SEND_BUFFER, 1);
+            }
+        } catch (IOException e) {
+            DropReason reason = reasonOf(e);
+            if (reason == DropReason.UNREACHABLE) {
+                return false;
+            }
+            listener.dropped(reason, 1);
+        }
+        return true;
+    }
+
+    /** Repeats the datagrams sent so far at another address of the endpoint, or counts their loss and returns false. */
+    private boolean recoverFromUnreachable() {
+        UdpFallback kept = fallback;
+        if (kept != null) {
+            for (Place next = kept.nextAddress(); next != null; next = kept.nextAddress()) {
+                if (moveTo(next) && resend(kept.datagrams())) {
+                    return true;
+                }
+            }
+        }
+        if (requests > 0) {
+            // The ICMP error concerns at least one earlier datagram.
+            listener.dropped(DropReason.UNREACHABLE, kept == null ? 1 : requests);
+        }
+        return false;
+    }
+
+    /** Returns false if no socket can be opened. */
+    private boolean moveTo(Place next) {
+        Socket opened;
+        try {
+            opened = connect(worker, next);
+        } catch (IOException e) {
+            worker.connectionError(e);
+            return false;
+        }
+        upstream.addresses().refused(place, worker.recentNanos());
+        closeSocket();
+        place = next;
+        socket = opened;
+        kernelDrops = new KernelDrops(opened, worker.wheel(), this::overflowed);
+        upstream.addresses().opened(next);
+        listen();
+        return true;
+    }
+
+    private boolean resend(List<byte[]> datagrams) {
+        ByteBuf buffer = worker.relayBuffer();
+        for (byte[] datagram : datagrams) {
+            if (!transmit(buffer.setBytes(0, datagram).memoryAddress(), datagram.length)) {
+                return false;
+            }
+        }
         return true;
     }
 
@@ -302,8 +373,9 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
                 length = isOpen() ? socket.recvAddress(buffer.memoryAddress(), 0, MAX_DATAGRAM) : 0;
             } catch (IOException e) {
                 DropReason reason = reasonOf(e);
-                listener.dropped(reason, 1);
-                if (reason == DropReason.UNREACHABLE) {
+                if (reason != DropReason.UNREACHABLE) {
+                    listener.dropped(reason, 1);
+                } else if (!recoverFromUnreachable()) {
                     listener.failed(this);
                 }
                 return false;
@@ -322,6 +394,7 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
     private void replied() {
         asked = false;
         if (++replies == 1) {
+            fallback = null;
             reportSuccess();
         } else {
             // A buffer that has held only one datagram cannot have overflowed.
@@ -351,13 +424,17 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
         pool.balancer().end(counted, outcome, 0, nowNanos);
         endpointStats.openConnections--;
         upstream.evictionQueue().remove(this);
-        kernelDrops.finish();
-        upstream.addresses().closed(place);
+        closeSocket();
         if (outcome == Outcome.CONNECT_FAILURE) {
             upstream.addresses().refused(place, nowNanos);
             upstream.couldNotConnect();
             pool.publishEvents();
         }
+    }
+
+    private void closeSocket() {
+        kernelDrops.finish();
+        upstream.addresses().closed(place);
         // First: another process may have the socket too, and then it would be in the epoll set for ever.
         if (registration != null) {
             registration.cancel();

@@ -148,8 +148,8 @@ final class UdpWorkerListener extends TimerWheel.Timer implements Worker.Drainab
     // -----------------------------------------------------------------------------------------------------------------
     // Datagrams.
 
-    /** Relays a client's datagram, which is at the memory address {@code payload}. */
-    void received(UdpSession.Client client, long payload, int length) {
+    /** Relays a client's datagram, which is at {@code index} of {@code buffer}. */
+    void received(UdpSession.Client client, ByteBuf buffer, int index, int length) {
         long nowNanos = worker.recentNanos();
         stats.received += length;
         UdpSession session = sessions.heard(client, nowNanos);
@@ -159,13 +159,13 @@ final class UdpWorkerListener extends TimerWheel.Timer implements Worker.Drainab
         if (session == null || !session.isOpen()) {
             session = begin(client, worker.nothingTried(), nowNanos);
         }
-        if (session != null && !session.send(payload, length)) {
+        if (session != null && !session.send(buffer, index, length)) {
             // This datagram has not been sent, so another endpoint can have it.
             Tried tried = new Tried();
             session.endpoint().ifPresent(tried::add);
             failed(session);
             session = begin(client, tried, nowNanos);
-            if (session != null && !session.send(payload, length)) {
+            if (session != null && !session.send(buffer, index, length)) {
                 failed(session);
                 dropped(DropReason.UNREACHABLE, 1);
             }

@@ -54,9 +54,13 @@ class EndpointNamesTest {
 
     @BeforeEach
     void name() throws Exception {
+        lookUp("127.0.0.1");
+    }
+
+    private void lookUp(String... addresses) throws Exception {
         Path hosts = Files.writeString(folder.resolve("hosts"), "");
         Path resolver = Files.writeString(folder.resolve("resolv.conf"), "nameserver 127.0.0.1\n");
-        server.knows(API, "127.0.0.1");
+        server.knows(API, addresses);
         api = new HostNames(hosts, resolver, server.port()).name(API);
         HostNames.awaitFirstLooks(List.of(api), Duration.ofSeconds(20));
     }
@@ -263,6 +267,41 @@ class EndpointNamesTest {
             server.knows(API, "127.0.0.2");
             RunningProxy.await("the other address", () -> ask(client).equals("127.0.0.2"));
         }
+    }
+
+    /** Serves UDP for the name with these addresses, and returns a client. */
+    private DatagramSocket udpClient(String... addresses) throws Exception {
+        lookUp(addresses);
+        proxy.proxy().swap(named(Layer4Snapshot.to(FreePorts.nextAddress()).udp()));
+        DatagramSocket client = UdpEcho.client(proxy.proxy().localAddress(SnapshotBuilder.LISTENER));
+        endpoints.add(client);
+        return client;
+    }
+
+    @Test
+    void datagramsToAnAddressWithAClosedPortGoToTheNextOnceAndInOrder() throws Exception {
+        try (var syslog = new DatagramSocket(port, InetAddress.ofLiteral("::1"))) {
+            syslog.setSoTimeout(20_000);
+            DatagramSocket client = udpClient("127.0.0.1", "127.0.0.2", "::1");
+            UdpEcho.send(client, "first");
+            UdpEcho.send(client, "second");
+            assertThat(UdpEcho.receive(syslog)).isEqualTo("first");
+            assertThat(UdpEcho.receive(syslog)).isEqualTo("second");
+            UdpEcho.send(client, "third");
+            assertThat(UdpEcho.receive(syslog)).isEqualTo("third");
+        }
+        assertThat(proxy.listenerStats().drops()).isEmpty();
+        assertThat(stats().connectFailures()).isZero();
+    }
+
+    @Test
+    void aQueryIsAnsweredIfAnyAddressListensAndCountedOnceIfNoneDoes() throws Exception {
+        DatagramSocket client = udpClient("127.0.0.1", "::1");
+        UdpEcho.send(client, "?");
+        RunningProxy.await("the failure", () -> stats().connectFailures() == 1);
+        echoAt("::1");
+        assertThat(ask(client)).isEqualTo("::1");
+        assertThat(proxy.listenerStats().drops()).isEqualTo(Map.of(DropReason.UNREACHABLE, 1L));
     }
 
     private void echoAt(String address) throws IOException {
