@@ -618,7 +618,12 @@ final class Forwarding extends TimerWheel.Timer implements Caller {
         if (state == State.IDLE) {
             return;
         }
-        switch (tries.expired(nowNanos)) {
+        Tries.Expired expired = tries.expired(nowNanos);
+        if (state == State.TUNNEL && expired != Tries.Expired.NOTHING) {
+            // A tunnel's length and its silence are up to both peers, so neither is a failure of the endpoint.
+            cancel(nowNanos);
+        }
+        switch (expired) {
             case NOTHING -> arm();
             case PHASE -> phaseExpired();
             case WHOLE -> wholeExpired(nowNanos);

@@ -3,6 +3,7 @@ package io.headgate.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,26 @@ class TunnelTest {
             assertThat(client.read(4)).isEqualTo("pong");
             assertThat(endpoint.requests().getFirst().head())
                     .contains("connection: upgrade", "upgrade: websocket", "Sec-WebSocket-Key: k");
+        }
+    }
+
+    @Test
+    void aRoutesTimeoutEndsATunnelWithoutAFailureOfTheEndpoint() throws Exception {
+        try (ScriptedEndpoint endpoint = new ScriptedEndpoint((self, wire) -> {
+            self.receiveHead(wire);
+            wire.send(SWITCHING).readRest();
+        })) {
+            // On a busy machine the timeout may come before the 101, and that is a failure.
+            boolean upgraded = false;
+            for (long millis = 200; !upgraded; millis *= 2) {
+                proxy.serve(SnapshotBuilder.to(endpoint).timeout(Duration.ofMillis(millis)));
+                long failures = proxy.endpointStats(endpoint).failures();
+                try (Wire client = proxy.connect()) {
+                    upgraded = client.send(UPGRADE).readHead().startsWith("HTTP/1.1 101 ");
+                    assertThat(!upgraded || client.ended()).isTrue();
+                }
+                assertThat(proxy.endpointStats(endpoint).failures() - failures).isEqualTo(upgraded ? 0 : 1);
+            }
         }
     }
 
