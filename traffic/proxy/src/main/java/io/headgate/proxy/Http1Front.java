@@ -213,7 +213,7 @@ final class Http1Front extends ChannelInboundHandlerAdapter implements Front, Ch
             worker.closed(this);
             worker.wheel().remove(timer);
             releasePending();
-            cancel("client-gone", 0);
+            cancel(goingAway ? "drain" : "client-gone", 0);
             forgetExchange();
             client.closed();
         }
@@ -932,7 +932,7 @@ final class Http1Front extends ChannelInboundHandlerAdapter implements Front, Ch
     @Override
     public void goAway() {
         if (frames == null || state != State.TUNNEL || tunnelEnded) {
-            close();
+            disconnect();
         } else if (!goingAway) {
             goingAway = true;
             writeCloseAtBoundary(frames);
@@ -950,6 +950,7 @@ final class Http1Front extends ChannelInboundHandlerAdapter implements Front, Ch
 
     @Override
     public void disconnect() {
+        cancel("drain", 0);
         close();
     }
 

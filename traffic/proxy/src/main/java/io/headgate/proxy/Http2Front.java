@@ -52,6 +52,7 @@ final class Http2Front implements Http2Connection.Role, Worker.Drainable {
     private Ending ending = Ending.NO;
     private boolean blockOpen;
     private boolean stalled;
+    private boolean disconnected;
     private long unwrittenWhenStalled;
 
     Http2Front(Worker worker, WorkerListener listener, ClientConnection client) {
@@ -100,6 +101,11 @@ final class Http2Front implements Http2Connection.Role, Worker.Drainable {
 
     Http2Allowance allowance() {
         return allowance;
+    }
+
+    /** Whether the end of a drain has closed the connection. */
+    boolean disconnected() {
+        return disconnected;
     }
 
     /** Whether the client has been told to go. */
@@ -323,6 +329,7 @@ final class Http2Front implements Http2Connection.Role, Worker.Drainable {
 
     @Override
     public void disconnect() {
+        disconnected = true;
         connection.channel().close();
     }
 }

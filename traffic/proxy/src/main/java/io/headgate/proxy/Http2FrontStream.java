@@ -125,7 +125,8 @@ final class Http2FrontStream extends Http2Stream implements Front {
         if (exchange.active() && !responseStarted && loss != Http2Loss.CONNECTION) {
             front.allowance().abandoned(begunNanos, System.nanoTime());
         }
-        exchange.cancel(loss == Http2Loss.MALFORMED ? "malformed-stream" : "client-gone", 0);
+        String cause = front.disconnected() ? "drain" : "client-gone";
+        exchange.cancel(loss == Http2Loss.MALFORMED ? "malformed-stream" : cause, 0);
         exchange.forget();
     }
 

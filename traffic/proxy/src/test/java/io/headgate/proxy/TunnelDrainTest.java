@@ -1,15 +1,22 @@
 package io.headgate.proxy;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tunnels have a drain of their own, at whose end WebSockets get a Close frame. */
 class TunnelDrainTest {
@@ -78,6 +85,43 @@ class TunnelDrainTest {
             closing.halfClose();
             assertThat(closing.readRest()).isEmpty();
             assertThat(drained.get()).isFalse();
+        }
+    }
+
+    private BlockingQueue<byte[]> accessLog() {
+        BlockingQueue<byte[]> batches = new LinkedBlockingQueue<>();
+        proxy.proxy().logTo(batches::add);
+        return batches;
+    }
+
+    private void assertDrainIsLogged(BlockingQueue<byte[]> log) throws InterruptedException {
+        proxy.proxy().drainRequests(Duration.ZERO);
+        proxy.proxy().drainTunnels(Duration.ZERO, Duration.ZERO);
+        assertThat(log.poll(20, TimeUnit.SECONDS)).asString(ISO_8859_1).contains("\"reason\":\"drain\"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tcp", "websocket"})
+    void aTunnelThatTheDrainEndsIsLoggedWithThatReason(String protocol) throws Exception {
+        BlockingQueue<byte[]> log = accessLog();
+        try (Wire _ = open(protocol, TEXT)) {
+            assertDrainIsLogged(log);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aRequestThatTheDrainEndsIsLoggedWithThatReason(TestClient.Version version) throws Exception {
+        BlockingQueue<byte[]> log = accessLog();
+        try (ScriptedEndpoint silent = new ScriptedEndpoint((self, wire) -> {
+                    self.receive(wire);
+                    wire.readRest();
+                });
+                TestClient client = version.connect(proxy.proxy().localAddress(SnapshotBuilder.LISTENER))) {
+            proxy.serve(SnapshotBuilder.to(silent));
+            client.post("");
+            silent.awaitRequest();
+            assertDrainIsLogged(log);
         }
     }
 
