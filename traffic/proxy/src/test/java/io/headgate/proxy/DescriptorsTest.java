@@ -167,6 +167,7 @@ class DescriptorsTest {
                                 == met);
             }
             assertThat(clients).hasSizeGreaterThan(2);
+            assertThat(proxy.listenerStats().drops()).containsOnlyKeys(DropReason.NO_SOCKET);
             assertThat(proxy.events())
                     .filteredOn(ProxyEvent.Crowded.class::isInstance)
                     .hasSize(1);

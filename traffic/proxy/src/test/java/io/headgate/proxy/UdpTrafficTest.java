@@ -149,6 +149,40 @@ class UdpTrafficTest {
     }
 
     @Test
+    void aDatagramWithoutAUsableEndpointIsCounted() throws Exception {
+        proxy.proxy().swap(Layer4Snapshot.to().udp());
+        UdpEcho.send(client(), "?");
+        awaitDrops(DropReason.NO_ENDPOINT, 1);
+    }
+
+    @Test
+    void aNewClientOfADrainingListenerIsLogged() throws Exception {
+        proxy.proxy().swap(toManual().udp());
+        DatagramSocket waiting = client();
+        DatagramSocket late = client();
+        exchange(waiting, manual);
+        UdpEcho.send(waiting, "keeps the listener open");
+        session(manual);
+        proxy.proxy().swap(toManual().nothing());
+        UdpEcho.send(late, "?");
+        RunningProxy.await(
+                "the drop",
+                () -> proxy.events()
+                        .contains(new ProxyEvent.DatagramsDropped(SnapshotBuilder.LISTENER, DropReason.DRAIN)));
+    }
+
+    @Test
+    void aReplyThatTheEndOfTheDrainLosesIsCounted() throws Exception {
+        proxy.proxy().swap(toManual().drain(Duration.ZERO).udp());
+        DatagramSocket client = client();
+        exchange(client, manual);
+        UdpEcho.send(client, "never answered");
+        session(manual);
+        proxy.proxy().drain(Duration.ofSeconds(20));
+        awaitDrops(DropReason.DRAIN, 1);
+    }
+
+    @Test
     void anOverflowOfTheListenersReceiveBufferIsCounted() throws Exception {
         proxy.proxy().swap(toManual().udp());
         DatagramSocket client = client();
