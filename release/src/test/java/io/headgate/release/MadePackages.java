@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The packages, made once for all tests: in a clone of this checkout, with what is not committed yet, and with the jars
- * that Maven has built here.
+ * that Maven has built here. That takes most of a minute, which the report charges to the first test that needs them.
  */
 final class MadePackages {
     private static @Nullable MadePackages all;
