@@ -50,6 +50,11 @@ record NodeEstate(
     }
 
     @Override
+    public void saveLimits() {
+        node.saveLimits();
+    }
+
+    @Override
     public boolean hasMember() {
         return member != null;
     }

@@ -22,10 +22,12 @@ import io.headgate.view.EventLog;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -154,6 +156,7 @@ final class NodeLife {
                         own == null ? null : follow(serving.shareLimits(), own.atStart(), before != null)) {
             serving.scaleBy(capacity);
             serving.answerBy(sql);
+            serving.keepLimitsIn(settings.data(), this::stateName);
             if (shares != null) {
                 admin.share(shares::row);
             }
@@ -200,6 +203,14 @@ final class NodeLife {
             drain(configuration.inForce(), serving, isReplaced);
         }
         return CommandLine.ExitCode.OK;
+    }
+
+    /** Returns a file name for this node's state. Several nodes may share the default data directory. */
+    private String stateName() {
+        String identity = own == null
+                ? settings.file().toAbsolutePath().normalize().toString()
+                : own.atStart().name();
+        return UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8)).toString();
     }
 
     private static Path folderOf(Path file) {

@@ -1,5 +1,6 @@
 package io.headgate.server;
 
+import io.headgate.admission.LimitFiles;
 import io.headgate.admission.LimitNews;
 import io.headgate.admission.RateLimits;
 import io.headgate.capacity.Capacity;
@@ -31,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,6 +101,7 @@ final class ServingNode implements LiveConfiguration.Owner, AutoCloseable {
 
     /** Goes on where another process has been until now, from the first configuration on. */
     void succeed(Predecessor before) {
+        limits.become(RateLimits.Role.SUCCESSOR);
         proxy.succeed(before.sockets(), FoundHealth.of(before.verdicts()));
         dns.succeed(before.sockets());
         inquiries.succeed(before.sockets());
@@ -125,6 +128,7 @@ final class ServingNode implements LiveConfiguration.Owner, AutoCloseable {
         };
         boolean isAlone = before.serves(sessions, member);
         if (isAlone) {
+            limits.become(RateLimits.Role.SERVING);
             kernel.takeOver();
             if (capacity != null) {
                 capacity.begin();
@@ -168,9 +172,21 @@ final class ServingNode implements LiveConfiguration.Owner, AutoCloseable {
         if (capacity != null) {
             capacity.leave();
         }
+        limits.become(RateLimits.Role.REPLACED);
     }
 
-    /** Keys are hashed in this process only, so that no other has to know it. */
+    /** Keeps the state of rate limits in {@code data}, in files with this name. */
+    void keepLimitsIn(Path data, Supplier<String> name) {
+        limits.keepIn(() -> new LimitFiles(
+                data.resolve("limits"), name.get(), problem -> events.publish(Event.Kind.PROBLEM, problem)));
+    }
+
+    /** Saves the state of rate limits for the process that is about to take over. */
+    void saveLimits() {
+        limits.save();
+    }
+
+    /** Keys are hashed on this node only, so that no other has to know the secret. */
     private static byte[] drawnSecret() {
         var secret = new byte[SecretHash.SECRET_BYTES];
         new SecureRandom().nextBytes(secret);
@@ -396,9 +412,13 @@ final class ServingNode implements LiveConfiguration.Owner, AutoCloseable {
         // At once: it would go on taking new connections while the others are waited for.
         drainKernel(Duration.ZERO);
         inquiries.leave();
-        boolean all = proxy.drainRequests(patience);
-        all &= dns.drain(left(deadlineNanos));
-        all &= inquiries.drain(left(deadlineNanos));
+        boolean all;
+        // The limits are saved after the last request: tunnels may stay for hours, and take no tokens.
+        try (limits) {
+            all = proxy.drainRequests(patience);
+            all &= dns.drain(left(deadlineNanos));
+            all &= inquiries.drain(left(deadlineNanos));
+        }
         all &= drainKernel(left(deadlineNanos));
         return proxy.drainTunnels(left(tunnelDeadlineNanos)) && all;
     }

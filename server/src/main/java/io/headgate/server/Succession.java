@@ -47,6 +47,9 @@ final class Succession {
         /** What health checks have found, a line each. */
         List<String> verdicts();
 
+        /** Writes the snapshot of rate limits that the new process starts from. */
+        default void saveLimits() {}
+
         /** Whether it keeps a member of the store. */
         boolean hasMember();
 
@@ -201,6 +204,7 @@ final class Succession {
                 case Effect.Start() -> start();
                 case Effect.HoldConfiguration() -> hold = node.holdConfiguration();
                 case Effect.GiveSockets() -> {
+                    node.saveLimits();
                     List<Integer> sockets = BoundSockets.ofThisProcess();
                     say.accept("process " + link().process() + " takes " + sockets.size() + " sockets over");
                     link().send(Word.SOCKETS, List.of(), sockets);

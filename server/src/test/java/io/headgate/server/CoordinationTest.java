@@ -35,6 +35,7 @@ import io.headgate.testkit.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -164,7 +165,8 @@ class CoordinationTest {
             var limit = new ShareLimit(new Share(100, 100), ShareLimit.Away.HOLD, 1, System.nanoTime());
             var limits = new ShareLimits();
             limits.set(Map.of("api", limit), System.nanoTime());
-            var visit = new ShareVisit("alone", store, limits, new ShareVisit.Memory(), System::nanoTime);
+            var visit = new ShareVisit(
+                    "alone", store, limits, new ShareVisit.Memory(), System::nanoTime, InstantSource.system());
             visit.tell();
             visit.divide();
             visit.hear();
@@ -176,7 +178,8 @@ class CoordinationTest {
     }
 
     private static boolean divides(MemberStore store) {
-        var visit = new ShareVisit("alone", store, new ShareLimits(), new ShareVisit.Memory(), System::nanoTime);
+        var visit = new ShareVisit(
+                "alone", store, new ShareLimits(), new ShareVisit.Memory(), System::nanoTime, InstantSource.system());
         visit.tell();
         return visit.divide();
     }

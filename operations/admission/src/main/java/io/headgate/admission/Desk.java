@@ -3,13 +3,12 @@ package io.headgate.admission;
 import io.headgate.configuration.LimitConfig.Scope;
 import io.headgate.fleet.ShareLimits;
 import io.headgate.limit.Buckets;
-import io.headgate.limit.Claim;
 import io.headgate.limit.Claims;
 import io.headgate.limit.SecretHash;
 import io.headgate.proxy.Admission;
 import io.headgate.proxy.Admission.Verdict;
 import io.headgate.proxy.Fields;
-import java.time.Duration;
+import io.headgate.proxy.LocalResponse;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +21,9 @@ final class Desk {
      * A limit that a request has to be within.
      *
      * @param isPools whether it stands for what a pool can take, and not for what a client may ask
+     * @param countsRetries whether the pool names it, so that every attempt takes a token
      */
-    record Applied(RunningLimit limit, boolean isPools) {
+    record Applied(RunningLimit limit, boolean isPools, boolean countsRetries) {
         /** What requests of a rank leave to more important ones; a client's quota is its own. */
         private double leftFree(int rank) {
             return isPools ? limit.leastShares().leftFree(rank) : 0;
@@ -34,8 +34,9 @@ final class Desk {
     private static final class Entry {
         private @Nullable Applied applied;
         private @Nullable Plan plan;
-        private @Nullable Quotas quotas;
         private long key;
+        /** Which of the request's keys of this limit it is. */
+        private int variant;
 
         private Applied applied() {
             return there(applied);
@@ -45,10 +46,6 @@ final class Desk {
             return there(plan);
         }
 
-        private Quotas quotas() {
-            return there(quotas);
-        }
-
         private static <T> T there(@Nullable T value) {
             if (value == null) {
                 throw new IllegalStateException("no claim has been made");
@@ -56,6 +53,8 @@ final class Desk {
             return value;
         }
     }
+
+    private static final Verdict TOO_MANY_KEYS = new Verdict.Refuse(LocalResponse.error(400, "limited"));
 
     private final Asked request = new Asked();
     private final KeySink.Hashing sink;
@@ -69,6 +68,9 @@ final class Desk {
     private final Claims claims = new Claims();
     private Entry[] entries = {};
     private int count;
+
+    /** How long the client of the last rejected request should wait. */
+    private long retryNanos;
 
     Desk(byte[] secret, ShareLimits shares) {
         this.shares = shares;
@@ -103,20 +105,43 @@ final class Desk {
      * Decides about the {@linkplain #request request}.
      *
      * @param rank how important it is, which matters where a limit stands for what a pool can take
+     * @param isHeld whether it has to wait for something else, so that it may never be sent
      */
-    Verdict decide(Applied[] limits, int rank, long nowNanos) {
+    Verdict decide(Applied[] limits, int rank, boolean isHeld, long nowNanos) {
         begin();
         boolean hasShadow = false;
         for (Applied each : limits) {
             Plan plan = each.limit().plan();
-            if (plan.config().isShadow()) {
-                hasShadow = true;
-            } else {
-                KeySink.Hashing by = sink(plan);
-                if (plan.counts(request, by)) {
-                    claim(each, plan, by);
-                    claims.leave(each.leftFree(rank));
-                }
+            hasShadow |= plan.config().isShadow();
+            if (!plan.config().isShadow() && !claim(each, plan, rank)) {
+                each.limit().countRefused();
+                return TOO_MANY_KEYS;
+            }
+        }
+        Entry rejected = take(rank, nowNanos);
+        if (rejected != null) {
+            return new Verdict.Refuse(refusals(rejected)
+                    .of(Fields.isCall(request.head()), rejected.applied().isPools(), retryNanos));
+        }
+        long waitNanos = claims.waitNanos();
+        Admission.Queue queue = waitNanos > 0 ? entries[claims.slowest()].plan().queue() : null;
+        Charge charges = admit(isHeld || queue != null, /* others= */ null, nowNanos);
+        if (hasShadow) {
+            charges = followShadows(limits, rank, charges, nowNanos);
+        }
+        if (queue != null) {
+            return new Verdict.Hold(queue, nowNanos + waitNanos, /* refusal= */ null, charges);
+        }
+        return charges == null ? Verdict.Pass.UNWATCHED : new Verdict.Pass(charges);
+    }
+
+    /** Takes all claims or none. Returns the entry that rejects the request, or null. */
+    private @Nullable Entry take(int rank, long nowNanos) {
+        for (int i = 0; i < count; i++) {
+            Entry entry = entries[i];
+            long banNanos = entry.plan().banNanos(entry.key, nowNanos);
+            if (banNanos > 0) {
+                return reject(entry, entry.plan().bannedNanos(entry.key, banNanos, nowNanos));
             }
         }
         int refused = claims.take(nowNanos);
@@ -124,16 +149,19 @@ final class Desk {
             refused = takeLeastShares(rank, refused, nowNanos);
         }
         for (int i = 0; i < count; i++) {
-            entries[i].quotas().count(entries[i].key, /* requests= */ 1, i != refused, nowNanos);
+            entries[i].plan().quotas().count(entries[i].key, /* requests= */ 1, i != refused, nowNanos);
         }
-        if (refused >= 0) {
-            return refuse(entries[refused], claims.claim(refused), nowNanos);
+        if (refused < 0) {
+            return null;
         }
-        Verdict verdict = pass(nowNanos);
-        if (hasShadow) {
-            followShadows(limits, nowNanos);
-        }
-        return verdict;
+        Entry entry = entries[refused];
+        return reject(entry, entry.plan().rejected(entry.key, /* tokens= */ 1, claims.waitNanos(), nowNanos));
+    }
+
+    private Entry reject(Entry entry, long waitNanos) {
+        entry.applied().limit().countRefused(entry.key, () -> entry.plan().keyText(request, entry.variant));
+        retryNanos = waitNanos;
+        return entry;
     }
 
     /**
@@ -160,7 +188,37 @@ final class Desk {
         count = 0;
     }
 
-    private void claim(Applied applied, Plan plan, KeySink.Hashing by) {
+    /** Claims a token for each distinct key of the request. Returns false if it has too many. */
+    private boolean claim(Applied applied, Plan plan, int rank) {
+        KeySink.Hashing by = sink(plan);
+        int keys = plan.key(request, /* variant= */ 0, by);
+        if (keys > Plan.MAX_KEYS) {
+            return false;
+        }
+        int first = count;
+        for (int variant = 0; variant < keys; variant++) {
+            if (variant > 0) {
+                plan.key(request, variant, by);
+            }
+            long key = by.hash().end();
+            if (!isClaimed(key, first)) {
+                add(applied, plan, key, variant);
+                claims.leave(applied.leftFree(rank));
+            }
+        }
+        return true;
+    }
+
+    private boolean isClaimed(long key, int from) {
+        for (int i = from; i < count; i++) {
+            if (entries[i].key == key) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void add(Applied applied, Plan plan, long key, int variant) {
         if (count == entries.length) {
             entries = Arrays.copyOf(entries, count + 1);
             entries[count] = new Entry();
@@ -168,82 +226,61 @@ final class Desk {
         Entry entry = entries[count++];
         entry.applied = applied;
         entry.plan = plan;
-        entry.key = by.hash().end();
-        entry.quotas = plan.quotas(entry.key);
-        claims.add(entry.quotas.buckets(entry.key), entry.key, /* tokens= */ 1, plan.patienceNanos());
+        entry.key = key;
+        entry.variant = variant;
+        claims.add(plan.quotas().buckets(key), key, /* tokens= */ 1, plan.patienceNanos());
     }
 
-    private Verdict refuse(Entry entry, Claim claim, long nowNanos) {
-        RunningLimit limit = entry.applied().limit();
-        limit.countRefused(entry.plan(), request, entry.key);
-        long waitNanos = claims.waitNanos();
-        Duration ban = entry.plan().ban();
-        if (ban != null && claim.ban(ban.toNanos(), nowNanos)) {
-            waitNanos = Math.max(waitNanos, ban.toNanos());
+    private Refusals refusals(Entry entry) {
+        Plan plan = entry.plan();
+        if (!plan.sharesOverrides()) {
+            return plan.refusals(entry.key);
         }
-        return new Verdict.Refuse(told(entry)
-                .refusals()
-                .of(Fields.isCall(request.head()), entry.applied().isPools(), waitNanos));
+        plan.key(request, entry.variant, sink);
+        return plan.refusals(sink.hash().end());
     }
 
-    /** Limits that all nodes keep together count a key by another number than the one its quota is found by. */
-    private Quotas told(Entry entry) {
-        return entry.plan().sharesOverrides() && entry.plan().counts(request, sink)
-                ? entry.plan().told(sink.hash().end())
-                : entry.quotas();
-    }
-
-    private Verdict pass(long nowNanos) {
-        Returns returns = null;
+    /** Counts the taken claims, and returns {@code others} with those added that depend on how the request goes. */
+    private @Nullable Charge admit(boolean isHeld, @Nullable Charge others, long nowNanos) {
+        int slowest = claims.waitNanos() > 0 ? claims.slowest() : -1;
+        Charge charges = others;
         for (int i = 0; i < count; i++) {
             Entry entry = entries[i];
-            entry.applied().limit().countAdmitted();
-            if (entry.plan().waitsForStatus()) {
-                returns = new Returns(entry.plan(), claims.keep(i), returns);
+            Applied applied = entry.applied();
+            Plan plan = entry.plan();
+            boolean isFirst = entry.variant == 0;
+            if (i == slowest) {
+                applied.limit().countDelayed();
+            }
+            if (isFirst && !isHeld) {
+                applied.limit().countAdmitted();
+            }
+            if (!plan.waitsForStatus()) {
+                plan.used(entry.key, /* tokens= */ 1, nowNanos);
+            }
+            if (isHeld || plan.waitsForStatus() || applied.countsRetries()) {
+                Charge.Wait wait =
+                        isHeld ? (i == slowest ? Charge.Wait.FOR_THIS : Charge.Wait.FOR_OTHER) : Charge.Wait.NONE;
+                charges = new Charge(applied, plan, entry.key, claims.keep(i), isFirst, wait, charges);
             }
         }
-        long waitNanos = claims.waitNanos();
-        if (waitNanos > 0) {
-            Entry slowest = entries[claims.slowest()];
-            slowest.applied().limit().countDelayed();
-            return new Verdict.Hold(slowest.plan().queue(), nowNanos + waitNanos, /* refusal= */ null, returns);
-        }
-        return returns == null ? Verdict.Pass.UNWATCHED : new Verdict.Pass(returns);
+        return charges;
     }
 
-    /** Each for itself: what one would refuse is nothing to the others. */
-    private void followShadows(Applied[] limits, long nowNanos) {
+    /** Evaluates each shadow limit like a real one, but by itself and without effect on the request. */
+    private @Nullable Charge followShadows(Applied[] limits, int rank, @Nullable Charge others, long nowNanos) {
+        Charge charges = others;
         for (Applied each : limits) {
             Plan plan = each.limit().plan();
-            KeySink.Hashing by = sink(plan);
-            if (plan.config().isShadow() && plan.counts(request, by)) {
+            if (plan.config().isShadow()) {
                 begin();
-                claim(each, plan, by);
-                if (claims.take(nowNanos) < 0) {
-                    each.limit().countAdmitted();
-                } else {
-                    each.limit().countRefused(plan, request, entries[0].key);
+                if (!claim(each, plan, rank)) {
+                    each.limit().countRefused();
+                } else if (take(rank, nowNanos) == null) {
+                    charges = admit(/* isHeld= */ false, charges, nowNanos);
                 }
             }
         }
-    }
-
-    /**
-     * Gives back what a request took of limits that count some responses only, when its response is another one. A
-     * request is counted while it runs, so that nobody gets in a hundred attempts at a time; and so is one whose client
-     * did not wait for the answer.
-     *
-     * @param next what else to give back; null: nothing
-     */
-    private record Returns(Plan plan, Claim claim, @Nullable Returns next) implements Admission.Ending {
-        @Override
-        public void ended(int status, long endpointNanos) {
-            if (status != 0 && !plan.counts(status)) {
-                claim.giveBack(System.nanoTime());
-            }
-            if (next != null) {
-                next.ended(status, endpointNanos);
-            }
-        }
+        return charges;
     }
 }

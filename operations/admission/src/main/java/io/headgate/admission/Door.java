@@ -31,7 +31,9 @@ record Door(Applied[] byRate, @Nullable LiveDoor live) {
             RunningConcurrency its = live.get(name);
             if (its == null) {
                 rates.add(new Applied(
-                        Objects.requireNonNull(byRate.get(name), name), /* isPools= */ !routes.contains(name)));
+                        Objects.requireNonNull(byRate.get(name), name),
+                        /* isPools= */ !routes.contains(name),
+                        /* countsRetries= */ pools.contains(name)));
             } else {
                 lives.add(its);
             }
@@ -45,6 +47,8 @@ record Door(Applied[] byRate, @Nullable LiveDoor live) {
 
     /** @param rank how important the desk's request is */
     Verdict decide(Desk desk, int rank, long nowNanos) {
-        return live == null ? desk.decide(byRate, rank, nowNanos) : live.decide(desk, byRate, rank, nowNanos);
+        return live == null
+                ? desk.decide(byRate, rank, /* isHeld= */ false, nowNanos)
+                : live.decide(desk, byRate, rank, nowNanos);
     }
 }

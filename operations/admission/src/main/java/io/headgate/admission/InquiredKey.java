@@ -1,6 +1,7 @@
 package io.headgate.admission;
 
 import io.headgate.admission.Inquiry.Way;
+import io.headgate.limit.Balances;
 import io.headgate.limit.Buckets;
 import io.headgate.limit.Claim;
 import java.time.Duration;
@@ -15,7 +16,7 @@ final class InquiredKey {
      * @param told what its owner is told of the quota
      * @param values by which it was named
      */
-    record Named(RunningLimit limit, Plan plan, Quotas told, List<String> values) {
+    record Named(RunningLimit limit, Plan plan, Refusals told, List<String> values) {
         private String text() {
             var text = new KeyText();
             plan.counts(values, text);
@@ -36,6 +37,7 @@ final class InquiredKey {
     private long waitNanos;
 
     private boolean isTaken;
+    private boolean isBanned;
 
     /**
      * Wants something, and takes nothing yet.
@@ -55,9 +57,13 @@ final class InquiredKey {
         want(this.hits);
     }
 
-    /** More than fits into a claim is more than any bucket holds. */
     private void want(long wanted) {
-        claim.want(buckets, key, (int) (Math.min(wanted, Integer.MAX_VALUE / price) * price));
+        claim.want(buckets, key, tokens(wanted));
+    }
+
+    /** More than fits into a claim is more than any bucket holds. */
+    private int tokens(long wanted) {
+        return (int) (Math.min(wanted, Integer.MAX_VALUE / price) * price);
     }
 
     Way way() {
@@ -75,8 +81,20 @@ final class InquiredKey {
      * @return whether this does
      */
     boolean ask(boolean passes, long nowNanos) {
+        long banNanos = named == null || way == Way.REFUND ? 0 : named.plan.banNanos(key, nowNanos);
+        if (named != null && banNanos > 0) {
+            isBanned = true;
+            claim.look(nowNanos);
+            waitNanos = named.plan.bannedNanos(key, banNanos, nowNanos);
+            return isShadow();
+        }
         switch (way) {
-            case SPENT -> {
+            case REFUND -> {
+                new Balances(buckets, nowNanos).add(key, tokens(hits));
+                want(1);
+                claim.look(nowNanos);
+            }
+            case COST -> {
                 isTaken = true;
                 if (!claim.charge(mostOwed.toNanos(), nowNanos)) {
                     want(1);
@@ -103,24 +121,25 @@ final class InquiredKey {
         if (named == null) {
             return;
         }
-        boolean isRefused = waitNanos > 0;
-        if (way != Way.LOOK || isRefused) {
-            named.plan.each().count(key, hits, !isRefused, nowNanos);
-        }
-        if (isRefused) {
+        Plan plan = named.plan;
+        if (isBanned) {
             named.limit.countRefused(key, named::text);
-            Duration ban = named.plan.ban();
-            if (ban != null && !isShadow() && claim.ban(ban.toNanos(), nowNanos)) {
-                waitNanos = Math.max(waitNanos, ban.toNanos());
-            }
+        } else if (waitNanos > 0) {
+            plan.quotas().count(key, hits, /* isAdmitted= */ false, nowNanos);
+            named.limit.countRefused(key, named::text);
+            waitNanos = plan.rejected(key, tokens(hits), waitNanos, nowNanos);
         } else if (isTaken) {
+            plan.quotas().count(key, hits, /* isAdmitted= */ true, nowNanos);
+            plan.used(key, tokens(hits), nowNanos);
             named.limit.countAdmitted();
+        } else if (way == Way.REFUND) {
+            plan.refunded(key, tokens(hits), nowNanos);
         }
     }
 
     Standing standing(long nowNanos) {
         boolean isWithin = waitNanos == 0;
-        long left = isWithin ? claim.left() / price + (isTaken ? 0 : hits) : 0;
+        long left = isWithin ? (long) Math.max(0, new Balances(buckets, nowNanos).of(key)) / price : 0;
         long fullNanos = claim.fullNanos(nowNanos);
         if (named == null) {
             return new Standing(isWithin, false, null, null, left, fullNanos, List.of());
@@ -133,6 +152,6 @@ final class InquiredKey {
                 named.told.quota(),
                 left,
                 fullNanos,
-                isWithin || isOverShadow ? List.of() : named.told.refusals().fields(waitNanos));
+                isWithin || isOverShadow ? List.of() : named.told.fields(waitNanos));
     }
 }

@@ -24,11 +24,14 @@ import java.util.Map;
 public final class Inquiry {
     /** How hits are counted. */
     public enum Way {
+        /** They are returned to the bucket. */
+        REFUND,
         /**
-         * They have happened, and are taken in any case. What is not there is owed, up to what comes back in the time
-         * that the quota names.
+         * They are the cost of a request. After a check of the same key they have been used already, and are taken in
+         * any case: the bucket owes what it lacks, up to what it refills in the quota's period. Without such a check
+         * they are {@link #ALL_OR_NOTHING}.
          */
-        SPENT,
+        COST,
         /** Nothing is taken. */
         LOOK,
         /** They are taken if every limit lets all of this pass; otherwise nothing is. */
@@ -66,13 +69,18 @@ public final class Inquiry {
 
     private final Map<String, RunningLimit> limits;
     private final GivenQuotas given;
+    private final OpenChecks checks;
     private final Desk desk;
     private final long nowNanos;
     private final List<Part> parts = new ArrayList<>();
 
-    Inquiry(Map<String, RunningLimit> limits, GivenQuotas given, Desk desk, long nowNanos) {
+    /** The keys whose cost may be reported later. */
+    private final List<Long> checked = new ArrayList<>();
+
+    Inquiry(Map<String, RunningLimit> limits, GivenQuotas given, OpenChecks checks, Desk desk, long nowNanos) {
         this.limits = limits;
         this.given = given;
+        this.checks = checks;
         this.desk = desk;
         this.nowNanos = nowNanos;
     }
@@ -95,17 +103,17 @@ public final class Inquiry {
             return;
         }
         long key = desk.sink(plan).hash().end();
-        Quotas told = plan.quotas(key);
+        Refusals told = plan.refusals(key);
         if (plan.sharesOverrides()) {
             // Limits that all nodes keep together count a key by another number than the one its quota is found by.
             plan.counts(values, begun(desk.sink()));
-            told = plan.told(desk.sink().hash().end());
+            told = plan.refusals(desk.sink().hash().end());
         }
         add(new InquiredKey(
                 new InquiredKey.Named(running, plan, told, values),
-                plan.quotas(key).buckets(key),
+                plan.quotas().buckets(key),
                 key,
-                way,
+                resolve(way, key ^ limit.hashCode()),
                 hits,
                 /* price= */ 1,
                 Duration.ofSeconds(plan.config().quota().per().seconds())));
@@ -125,11 +133,12 @@ public final class Inquiry {
         }
         KeySink.Hashing by = begun(desk.sink());
         values.forEach(value -> KeyReader.written(new KeyPart.All(), value, by));
+        long key = by.hash().end();
         add(new InquiredKey(
                 /* named= */ null,
                 given.buckets(period, nowNanos),
-                by.hash().end(),
-                way,
+                key,
+                resolve(way, key),
                 hits,
                 GivenQuotas.price(requests, period),
                 Duration.ofSeconds(period.seconds())));
@@ -143,6 +152,17 @@ public final class Inquiry {
     private static KeySink.Hashing begun(KeySink.Hashing by) {
         by.hash().begin();
         return by;
+    }
+
+    /** Returns how to count hits, given the earlier checks of a key. */
+    private Way resolve(Way way, long key) {
+        if (way != Way.ALL_OR_NOTHING && !checks.isEnabled()) {
+            checks.enable(nowNanos);
+        }
+        if (way == Way.LOOK || way == Way.ALL_OR_NOTHING) {
+            checked.add(key);
+        }
+        return way == Way.COST && !checks.close(key, nowNanos) ? Way.ALL_OR_NOTHING : way;
     }
 
     private void add(InquiredKey key) {
@@ -167,6 +187,9 @@ public final class Inquiry {
         }
         for (InquiredKey key : keys) {
             key.end(passes, nowNanos);
+        }
+        if (passes) {
+            checked.forEach(key -> checks.open(key, nowNanos));
         }
         return passes;
     }

@@ -9,42 +9,51 @@ import io.headgate.http.FieldNames;
 import io.headgate.http.RequestHead;
 import io.headgate.proxy.Fields;
 import java.net.InetAddress;
+import java.util.function.BiPredicate;
 
 /**
  * Finds one part of a key in a request. Immutable; allocates nothing for a request.
  *
- * <p>What a client can write in several ways is one key: a host in capitals, a header that is spelled so that some
- * endpoints take it for the other, a cookie that comes twice. Otherwise a client had as many quotas as it finds
- * spellings.
+ * <p>What a client can write in several ways is one key: a host in capitals, a header name that some endpoints treat
+ * as the configured one, a cookie in quotes. Otherwise a client would have a quota for each spelling.
  */
 @FunctionalInterface
 interface KeyReader {
     /** Octets of an IPv6 address that name a network, in which a client may choose its address. */
     int NETWORK_BYTES = 8;
 
-    /** Gives the part to {@code sink}; false if the request has none. */
-    boolean read(Asked request, KeySink sink);
+    /** The index with which {@link #read} only counts. */
+    int NO_VALUE = -1;
+
+    /** Writes the value with this index to {@code sink}, and returns how many values the request has. */
+    int read(Asked request, int index, KeySink sink);
 
     static KeyReader of(KeyPart part) {
         return switch (part) {
-            case KeyPart.Client() -> (request, sink) -> client(request.client().address(), sink);
-            case KeyPart.Host() -> (request, sink) -> host(request.head(), sink);
+            case KeyPart.Client() ->
+                single((request, sink) -> client(request.client().address(), sink));
+            case KeyPart.Host() -> single((request, sink) -> host(request.head(), sink));
             case KeyPart.Route() ->
-                (request, sink) -> {
+                single((request, sink) -> {
                     sink.text(request.route(), 0, request.route().length);
                     return true;
-                };
-            case KeyPart.All() -> (_, _) -> true;
+                });
+            case KeyPart.All() -> (_, _, _) -> 1;
             case KeyPart.Header(var name) -> {
                 byte[] wanted = name.getBytes(ISO_8859_1);
-                yield (request, sink) -> header(request.head(), wanted, sink);
+                yield (request, index, sink) -> header(request.head(), wanted, index, sink);
             }
             case KeyPart.Cookie(var name) -> {
                 byte[] wanted = name.getBytes(ISO_8859_1);
-                yield (request, sink) -> cookie(request.head(), wanted, sink);
+                yield (request, index, sink) -> cookie(request.head(), wanted, index, sink);
             }
-            case KeyPart.Path(var segments) -> new PathKey(segments);
+            case KeyPart.Path(var segments) -> single(new PathKey(segments)::read);
         };
+    }
+
+    /** Adapts the reader of a part that a request has at most once. */
+    private static KeyReader single(BiPredicate<Asked, KeySink> reader) {
+        return (request, index, sink) -> index == NO_VALUE || reader.test(request, sink) ? 1 : 0;
     }
 
     /**
@@ -69,7 +78,8 @@ interface KeyReader {
                     sink.text(its, 0, its.length);
                 }
             }
-            case KeyPart.Header _, KeyPart.Cookie _ -> sink.secret(octets, 0, octets.length);
+            case KeyPart.Header _ -> sink.secret(octets, 0, octets.length);
+            case KeyPart.Cookie _ -> unquoted(octets, 0, octets.length, sink);
             case KeyPart.Route _, KeyPart.All _ -> sink.text(octets, 0, octets.length);
         }
     }
@@ -84,23 +94,29 @@ interface KeyReader {
         return true;
     }
 
-    private static boolean header(RequestHead head, byte[] name, KeySink sink) {
-        boolean isThere = false;
+    private static int header(RequestHead head, byte[] name, int index, KeySink sink) {
+        int count = 0;
         for (int i = 0; i < head.headerCount(); i++) {
-            if (FieldNames.isTakenFor(name, head.bytes(), head.nameStart(i), head.nameEnd(i))) {
+            if (FieldNames.isTakenFor(name, head.bytes(), head.nameStart(i), head.nameEnd(i)) && count++ == index) {
                 sink.secret(head.bytes(), head.valueStart(i), head.valueEnd(i));
-                isThere = true;
             }
         }
-        return isThere;
+        return count;
     }
 
-    private static boolean cookie(RequestHead head, byte[] name, KeySink sink) {
-        boolean isThere = false;
+    private static int cookie(RequestHead head, byte[] name, int index, KeySink sink) {
+        int count = 0;
         for (long at = Fields.cookie(head, name, 0); at >= 0; at = Fields.cookie(head, name, (int) at)) {
-            sink.secret(head.bytes(), (int) (at >>> 32), (int) at);
-            isThere = true;
+            if (count++ == index) {
+                unquoted(head.bytes(), (int) (at >>> 32), (int) at, sink);
+            }
         }
-        return isThere;
+        return count;
+    }
+
+    /** Most servers strip the double quotes that RFC 6265 allows around a cookie's value. */
+    private static void unquoted(byte[] bytes, int from, int to, KeySink sink) {
+        int quotes = to - from >= 2 && bytes[from] == '"' && bytes[to - 1] == '"' ? 1 : 0;
+        sink.secret(bytes, from + quotes, to - quotes);
     }
 }

@@ -11,8 +11,10 @@ import static io.headgate.view.Column.text;
 
 import io.headgate.configuration.LimitConfig.KeyPart;
 import io.headgate.fleet.ShareLimit;
+import io.headgate.limit.Bans;
 import io.headgate.view.Relation;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +72,16 @@ public final class LimitRow {
                                     + " apart.",
                             row -> row.limit.crowdedOut(),
                             counter("headgate_limit_crowded_out_total")),
+                    count(
+                            "banned",
+                            "Keys that are banned now.",
+                            row -> row.ofBans(bans -> bans.active(row.nowNanos)),
+                            gauge("headgate_limit_banned_keys")),
+                    count(
+                            "bans",
+                            "Bans that this node has imposed.",
+                            row -> row.ofBans(Bans::imposed),
+                            counter("headgate_limit_bans_total")),
                     part(
                             "share",
                             "This node's part, if all nodes keep the limit together; null: it keeps it alone.",
@@ -103,8 +115,13 @@ public final class LimitRow {
         return plan.config().key().stream().map(KeyPart::written).collect(Collectors.joining(" "));
     }
 
+    private long ofBans(ToLongFunction<Bans> value) {
+        Bans bans = plan.quotas().bans();
+        return bans == null ? 0 : value.applyAsLong(bans);
+    }
+
     private @Nullable ShareRow share() {
-        ShareLimit shared = plan.each().shared();
+        ShareLimit shared = plan.shared();
         return shared == null ? null : ShareRow.of(name(), shared, limit.top(), nowNanos);
     }
 

@@ -37,7 +37,9 @@ final class LiveDoor {
             full.countRefused(rank);
             return new Verdict.Refuse(refusal(full, request, nowNanos));
         }
-        Verdict verdict = rates.length == 0 ? Verdict.Pass.UNWATCHED : desk.decide(rates, rank, nowNanos);
+        Verdict verdict = rates.length == 0
+                ? Verdict.Pass.UNWATCHED
+                : desk.decide(rates, rank, /* isHeld= */ full != null, nowNanos);
         if (verdict instanceof Verdict.Refuse) {
             if (full == null) {
                 leave(limits.length, rank);
@@ -139,6 +141,17 @@ final class LiveDoor {
             one.refused(status, restNanos);
             other.refused(status, restNanos);
         }
+
+        @Override
+        public void released() {
+            one.released();
+            other.released();
+        }
+
+        @Override
+        public boolean admitsRetry(long nowNanos) {
+            return one.admitsRetry(nowNanos) && other.admitsRetry(nowNanos);
+        }
     }
 
     /** A request that waits for room. Confined to its event loop. */
@@ -209,6 +222,18 @@ final class LiveDoor {
             if (other != null) {
                 other.refused(status, restNanos);
             }
+        }
+
+        @Override
+        public void released() {
+            if (other != null) {
+                other.released();
+            }
+        }
+
+        @Override
+        public boolean admitsRetry(long nowNanos) {
+            return other == null || other.admitsRetry(nowNanos);
         }
     }
 }

@@ -10,7 +10,7 @@ import java.util.List;
  * Finds the segments of a path that a template such as {@code /users/{user}} names. What is behind the template does
  * not matter. Immutable.
  */
-final class PathKey implements KeyReader {
+final class PathKey {
     private final byte[][] template;
 
     /** @param segments of the template; an empty one stands for any */
@@ -19,8 +19,8 @@ final class PathKey implements KeyReader {
                 segments.stream().map(segment -> segment.getBytes(ISO_8859_1)).toArray(byte[][]::new);
     }
 
-    @Override
-    public boolean read(Asked request, KeySink sink) {
+    /** Writes the segments to {@code sink}, and returns whether the path matches the template. */
+    boolean read(Asked request, KeySink sink) {
         RequestPath path = request.path();
         byte[] octets = path.comparedOctets();
         int at = path.comparedFrom();

@@ -8,17 +8,16 @@ import io.headgate.configuration.LimitConfig.Missing;
 import io.headgate.configuration.LimitConfig.Quota;
 import io.headgate.configuration.LimitConfig.Scope;
 import io.headgate.fleet.ShareLimit;
+import io.headgate.limit.Bans;
+import io.headgate.limit.Claim;
+import io.headgate.limit.Reservations;
 import io.headgate.limit.SecretHash;
-import io.headgate.limit.Share;
 import io.headgate.proxy.Admission;
 import io.headgate.proxy.Networks;
 import java.net.InetAddress;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,142 +25,101 @@ import org.jspecify.annotations.Nullable;
  * goes on with them as long as a key stands for the same.
  */
 final class Plan {
+    /** The keys of one request. Clients repeat a header or cookie by accident, but not more often than this. */
+    static final int MAX_KEYS = 8;
+
     /** What delayed requests may bring with them, all together. */
     private static final long MOST_WAITING_BYTES = 64L << 20;
 
     private final LimitConfig config;
     private final KeyReader[] parts;
     private final Networks exempt;
-    private final Quotas each;
-    /** Keys with a quota of their own, sorted, and these quotas. */
+    private final Quotas quotas;
+    private final Refusals refusals;
+    /** The keys with a quota of their own, sorted by this node's hash, and the responses for them. */
     private final long[] overridden;
 
-    private final Quotas[] overrides;
+    private final Refusals[] overrides;
     private final Admission.Queue queue;
-
-    private Plan(LimitConfig config, Quotas each, SortedMap<Long, Quotas> overrides) {
-        this.config = config;
-        this.each = each;
-        parts = config.key().stream().map(KeyReader::of).toArray(KeyReader[]::new);
-        exempt = CidrBlock.networks(config.exempt());
-        overridden = overrides.keySet().stream().mapToLong(key -> key).toArray();
-        this.overrides = overrides.values().toArray(Quotas[]::new);
-        queue = new Admission.Queue("limits." + config.name(), config.maxWaiting(), MOST_WAITING_BYTES);
-    }
+    private final Reservations reservations = new Reservations();
 
     /**
-     * A plan, with buckets that begin full unless {@code before} has had them.
+     * Creates a plan that continues with the buckets and bans of {@code before}, if there was one.
      *
-     * @param before null: there was none
-     * @param hash by which requests are counted, too
+     * @param hash this node's own
      */
-    static Plan of(LimitConfig config, @Nullable Plan before, SecretHash hash, long nowNanos) {
-        boolean isSameKey = before != null
-                && before.config.key().equals(config.key())
-                && before.config.scope() == config.scope()
-                && before.config.away() == config.away();
-        Refusals refusals = new Refusals(config.name(), config.quota(), config.fields());
-        Quotas each = before != null && isSameKey && before.config.keys() == config.keys()
-                ? before.each.become(config.quota(), by -> shares(config, by), refusals, nowNanos)
-                : begin(config, refusals, nowNanos);
-        SortedMap<Long, Quotas> overrides = new TreeMap<>();
-        overridden(config, hash).forEach((key, quota) -> {
-            Refusals its = new Refusals(config.name(), quota, config.fields());
-            Quotas known = before != null && isSameKey ? before.overrideOf(key) : null;
-            overrides.put(
-                    key,
-                    each.shared() != null
-                            ? each.toldOf(quota, its)
-                            : known == null
-                                    ? Quotas.begin(quota, /* keys= */ 0, its, nowNanos)
-                                    : known.become(quota, ShareLimit.Overrides.NONE, its, nowNanos));
-        });
-        return new Plan(config, each, overrides);
-    }
-
-    private static Quotas begin(LimitConfig config, Refusals refusals, long nowNanos) {
-        int keys = isForAll(config) ? 0 : config.keys();
-        return config.scope() == Scope.GLOBAL
-                ? Quotas.share(config.quota(), by -> shares(config, by), config.away(), keys, refusals, nowNanos)
-                : Quotas.begin(config.quota(), keys, refusals, nowNanos);
-    }
-
-    /** The quotas of single keys, by what a hash makes of these. */
-    private static SortedMap<Long, Quota> overridden(LimitConfig config, SecretHash hash) {
-        SortedMap<Long, Quota> overridden = new TreeMap<>();
-        config.overrides().forEach((key, quota) -> {
-            hash.begin();
-            KeyReader.written(config.key().getFirst(), key, new KeySink.Hashing(hash));
-            overridden.put(hash.end(), quota);
-        });
-        return overridden;
-    }
-
-    private static SortedMap<Long, Share> shares(LimitConfig config, SecretHash hash) {
-        SortedMap<Long, Share> shares = new TreeMap<>();
-        overridden(config, hash).forEach((key, quota) -> shares.put(key, Quotas.share(quota)));
-        return shares;
-    }
-
-    /** Whether all requests have one quota, so that a single bucket will do. */
-    private static boolean isForAll(LimitConfig config) {
-        return config.key().stream().allMatch(KeyPart.All.class::isInstance);
+    Plan(LimitConfig config, @Nullable Plan before, SecretHash hash, long nowNanos) {
+        this.config = config;
+        // A global limit keeps its share when its key changes. The new keys are simply unused.
+        boolean continues = before != null
+                && (config.scope() == Scope.GLOBAL || before.config.key().equals(config.key()));
+        quotas = Quotas.of(config, before != null && continues ? before.quotas : null, hash, nowNanos);
+        parts = config.key().stream().map(KeyReader::of).toArray(KeyReader[]::new);
+        exempt = CidrBlock.networks(config.exempt());
+        refusals = new Refusals(config.name(), config.quota(), config.fields());
+        SortedMap<Long, Quota> own = Quotas.overridden(config, hash);
+        overridden = own.keySet().stream().mapToLong(key -> key).toArray();
+        overrides = own.values().stream()
+                .map(quota -> new Refusals(config.name(), quota, config.fields()))
+                .toArray(Refusals[]::new);
+        queue = new Admission.Queue("limits." + config.name(), config.maxWaiting(), MOST_WAITING_BYTES);
     }
 
     LimitConfig config() {
         return config;
     }
 
-    /** The quota that every key has but those that have their own. */
-    Quotas each() {
-        return each;
+    Quotas quotas() {
+        return quotas;
     }
 
-    /** All quotas that have buckets of their own. */
-    List<Quotas> all() {
-        List<Quotas> all = new ArrayList<>(each.shared() == null ? List.of(overrides) : List.of());
-        all.add(each);
-        return all;
-    }
-
-    /** Whether a request is counted: its client is not exempt, and it has a key or does not need one. */
-    boolean counts(Asked request, KeySink.Hashing sink) {
-        if (exempt.contains(request.client().address())) {
-            return false;
-        }
-        sink.hash().begin();
-        for (KeyReader part : parts) {
-            if (!part.read(request, sink)) {
-                sink.hash().begin();
-                return config.missing() == Missing.SHARED;
-            }
-        }
-        return true;
-    }
-
-    /** Where a key is counted. */
-    Quotas quotas(long key) {
-        return each.shared() == null ? told(key) : each;
+    /** Returns null if this node enforces the limit alone. */
+    @Nullable
+    ShareLimit shared() {
+        return quotas instanceof Quotas.Global(var limit) ? limit : null;
     }
 
     /**
-     * What a key's owner is told of the quota.
+     * Writes one key of a request to {@code sink}. A request that repeats a header or cookie has a key for each
+     * combination of their values, because an endpoint may read any of them.
      *
-     * @param key by the hash that this plan was made with, also if all nodes keep the limit together
+     * @param variant which of its keys, from 0
+     * @return the number of its keys, at most {@code MAX_KEYS + 1}; 0 if the limit does not apply to it
      */
-    Quotas told(long key) {
-        Quotas own = overridden.length == 0 ? null : overrideOf(key);
-        return own == null ? each : own;
+    int key(Asked request, int variant, KeySink.Hashing sink) {
+        if (exempt.contains(request.client().address())) {
+            return 0;
+        }
+        sink.hash().begin();
+        int keys = read(request, variant, sink);
+        if (keys > 0) {
+            return keys;
+        }
+        sink.hash().begin();
+        return config.missing() == Missing.SHARED ? 1 : 0;
     }
 
-    /** Whether all nodes keep the limit together, and some keys have a quota of their own. */
-    boolean sharesOverrides() {
-        return each.shared() != null && overridden.length > 0;
+    private int read(Asked request, int variant, KeySink sink) {
+        int keys = 1;
+        for (KeyReader part : parts) {
+            int index = variant == 0 ? 0 : variant / keys % part.read(request, KeyReader.NO_VALUE, sink);
+            keys = Math.min(MAX_KEYS + 1, keys * part.read(request, index, sink));
+            if (keys == 0) {
+                break;
+            }
+        }
+        return keys;
     }
 
-    private @Nullable Quotas overrideOf(long key) {
+    /** Returns the responses for a key, which is given by this node's own hash even if the limit is global. */
+    Refusals refusals(long key) {
         int index = Arrays.binarySearch(overridden, key);
-        return index < 0 ? null : overrides[index];
+        return index < 0 ? refusals : overrides[index];
+    }
+
+    /** Returns whether {@link #refusals} needs another hash of a key than the one it is counted by. */
+    boolean sharesOverrides() {
+        return quotas instanceof Quotas.Global && overridden.length > 0;
     }
 
     /**
@@ -185,14 +143,9 @@ final class Plan {
     }
 
     /** The key for operators. */
-    String keyText(Asked request) {
+    String keyText(Asked request, int variant) {
         var text = new KeyText();
-        for (KeyReader part : parts) {
-            if (!part.read(request, text)) {
-                return "without a key";
-            }
-        }
-        return text.toString();
+        return read(request, variant, text) == 0 ? "without a key" : text.toString();
     }
 
     long patienceNanos() {
@@ -204,10 +157,48 @@ final class Plan {
         return queue;
     }
 
-    /** Null: a key that is refused is not banned. */
-    @Nullable
-    Duration ban() {
-        return config.ban();
+    /** Cancels the claims of delayed requests that are never sent. */
+    Reservations reservations() {
+        return reservations;
+    }
+
+    /** Returns the remaining time of a key's ban, or 0. */
+    long banNanos(long key, long nowNanos) {
+        Bans bans = quotas.bans();
+        return bans == null ? 0 : bans.leftNanos(key, nowNanos);
+    }
+
+    /** Records, as evidence for a ban, that a key has used some of its quota. */
+    void used(long key, int tokens, long nowNanos) {
+        Bans bans = quotas.bans();
+        if (bans != null) {
+            bans.count(key, tokens, nowNanos);
+        }
+    }
+
+    /** Reverses {@link #used}. */
+    void refunded(long key, int tokens, long nowNanos) {
+        Bans bans = quotas.bans();
+        if (bans != null) {
+            bans.refund(key, tokens, nowNanos);
+        }
+    }
+
+    /** Records a rejection, which may ban the key. Returns how long the client should wait. */
+    long rejected(long key, int tokens, long refillNanos, long nowNanos) {
+        Bans bans = quotas.bans();
+        long banNanos = bans == null ? 0 : bans.rejected(key, tokens, nowNanos);
+        return banNanos > 0 ? bannedNanos(key, banNanos, nowNanos) : quotas.retryNanos(key, refillNanos, nowNanos);
+    }
+
+    /** Returns how long a banned client should wait: a limit of this node alone may have no token yet after the ban. */
+    long bannedNanos(long key, long banNanos, long nowNanos) {
+        if (quotas instanceof Quotas.Global) {
+            return banNanos;
+        }
+        var claim = new Claim();
+        claim.want(quotas.buckets(key), key, 1);
+        return Math.max(banNanos, claim.look(nowNanos));
     }
 
     /** Whether only some responses count, so that the end of a request decides. */

@@ -1,64 +1,149 @@
 package io.headgate.admission;
 
-import io.headgate.configuration.LimitConfig.Away;
+import io.headgate.configuration.LimitConfig;
+import io.headgate.configuration.LimitConfig.KeyPart;
 import io.headgate.configuration.LimitConfig.Quota;
+import io.headgate.configuration.LimitConfig.Scope;
 import io.headgate.fleet.ShareLimit;
-import io.headgate.limit.Allowance;
+import io.headgate.limit.Bans;
 import io.headgate.limit.Buckets;
+import io.headgate.limit.QuotaBuckets;
+import io.headgate.limit.SecretHash;
 import io.headgate.limit.Share;
+import java.time.Duration;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a quota lets through, and what those are told who exceed it.
- *
- * @param buckets one for each key, or a single one for a key with a quota of its own
- * @param shared null: this node has all of the quota
- */
-record Quotas(Quota quota, Buckets buckets, @Nullable ShareLimit shared, Refusals refusals) {
-    /** Those that begin now, full. */
-    static Quotas begin(Quota quota, int keys, Refusals refusals, long nowNanos) {
-        return new Quotas(quota, new Buckets(Allowance.full(share(quota), nowNanos), keys), null, refusals);
+/** The buckets and bans of a limit, which outlive its configurations. Any thread. */
+sealed interface Quotas {
+    /** Returns the table with a key's bucket. */
+    Buckets buckets(long key);
+
+    /** Returns the table of the keys that have no bucket of their own. */
+    Buckets common();
+
+    /** Returns null if the limit bans no keys. */
+    @Nullable
+    Bans bans();
+
+    /** Returns the number of buckets that are not full. */
+    long inUse(long nowNanos);
+
+    /** Counts the demand of requests that were all admitted or all rejected. */
+    default void count(long key, long requests, boolean isAdmitted, long nowNanos) {}
+
+    /** Returns when a rejected client should retry, given the time that its bucket needs to refill. */
+    default long retryNanos(long key, long refillNanos, long nowNanos) {
+        return refillNanos;
     }
 
-    /** Those that all nodes keep together. This one has nothing of them yet. */
-    static Quotas share(
-            Quota quota, ShareLimit.Overrides overrides, Away away, int keys, Refusals refusals, long nowNanos) {
-        var shared = new ShareLimit(share(quota), overrides, ShareLimit.Away.valueOf(away.name()), keys, nowNanos);
-        return new Quotas(quota, shared.buckets(), shared, refusals);
+    /** A limit that this node enforces alone. */
+    record Local(QuotaBuckets tables, @Nullable Bans bans) implements Quotas {
+        @Override
+        public Buckets buckets(long key) {
+            return tables.of(key);
+        }
+
+        @Override
+        public Buckets common() {
+            return tables.common();
+        }
+
+        @Override
+        public long inUse(long nowNanos) {
+            return tables.inUse(nowNanos);
+        }
     }
 
-    /** Where a key's bucket is. */
-    Buckets buckets(long key) {
-        return shared == null ? buckets : shared.buckets(key);
-    }
+    /** A limit of which this node has a share. */
+    record Global(ShareLimit limit) implements Quotas {
+        @Override
+        public Buckets buckets(long key) {
+            return limit.buckets(key);
+        }
 
-    /** That requests came, and what became of them. */
-    void count(long key, long requests, boolean isAdmitted, long nowNanos) {
-        if (shared != null) {
-            shared.count(key, requests, isAdmitted, nowNanos);
+        @Override
+        public Buckets common() {
+            return limit.buckets();
+        }
+
+        @Override
+        public @Nullable Bans bans() {
+            return limit.bans();
+        }
+
+        @Override
+        public long inUse(long nowNanos) {
+            return common().inUse(nowNanos);
+        }
+
+        @Override
+        public void count(long key, long requests, boolean isAdmitted, long nowNanos) {
+            limit.count(key, requests, isAdmitted, nowNanos);
+        }
+
+        @Override
+        public long retryNanos(long key, long refillNanos, long nowNanos) {
+            return limit.retryNanos(key, refillNanos, nowNanos);
         }
     }
 
     /**
-     * The same buckets with another quota. What is used of them stays used.
+     * Returns the quotas for a configuration.
      *
-     * @param overrides of a limit that all nodes keep together
+     * @param before the previous ones to continue with, or null to start again
+     * @param hash that of the keys of limits that this node enforces alone
      */
-    Quotas become(Quota next, ShareLimit.Overrides overrides, Refusals nextRefusals, long nowNanos) {
-        if (!next.equals(quota) && shared == null) {
-            buckets.allowance().set(share(next), nowNanos);
-        } else if (shared != null) {
-            shared.become(share(next), overrides);
+    static Quotas of(LimitConfig config, @Nullable Quotas before, SecretHash hash, long nowNanos) {
+        Share quota = share(config.quota());
+        int keys = config.key().stream().allMatch(KeyPart.All.class::isInstance) ? 0 : config.keys();
+        Duration ban = config.ban();
+        Bans.Policy policy = ban == null
+                ? null
+                : new Bans.Policy(ban.toNanos(), !config.count().isEmpty(), config.scope() == Scope.GLOBAL);
+        if (config.scope() == Scope.GLOBAL) {
+            var away = ShareLimit.Away.valueOf(config.away().name());
+            var settings = new ShareLimit.Settings(quota, by -> overrides(config, by), away, keys, policy);
+            if (before instanceof Global global) {
+                global.limit.become(settings);
+                return global;
+            }
+            return new Global(new ShareLimit(settings, nowNanos));
         }
-        return new Quotas(next, buckets, shared, nextRefusals);
+        SortedMap<Long, Share> overrides = overrides(config, hash);
+        Local local = before instanceof Local its ? its : null;
+        Bans bans = local == null || policy == null ? null : local.bans;
+        if (policy != null && bans != null) {
+            bans.configure(policy, quota, overrides, keys, nowNanos);
+        } else if (policy != null) {
+            bans = new Bans(policy, quota, overrides, keys, nowNanos);
+        }
+        return new Local(
+                local == null
+                        ? QuotaBuckets.full(quota, overrides, keys, nowNanos)
+                        : local.tables.with(quota, overrides, keys, nowNanos),
+                bans);
     }
 
-    /** What those are told who exceed another quota of the same limit. The buckets know of it. */
-    Quotas toldOf(Quota its, Refusals itsRefusals) {
-        return new Quotas(its, buckets, shared, itsRefusals);
+    /** Returns the configured overrides by the hashes of their keys. */
+    static SortedMap<Long, Quota> overridden(LimitConfig config, SecretHash hash) {
+        SortedMap<Long, Quota> overridden = new TreeMap<>();
+        config.overrides().forEach((key, quota) -> {
+            hash.begin();
+            KeyReader.written(config.key().getFirst(), key, new KeySink.Hashing(hash));
+            overridden.put(hash.end(), quota);
+        });
+        return overridden;
     }
 
-    static Share share(Quota quota) {
+    private static SortedMap<Long, Share> overrides(LimitConfig config, SecretHash hash) {
+        SortedMap<Long, Share> shares = new TreeMap<>();
+        overridden(config, hash).forEach((key, quota) -> shares.put(key, share(quota)));
+        return shares;
+    }
+
+    private static Share share(Quota quota) {
         return new Share(quota.perSecond(), quota.burst());
     }
 }

@@ -15,11 +15,14 @@ import io.headgate.fleet.ShareLimit;
 import io.headgate.fleet.ShareLimits;
 import io.headgate.limit.SecretHash;
 import io.headgate.proxy.Admission;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -32,12 +35,24 @@ import org.jspecify.annotations.Nullable;
  * <p>What a key has used survives a change of the configuration. A configuration that is compiled and does not come
  * into force changes nothing: limits that are new in it wait for the next one.
  */
-public final class RateLimits implements Admissions {
+public final class RateLimits implements Admissions, AutoCloseable {
+    /** How long a configuration with a new global limit waits for the node's first share. */
+    private static final Duration FIRST_SHARE_TIMEOUT = Duration.ofSeconds(5);
+
+    /** The part that this process plays in a handover. */
+    public enum Role {
+        /** It is about to take over from another process. */
+        SUCCESSOR,
+        SERVING,
+        /** Another process has taken over. */
+        REPLACED
+    }
+
     /** What all limits hash keys with. */
-    private record Keys(SecretHash hash, ThreadLocal<Desk> desks) {
-        private static Keys of(byte[] secret, ShareLimits shares) {
-            shares.beginWith(secret);
-            return new Keys(new SecretHash(secret), ThreadLocal.withInitial(() -> new Desk(secret, shares)));
+    private record Keys(LimitKeeper keeper, SecretHash hash, ThreadLocal<Desk> desks) {
+        private static Keys of(LimitKeeper keeper, ShareLimits shares) {
+            byte[] secret = keeper.secret();
+            return new Keys(keeper, new SecretHash(secret), ThreadLocal.withInitial(() -> new Desk(secret, shares)));
         }
     }
 
@@ -49,6 +64,13 @@ public final class RateLimits implements Admissions {
     private final LimitWatch watch = new LimitWatch();
     private final ShareLimits shares = new ShareLimits();
     private final GivenQuotas given = new GivenQuotas();
+    private final OpenChecks checks = new OpenChecks();
+
+    /** Null if nothing is saved. Asked when the first limit is compiled. */
+    private volatile @Nullable Supplier<LimitFiles> files;
+
+    private volatile Role role = Role.SERVING;
+
     /** Whether there are other nodes. Written before the first configuration is compiled. */
     private volatile boolean isShared;
 
@@ -78,7 +100,8 @@ public final class RateLimits implements Admissions {
     private Keys keys() {
         Keys its = keys;
         if (its == null) {
-            its = Keys.of(secret.get(), shares);
+            Supplier<LimitFiles> saved = files;
+            its = Keys.of(new LimitKeeper(saved == null ? null : saved.get(), role, secret, shares, nanoTime), shares);
             keys = its;
         }
         return its;
@@ -107,10 +130,43 @@ public final class RateLimits implements Admissions {
                 }
             }
         }
+        List<RunningLimit> added = all.byRate.values().stream()
+                .filter(limit -> !known.byRate.containsKey(limit.name()))
+                .toList();
         known = all;
+        prepare(added, all);
         Map<String, PoolConfig> pools =
                 frontDoor.pools().stream().collect(Collectors.toMap(PoolConfig::name, Function.identity()));
         return (host, route) -> admission(host, route, pools, all);
+    }
+
+    /** Restores new limits, and waits for a share of the global ones: without one they would reject every request. */
+    private void prepare(List<RunningLimit> added, Running all) {
+        Collection<ShareLimit> awaited = shared(added).values();
+        if (!awaited.isEmpty()) {
+            shares.set(shared(all.byRate.values()), nanoTime.getAsLong());
+        }
+        added.forEach(limit -> keys().keeper().resume(limit));
+        awaitShares(awaited);
+    }
+
+    private void awaitShares(Collection<ShareLimit> awaited) {
+        try {
+            shares.awaitShares(awaited, FIRST_SHARE_TIMEOUT);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static Map<String, ShareLimit> shared(Collection<RunningLimit> limits) {
+        Map<String, ShareLimit> shared = new HashMap<>();
+        for (RunningLimit limit : limits) {
+            ShareLimit its = limit.plan().shared();
+            if (its != null) {
+                shared.put(limit.name(), its);
+            }
+        }
+        return shared;
     }
 
     private @Nullable Admission admission(
@@ -155,14 +211,8 @@ public final class RateLimits implements Admissions {
         }
         known = after;
         running = after;
-        Map<String, ShareLimit> shared = new HashMap<>();
-        after.byRate.forEach((name, limit) -> {
-            ShareLimit its = limit.plan().each().shared();
-            if (its != null) {
-                shared.put(name, its);
-            }
-        });
-        shares.set(shared, nanoTime.getAsLong());
+        shares.set(shared(after.byRate.values()), nanoTime.getAsLong());
+        withKeeper(keeper -> keeper.adopt(after.byRate));
     }
 
     private void adopt(LimitConfig config, int ranks, Map<String, RunningLimit> after) {
@@ -194,13 +244,46 @@ public final class RateLimits implements Admissions {
         return shares;
     }
 
+    /** Keeps buckets and bans in these files. To be called before the first configuration is compiled. */
+    public void keepIn(Supplier<LimitFiles> its) {
+        files = its;
+    }
+
+    /** Follows a handover. */
+    public void become(Role next) {
+        role = next;
+        withKeeper(keeper -> keeper.become(next));
+    }
+
+    /** Writes a snapshot now, for a process that is about to take over. */
+    public void save() {
+        withKeeper(LimitKeeper::save);
+    }
+
+    /** Saves the final state. No request may be admitted afterwards. */
+    @Override
+    public void close() {
+        withKeeper(LimitKeeper::close);
+    }
+
+    private void withKeeper(Consumer<LimitKeeper> action) {
+        Keys its = keys;
+        if (its != null) {
+            action.accept(its.keeper());
+        }
+    }
+
     /**
      * Answers somebody who has requests elsewhere. Any thread, once a configuration with limits is in force; what this
      * gives belongs to that thread.
      */
     public Inquiry inquire(long nowNanos) {
         return new Inquiry(
-                running.byRate, given, Objects.requireNonNull(keys).desks().get(), nowNanos);
+                running.byRate,
+                given,
+                checks,
+                Objects.requireNonNull(keys).desks().get(),
+                nowNanos);
     }
 
     /** What people should know since the last call. To be called every now and then, by one thread. */

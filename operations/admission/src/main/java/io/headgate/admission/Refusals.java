@@ -43,6 +43,10 @@ final class Refusals {
         this.fields = fields;
     }
 
+    Quota quota() {
+        return quota;
+    }
+
     /**
      * The answer to one request.
      *

@@ -26,7 +26,7 @@ final class RunningLimit {
     /** @param ranks of requests that it is for, as {@link Precedence#ranks} has them */
     RunningLimit(LimitConfig config, int ranks, SecretHash hash, long nowNanos) {
         name = config.name();
-        plan = Plan.of(config, /* before= */ null, hash, nowNanos);
+        plan = new Plan(config, /* before= */ null, hash, nowNanos);
         leastShares = leastShares(LeastShares.NONE, config, ranks, nowNanos);
     }
 
@@ -34,7 +34,7 @@ final class RunningLimit {
     void become(LimitConfig config, int ranks, SecretHash hash, long nowNanos) {
         Plan before = plan;
         if (!before.config().equals(config)) {
-            plan = Plan.of(config, before, hash, nowNanos);
+            plan = new Plan(config, before, hash, nowNanos);
         }
         leastShares = leastShares(leastShares, config, ranks, nowNanos);
     }
@@ -65,12 +65,12 @@ final class RunningLimit {
         delayed.increment();
     }
 
-    /** Counts a refusal, or what would be one if the limit were not a shadow. */
-    void countRefused(Plan by, Asked request, long key) {
-        countRefused(key, () -> by.keyText(request));
+    /** Counts a rejection that is not due to a key's quota. */
+    void countRefused() {
+        refused.increment();
     }
 
-    /** The same; {@code text} is the key for operators. */
+    /** Counts a rejection, or what would be one if the limit were not a shadow; {@code text} describes the key. */
     void countRefused(long key, Supplier<String> text) {
         refused.increment();
         top.refused(key, text);
@@ -94,13 +94,11 @@ final class RunningLimit {
 
     /** Requests whose key had to share a quota, because there were too many. */
     long crowdedOut() {
-        return plan.each().buckets().crowdedOut();
+        return plan.quotas().common().crowdedOut();
     }
 
     /** Keys that have used some of their quota. */
     long keysInUse(long nowNanos) {
-        return plan.all().stream()
-                .mapToLong(quotas -> quotas.buckets().inUse(nowNanos))
-                .sum();
+        return plan.quotas().inUse(nowNanos);
     }
 }

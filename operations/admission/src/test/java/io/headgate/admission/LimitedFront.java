@@ -23,12 +23,16 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -58,6 +62,7 @@ final class LimitedFront implements AutoCloseable {
     private final Semaphore working = new Semaphore(0);
 
     private final Semaphore done = new Semaphore(0);
+    private final AtomicInteger received = new AtomicInteger();
     private final Proxy proxy = new Proxy(2, Transport.NIO, _ -> {});
     private final RateLimits limits;
     private final SnapshotCompiler compiler;
@@ -70,6 +75,7 @@ final class LimitedFront implements AutoCloseable {
         endpoint = HttpServer.create(ANY_PORT, 0);
         endpoint.createContext("/", exchange -> {
             exchange.getRequestBody().readAllBytes();
+            received.incrementAndGet();
             String path = exchange.getRequestURI().getPath();
             if (path.startsWith("/slow")) {
                 working.release();
@@ -130,8 +136,23 @@ final class LimitedFront implements AutoCloseable {
         };
     }
 
+    /** Returns the number of requests that have reached the endpoint. */
+    int received() {
+        return received.get();
+    }
+
     RateLimits limits() {
         return limits;
+    }
+
+    /** Returns a column of a limit's row, as operators see it. */
+    Object shown(String limit, String column) {
+        return limits.rows().stream()
+                .map(LimitRow.RELATION::json)
+                .filter(row -> limit.equals(row.get("name")))
+                .map(row -> Objects.requireNonNull(row.get(column), column))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** The answer to a request with these fields, names and values in turn. */
@@ -160,6 +181,17 @@ final class LimitedFront implements AutoCloseable {
     void awaitWorking(int requests) throws InterruptedException {
         if (!working.tryAcquire(requests, 20, TimeUnit.SECONDS)) {
             throw new AssertionError("fewer than " + requests + " slow requests within 20 s");
+        }
+    }
+
+    /** Polls until a condition holds. */
+    static void await(String condition, Callable<Boolean> holds) throws Exception {
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        while (!holds.call()) {
+            if (deadlineNanos - System.nanoTime() <= 0) {
+                throw new AssertionError("not within 30 s: " + condition);
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
         }
     }
 
@@ -227,6 +259,7 @@ final class LimitedFront implements AutoCloseable {
         answerSlow(1_000);
         client.close();
         proxy.close();
+        limits.close();
         endpoint.stop(0);
         endpointThreads.close();
     }

@@ -6,7 +6,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,16 +19,6 @@ class LimitedRequestsTest {
 
     private static LimitedFront front() throws Exception {
         return front(HttpClient.Version.HTTP_1_1);
-    }
-
-    /** What operators see of a limit. */
-    private static Object shown(LimitedFront front, String limit, String column) {
-        return front.limits().rows().stream()
-                .map(LimitRow.RELATION::json)
-                .filter(row -> limit.equals(row.get("name")))
-                .map(row -> Objects.requireNonNull(row.get(column), column))
-                .findFirst()
-                .orElseThrow();
     }
 
     @ParameterizedTest
@@ -46,7 +35,7 @@ class LimitedRequestsTest {
             assertThat(refused.headers().firstValue("ratelimit-policy")).contains("\"a\";q=1;w=3600");
             assertThat(refused.headers().firstValue("ratelimit").orElse("")).matches("\"a\";r=0;t=3[0-9]{3}");
             assertThat(front.get("/free").statusCode()).isEqualTo(200);
-            assertThat(List.of(shown(front, "a", "admitted"), shown(front, "a", "refused")))
+            assertThat(List.of(front.shown("a", "admitted"), front.shown("a", "refused")))
                     .isEqualTo(List.of(3L, 1L));
         }
     }
@@ -174,7 +163,7 @@ class LimitedRequestsTest {
         try (LimitedFront front = front()) {
             front.serve("a: { rate: 1/d, shadow: true }", "limits: [a]", "");
             assertThat(front.statuses(4, "/")).isEqualTo(Map.of(200, 4));
-            assertThat(shown(front, "a", "refused")).isEqualTo(3L);
+            assertThat(front.shown("a", "refused")).isEqualTo(3L);
         }
     }
 
@@ -185,7 +174,7 @@ class LimitedRequestsTest {
             assertThat(front.statuses(3, "/")).isEqualTo(Map.of(200, 2, 429, 1));
             front.serve("a: { rate: 2/d, burst: 50 }", "limits: [a]", "");
             assertThat(front.get("/").statusCode()).isEqualTo(429);
-            assertThat(shown(front, "a", "burst")).isEqualTo(50L);
+            assertThat(front.shown("a", "burst")).isEqualTo(50L);
             front.serve("", "limits: []", "");
             assertThat(front.get("/").statusCode()).isEqualTo(200);
             assertThat(front.limits().rows()).isEmpty();
@@ -199,8 +188,8 @@ class LimitedRequestsTest {
         try (LimitedFront front = front(version)) {
             front.serve("a: { rate: 10/s, burst: 1, max-wait: 1m }", "limits: [a]", "");
             assertThat(front.atOnce(20, "/")).hasSize(20).containsOnly(200);
-            assertThat((long) shown(front, "a", "delayed")).isPositive();
-            assertThat(shown(front, "a", "refused")).isEqualTo(0L);
+            assertThat((long) front.shown("a", "delayed")).isPositive();
+            assertThat(front.shown("a", "refused")).isEqualTo(0L);
         }
     }
 
@@ -210,7 +199,7 @@ class LimitedRequestsTest {
             front.serve("a: { rate: 1/d, key: \"header:x-key\" }", "limits: [a]", "");
             front.statuses(3, "/", "x-key", "0123456789");
             front.statuses(2, "/", "x-key", "abcdefghij");
-            assertThat(shown(front, "a", "top").toString())
+            assertThat(front.shown("a", "top").toString())
                     .contains("0123...")
                     .doesNotContain("01234")
                     .containsSubsequence("0123...", "abcd...");

@@ -180,6 +180,16 @@ final class Door {
         public void refused(int status, long restNanos) {
             limits.refused(status, restNanos);
         }
+
+        @Override
+        public void released() {
+            limits.released();
+        }
+
+        @Override
+        public boolean admitsRetry(long nowNanos) {
+            return limits.admitsRetry(nowNanos);
+        }
     }
 
     /** Comes when the limits have room, and there is somebody to go to. */

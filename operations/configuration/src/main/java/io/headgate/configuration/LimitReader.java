@@ -116,7 +116,15 @@ final class LimitReader {
         }
         Per per = per(rate.group(2).charAt(0));
         int requests = Integer.parseInt(rate.group(1));
-        return new Quota(requests, per, burst == null ? Math.max(1, requests / per.seconds()) : burst);
+        int defaultBurst = Math.max(1, requests / per.seconds());
+        if (!section.has("burst") && defaultBurst < requests) {
+            section.warn(
+                    "rate",
+                    rate.group() + " has a default burst of " + defaultBurst + ", so only " + defaultBurst
+                            + " of these requests may come at once. Add \"burst: " + requests
+                            + "\" to allow all at once, or \"burst: " + defaultBurst + "\" to keep the default");
+        }
+        return new Quota(requests, per, burst == null ? defaultBurst : burst);
     }
 
     private static @Nullable Matcher rate(Value value) {
@@ -198,6 +206,11 @@ final class LimitReader {
             } else if (key.getFirst() instanceof KeyPart.Client && AddressReader.unbracketed(entry.name()) == null) {
                 entry.refuseName(
                         Kind.VALUE, Value.shown(entry.name()) + " (expected: a client's address, such as 192.0.2.10)");
+            } else if (key.getFirst() instanceof KeyPart.Route && !entry.name().contains("/")) {
+                entry.warnOfName(
+                        Kind.VALUE,
+                        Value.shown(entry.name()) + " matches no route (expected: HOST/ROUTE, such as"
+                                + " \"api.example.com/" + entry.name() + "\")");
             }
             Quota quota = entry.value().object(LimitReader::quota);
             if (quota != null) {

@@ -98,8 +98,11 @@ final class RateLimitService {
         long hits = Math.max(1, Integer.toUnsignedLong(request.getHitsAddend()));
         if (descriptor.hasHitsAddend()) {
             long own = descriptor.getHitsAddend().getValue();
-            way = own == 0 ? Way.LOOK : Way.SPENT;
+            way = own == 0 ? Way.LOOK : Way.COST;
             hits = own < 0 ? Long.MAX_VALUE : own; // it has no sign
+        }
+        if (descriptor.getIsNegativeHits() && way != Way.LOOK) {
+            way = Way.REFUND;
         }
         if (descriptor.hasLimit()) {
             List<String> values = new ArrayList<>(List.of(request.getDomain()));

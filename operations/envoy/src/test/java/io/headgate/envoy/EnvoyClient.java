@@ -61,17 +61,22 @@ final class EnvoyClient implements AutoCloseable {
     record Said(
             List<String> entries,
             @Nullable Integer perMinute,
-            @Nullable Long hits) {
+            @Nullable Long hits,
+            boolean isRefund) {
         static Said of(String... entries) {
-            return new Said(List.of(entries), null, null);
+            return new Said(List.of(entries), null, null, false);
         }
 
         Said with(long its) {
-            return new Said(entries, perMinute, its);
+            return new Said(entries, perMinute, its, false);
+        }
+
+        Said refunding(long its) {
+            return new Said(entries, perMinute, its, true);
         }
 
         Said limitedTo(int requests) {
-            return new Said(entries, requests, hits);
+            return new Said(entries, requests, hits, isRefund);
         }
 
         private byte[] bytes() {
@@ -92,6 +97,9 @@ final class EnvoyClient implements AutoCloseable {
                 }
                 if (hits != null) {
                     out.writeByteArray(3, message(its -> its.writeUInt64(1, hits)));
+                }
+                if (isRefund) {
+                    out.writeBool(4, true);
                 }
             });
         }

@@ -157,6 +157,40 @@ class EnvoyQuestionsTest {
     }
 
     @Test
+    void aRejectedCostTakesNothing() throws Exception {
+        serve("tokens: { rate: 1000/d, burst: 1000, key: all }", "{ descriptor: [generic_key=llm], limit: tokens }");
+        try (EnvoyClient envoy = envoy()) {
+            Said model = Said.of("generic_key", "llm");
+            assertThat(envoy.ask("shop", model.with(700)).code()).isEqualTo(OK);
+            for (int i = 0; i < 3; i++) {
+                assertThat(envoy.ask("shop", model.with(700)).code()).isEqualTo(OVER_LIMIT);
+            }
+
+            assertThat(envoy.ask("shop", model.with(300)).code()).isEqualTo(OK);
+        }
+    }
+
+    @Test
+    void negativeHitsAreRefundedUpToTheBurst() throws Exception {
+        serve("tokens: { rate: 1000/d, burst: 1000, key: all }", "{ descriptor: [generic_key=llm], limit: tokens }");
+        try (EnvoyClient envoy = envoy()) {
+            Said model = Said.of("generic_key", "llm");
+            envoy.ask("shop", model.with(700));
+
+            assertThat(envoy.ask("shop", model.refunding(500))
+                            .statuses()
+                            .getFirst()
+                            .remaining())
+                    .isEqualTo(800);
+            assertThat(envoy.ask("shop", model.refunding(500))
+                            .statuses()
+                            .getFirst()
+                            .remaining())
+                    .isEqualTo(1000);
+        }
+    }
+
+    @Test
     void aLimitThatComesWithADescriptorCountsInPlaceOfTheConfiguredOne() throws Exception {
         serve("all: { rate: 1/d, key: all }", "{ descriptor: [generic_key=all], limit: all }");
         try (EnvoyClient envoy = envoy()) {

@@ -1,5 +1,7 @@
 package io.headgate.fleet;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.headgate.configuration.Json;
 import io.headgate.store.Bytes;
 import java.util.Collections;
@@ -13,9 +15,21 @@ import java.util.TreeMap;
  * @param clockMillis its monotonic clock when it said so, from an origin of its own
  * @param wanted what its clients want of a key, admitted or not, in billionths of the limit's rate; by limit and key.
  *     Keys of which it wants no more than what it has of every key are left out.
+ * @param activity has an entry for each of the node's global limits. Older releases write neither this nor the rest.
+ * @param released the tokens that it gave up when it adopted the confirmed version, by limit
+ * @param isStarting whether the process has not had a share yet
  */
-record ShareDemand(long confirmed, long clockMillis, SortedMap<String, SortedMap<String, Long>> wanted) {
+record ShareDemand(
+        long confirmed,
+        long clockMillis,
+        SortedMap<String, SortedMap<String, Long>> wanted,
+        SortedMap<String, ShareActivity> activity,
+        SortedMap<String, TokenParcel> released,
+        Boolean isStarting) {
     ShareDemand {
+        activity = requireNonNullElse(activity, Collections.emptySortedMap());
+        released = requireNonNullElse(released, Collections.emptySortedMap());
+        isStarting = requireNonNullElse(isStarting, false);
         SortedMap<String, SortedMap<String, Long>> copy = new TreeMap<>();
         wanted.forEach((limit, keys) -> copy.put(limit, Collections.unmodifiableSortedMap(new TreeMap<>(keys))));
         wanted = Collections.unmodifiableSortedMap(copy);
@@ -27,6 +41,10 @@ record ShareDemand(long confirmed, long clockMillis, SortedMap<String, SortedMap
 
     Bytes value() {
         return Bytes.of(Json.line(this));
+    }
+
+    ShareActivity activity(String limit) {
+        return activity.getOrDefault(limit, ShareActivity.NONE);
     }
 
     /** What it wants of the keys of a limit. */

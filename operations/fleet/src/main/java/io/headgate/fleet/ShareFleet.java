@@ -3,11 +3,14 @@ package io.headgate.fleet;
 import io.headgate.fleet.ShareDivider.Node;
 import io.headgate.fleet.ShareNode.Effect;
 import io.headgate.fleet.ShareNode.Input;
+import io.headgate.limit.Bans;
 import io.headgate.limit.Claims;
+import io.headgate.limit.Tokens;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -41,6 +44,8 @@ final class ShareFleet implements ShareSimulation.Scheme {
     private final SortedMap<String, ShareGiven> given = new TreeMap<>();
     private final SortedMap<String, Told> told = new TreeMap<>();
     private final Map<Long, Lease> leases = new TreeMap<>();
+    private final List<Ban> bans = new ArrayList<>();
+    private ShareRegistry registry = ShareRegistry.EMPTY;
     private long lastLease;
 
     /** Whose lease holds the loop; 0: nobody's. */
@@ -83,17 +88,31 @@ final class ShareFleet implements ShareSimulation.Scheme {
          * It is given other shares.
          *
          * @param leased its part of the key, without the floor, as long as it has that lease
+         * @param tokens those that come with it, as a fraction of the burst
          */
-        record Given(String node, long version, long lease, SharePart leased) implements Step {}
+        record Given(String node, long version, long lease, SharePart leased, double tokens) implements Step {}
 
-        /** It uses a version, which is for the lease that it has. */
-        record Adopted(String node, long version) implements Step {}
+        /**
+         * It uses a version, which is for the lease that it has.
+         *
+         * @param released the tokens that it gives up, as a fraction of the burst
+         */
+        record Adopted(String node, long version, double released) implements Step {}
+
+        /** Its process saves its tokens and ends. */
+        record Saved(String node) implements Step {}
 
         /** It tells the store which version it uses. */
         record Confirmed(String node) implements Step {}
     }
 
     private record Told(ShareDemand demand, long lease) {}
+
+    /** @param untilNanos true time */
+    private record Ban(long key, long untilNanos) {}
+
+    /** The snapshot of a process that was stopped in good order; {@code atNanos} is true time. */
+    private record Snapshot(Tokens tokens, long atNanos) {}
 
     private record Lease(String node, long untilNanos) {}
 
@@ -125,8 +144,29 @@ final class ShareFleet implements ShareSimulation.Scheme {
 
     @Override
     public boolean admits(int node) {
+        return admits(node, KEY);
+    }
+
+    boolean admits(int node, long key) {
         Running running = machines.get(node).running;
-        return running != null && running.admits();
+        return running != null && running.admits(key);
+    }
+
+    boolean isBanned(int node, long key) {
+        Running running = machines.get(node).running;
+        return running != null && running.isBanned(key);
+    }
+
+    /** The node's process saves its tokens for the next one, and ends. */
+    void terminate(int node) {
+        Machine machine = machines.get(node);
+        Running running = machine.running;
+        if (running != null) {
+            Tokens tokens = running.shares.tokens(running.limit, machine.nanos());
+            machine.snapshot = new Snapshot(tokens, simulation.nowNanos());
+            witness.sees(new Step.Saved(machine.name));
+            stop(node);
+        }
     }
 
     /** The node's process ends, without a word. */
@@ -188,6 +228,7 @@ final class ShareFleet implements ShareSimulation.Scheme {
         private final ShareClock clock = new ShareClock();
         private boolean isCut;
         private boolean hasRun;
+        private @Nullable Snapshot snapshot;
         private @Nullable Running running;
 
         Machine(String name) {
@@ -214,21 +255,43 @@ final class ShareFleet implements ShareSimulation.Scheme {
         private final ShareNode node = new ShareNode();
         private final ShareDivider divider = new ShareDivider();
         private final ShareLimit limit;
+        private final ShareLimits shares = new ShareLimits();
         private final Claims claims = new Claims();
         private long lease;
         private boolean isLooking;
+        private boolean hasDeferred;
 
         Running(Machine machine) {
             this.machine = machine;
             limit = limits.apply(machine.nanos());
+            shares.set(Map.of(LIMIT, limit), machine.nanos());
+            Snapshot saved = machine.snapshot;
+            machine.snapshot = null;
+            if (saved != null) {
+                shares.restore(limit, saved.tokens, simulation.nowNanos() - saved.atNanos, machine.nanos());
+            }
         }
 
-        boolean admits() {
+        boolean isBanned(long key) {
+            Bans own = limit.bans();
+            return own != null && own.leftNanos(key, machine.nanos()) > 0;
+        }
+
+        boolean admits(long key) {
+            if (isBanned(key)) {
+                return false;
+            }
             claims.clear();
-            claims.add(limit.buckets(KEY), KEY, 1);
+            claims.add(limit.buckets(key), key, 1);
             boolean isAdmitted = claims.take(machine.nanos()) < 0;
-            limit.count(KEY, isAdmitted, machine.nanos());
-            if (isAdmitted) {
+            limit.count(key, isAdmitted, machine.nanos());
+            Bans own = limit.bans();
+            if (own != null && isAdmitted) {
+                own.count(key, 1, machine.nanos());
+            } else if (own != null) {
+                own.rejected(key, 1, machine.nanos());
+            }
+            if (isAdmitted && key == KEY) {
                 witness.sees(new Step.Admitted(machine.name));
             }
             return isAdmitted;
@@ -266,10 +329,35 @@ final class ShareFleet implements ShareSimulation.Scheme {
             renew();
             every(TTL_NANOS / RENEWALS, this::renew);
             every(TICK_NANOS, () -> {
-                long nowNanos = machine.nanos();
-                step(new Input.Wanted(new TreeMap<>(Map.of(LIMIT, limit.wanted(nowNanos)))));
+                step(shares.measure(machine.nanos()));
+                announceBans();
+                if (hasDeferred) {
+                    look();
+                }
             });
-            every(TimeUnit.SECONDS.toNanos(1), this::look);
+            every(TimeUnit.SECONDS.toNanos(1), () -> {
+                shares.tick(machine.nanos());
+                look();
+            });
+        }
+
+        private void announceBans() {
+            Bans own = limit.bans();
+            if (own == null) {
+                return;
+            }
+            own.unannounced(Integer.MAX_VALUE, machine.nanos()).forEach((key, leftNanos) -> {
+                var ban = new Ban(key, simulation.nowNanos() + leftNanos);
+                ask(
+                        () -> {
+                            bans.add(ban);
+                            machines.stream()
+                                    .map(each -> each.running)
+                                    .filter(Objects::nonNull)
+                                    .forEach(Running::hear);
+                        },
+                        () -> own.announced(Set.of(key)));
+            });
         }
 
         private void renew() {
@@ -303,19 +391,36 @@ final class ShareFleet implements ShareSimulation.Scheme {
         /** The store sends what it has for this node. */
         void hear() {
             ShareGiven newest = given.getOrDefault(machine.name, ShareGiven.NOTHING);
-            tell(() -> step(new Input.Given(newest)));
+            List<Ban> published = List.copyOf(bans);
+            tell(() -> {
+                step(new Input.Given(newest));
+                Bans own = limit.bans();
+                if (own != null) {
+                    published.forEach(
+                            ban -> own.adopt(ban.key, ban.untilNanos - simulation.nowNanos(), machine.nanos()));
+                }
+            });
         }
 
         private void step(Input input) {
             long before = node.given().version();
             List<Effect> effects = node.step(input, machine.nanos());
-            if (node.given().version() > before && node.given().lease() == lease) {
-                witness.sees(new Step.Adopted(machine.name, node.given().version()));
+            if (node.given().version() > before
+                    && node.given().lease() == lease
+                    && effects.stream().noneMatch(Effect.Adopt.class::isInstance)) {
+                witness.sees(new Step.Adopted(machine.name, node.given().version(), /* released= */ 0));
             }
             for (Effect effect : effects) {
                 switch (effect) {
-                    case Effect.Use(var limits, var untilNanos) ->
-                        limit.use(limits.get(LIMIT), untilNanos, machine.nanos());
+                    case Effect.Use use -> shares.use(use, machine.nanos());
+                    case Effect.Adopt adopt -> {
+                        SortedMap<String, TokenParcel> released = shares.adopt(adopt, machine.nanos());
+                        double tokens = released.getOrDefault(LIMIT, TokenParcel.EMPTY)
+                                .tokens()
+                                .get(KEY);
+                        witness.sees(new Step.Adopted(machine.name, node.given().version(), tokens));
+                        step(new Input.Adopted(released));
+                    }
                     case Effect.Tell(var demand, var with) -> {
                         witness.sees(new Step.Confirmed(machine.name));
                         ask(
@@ -335,32 +440,34 @@ final class ShareFleet implements ShareSimulation.Scheme {
         /** Divides, if this node holds the loop or nobody does. */
         private void look() {
             if (isLooking || lease == 0 || machine.isCut) {
+                hasDeferred |= isLooking;
                 return;
             }
             isLooking = true;
             long with = lease;
-            SortedMap<String, Node> seen = new TreeMap<>();
+            hasDeferred = false;
+            List<ShareDivider.View> seen = new ArrayList<>();
             simulation.after(4 * delayNanos, () -> isLooking = false);
             ask(
                     () -> {
                         loop = live(with) != null && isFree(machine.name) ? with : loop;
                         if (loop == with) {
-                            seen.putAll(nodes());
+                            seen.add(new ShareDivider.View(
+                                    nodes(), registry, with, TimeUnit.NANOSECONDS.toMillis(simulation.nowNanos())));
                         }
                     },
-                    () -> {
-                        if (!seen.isEmpty()) {
-                            divide(seen, with);
-                        }
-                    });
+                    () -> seen.forEach(this::divide));
         }
 
-        private void divide(SortedMap<String, Node> seen, long with) {
-            ShareDivider.Decision decision = divider.step(seen, List.of(limit.toDivide(LIMIT)), machine.nanos());
+        private void divide(ShareDivider.View seen) {
+            ShareDivider.Decision decision = divider.step(seen, shares.toDivide(), machine.nanos());
+            shares.impose(decision.offenders(), machine.nanos());
+            hasDeferred |= decision.hasDeferred();
             drifting.addAll(decision.drifting());
             ask(
                     () -> {
-                        if (loop == with) {
+                        if (loop == seen.lease() && registry.equals(seen.registry())) {
+                            registry = decision.registry();
                             write(decision.given(), decision.forgotten());
                         }
                     },
@@ -388,7 +495,8 @@ final class ShareFleet implements ShareSimulation.Scheme {
         next.forEach((name, its) -> {
             if (live(its.lease()) != null) {
                 SharePart leased = its.limit(LIMIT).leased(ShareLimit.text(KEY));
-                witness.sees(new Step.Given(name, its.version(), its.lease(), leased));
+                double tokens = its.delivery(LIMIT).tokens().tokens().get(KEY);
+                witness.sees(new Step.Given(name, its.version(), its.lease(), leased, tokens));
             }
         });
         given.keySet().removeAll(forgotten);

@@ -11,6 +11,7 @@ import io.headgate.store.WatchRequest;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -64,6 +65,7 @@ public final class ShareFollower implements AutoCloseable {
         this.stores = stores;
         this.limits = limits;
         this.drifting = drifting;
+        limits.onChange(news::release);
         thread = Thread.ofPlatform().daemon().name("headgate-shares").unstarted(this::run);
         thread.start();
     }
@@ -101,25 +103,30 @@ public final class ShareFollower implements AutoCloseable {
     private void visit() throws InterruptedException {
         try (Store store = stores.connect();
                 var given = new Changes(store, ShareVisit.given(node));
-                var visit = new ShareVisit(node, store, limits, memory, System::nanoTime)) {
-            follow(store, given, visit);
+                var bans = new Changes(store, FleetBans.COUNTER);
+                var visit = new ShareVisit(node, store, limits, memory, System::nanoTime, InstantSource.system())) {
+            follow(store, given, bans, visit);
             if (isClosed) {
                 visit.leave();
+            } else if (limits.isEmpty()) {
+                visit.retire();
             }
         } catch (IOException | Unavailable | AbortedException | RefusedException | IllegalStateException _) {
             // Limits go on by what their policy says, and the store is asked again.
+            limits.cutOff(true);
         }
     }
 
-    private void follow(Store store, Changes given, ShareVisit visit) throws InterruptedException {
+    private void follow(Store store, Changes given, Changes bans, ShareVisit visit) throws InterruptedException {
         @Nullable Changes wanted = null;
         visit.meet(random);
+        limits.cutOff(false);
         try {
             long dueNanos = System.nanoTime();
             do {
                 boolean isDue = System.nanoTime() - dueNanos >= 0;
                 dueNanos = isDue ? System.nanoTime() + PERIOD_NANOS : dueNanos;
-                if (look(visit, isDue, given, wanted)) {
+                if (look(visit, isDue, given, bans, wanted)) {
                     wanted = wanted == null ? new Changes(store, ShareVisit.ALL_WANTED) : wanted;
                 }
                 memory.drifting().forEach(drifting);
@@ -133,13 +140,14 @@ public final class ShareFollower implements AutoCloseable {
     }
 
     /** Whether this node divides. */
-    private boolean look(ShareVisit visit, boolean isDue, Changes given, @Nullable Changes wanted) {
+    private boolean look(ShareVisit visit, boolean isDue, Changes given, Changes bans, @Nullable Changes wanted) {
         try {
             visit.tell();
-            if (given.hasNews() || isDue) {
+            boolean hasBans = bans.hasNews();
+            if (given.hasNews() || hasBans || isDue) {
                 visit.hear();
             }
-            return ((wanted != null && wanted.hasNews()) || isDue) && visit.divide();
+            return ((wanted != null && wanted.hasNews()) || isDue || visit.hasDeferred()) && visit.divide();
         } catch (Unavailable | AbortedException _) {
             return false; // asked again as long as the shares hold
         }

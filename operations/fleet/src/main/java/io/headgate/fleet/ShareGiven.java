@@ -1,5 +1,7 @@
 package io.headgate.fleet;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.headgate.configuration.Json;
 import io.headgate.store.Bytes;
 import java.util.Collections;
@@ -19,15 +21,22 @@ import java.util.TreeSet;
  * @param before what the node may use in their place, as long as it has not confirmed this version: the most of
  *     everything that it was given since the version that it has confirmed. Limits of which it has got more since, or
  *     as much, are left out.
+ * @param deliveries by limit; older releases do not write them
  */
 record ShareGiven(
-        long version, long lease, SortedMap<String, ShareOfLimit> limits, SortedMap<String, ShareOfLimit> before) {
+        long version,
+        long lease,
+        SortedMap<String, ShareOfLimit> limits,
+        SortedMap<String, ShareOfLimit> before,
+        SortedMap<String, ShareDelivery> deliveries) {
     /** Of a node that was given nothing. */
-    static final ShareGiven NOTHING = new ShareGiven(0, 0, Collections.emptySortedMap(), Collections.emptySortedMap());
+    static final ShareGiven NOTHING = new ShareGiven(
+            0, 0, Collections.emptySortedMap(), Collections.emptySortedMap(), Collections.emptySortedMap());
 
     ShareGiven {
         limits = Collections.unmodifiableSortedMap(new TreeMap<>(limits));
         before = Collections.unmodifiableSortedMap(new TreeMap<>(before));
+        deliveries = requireNonNullElse(deliveries, Collections.emptySortedMap());
     }
 
     static ShareGiven of(Bytes value) {
@@ -40,6 +49,10 @@ record ShareGiven(
 
     ShareOfLimit limit(String name) {
         return limits.getOrDefault(name, ShareOfLimit.NOTHING);
+    }
+
+    ShareDelivery delivery(String name) {
+        return deliveries.getOrDefault(name, ShareDelivery.NONE);
     }
 
     /**
@@ -55,7 +68,11 @@ record ShareGiven(
     }
 
     /** What the node is given next. */
-    ShareGiven followedBy(SortedMap<String, ShareOfLimit> next, long confirmed, long with) {
+    ShareGiven followedBy(
+            SortedMap<String, ShareOfLimit> next,
+            SortedMap<String, ShareDelivery> delivered,
+            long confirmed,
+            long with) {
         var names = new TreeSet<>(limits.keySet());
         names.addAll(before.keySet());
         SortedMap<String, ShareOfLimit> still = new TreeMap<>();
@@ -66,6 +83,6 @@ record ShareGiven(
                 still.put(name, used);
             }
         }
-        return new ShareGiven(version + 1, with, next, still);
+        return new ShareGiven(version + 1, with, next, still, delivered);
     }
 }

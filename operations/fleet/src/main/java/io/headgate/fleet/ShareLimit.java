@@ -1,30 +1,28 @@
 package io.headgate.fleet;
 
-import io.headgate.limit.Allowance;
+import io.headgate.limit.Bans;
 import io.headgate.limit.Buckets;
-import io.headgate.limit.Claim;
 import io.headgate.limit.SecretHash;
 import io.headgate.limit.Share;
+import io.headgate.limit.Tokens;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.Collectors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A limit that all nodes keep together, as one of them applies it: its part of every key, and its parts of those that
- * are negotiated. Any thread asks for {@link #buckets} and says what became of a request; one thread, the owner, does
- * everything else.
+ * A global limit as one node applies it: its share of every key, and its shares of the negotiated keys. Any thread may
+ * look up buckets and count requests. Everything else is called by {@link ShareLimits}, under its monitor.
  *
  * <pre>{@code
  * claims.add(limit.buckets(key), key, 1);
@@ -32,345 +30,395 @@ import org.jspecify.annotations.Nullable;
  * limit.count(key, isAdmitted, nowNanos);
  * }</pre>
  *
- * <p>A key has buckets of its own if it is negotiated, as it has a share of its own, or if the limit says another quota
- * for it. They begin empty; when it is like any other key again, its bucket among the others is emptied. So a key never
- * has two bursts.
+ * <p>Only time creates tokens. When a share shrinks, the node releases tokens to the divider, which delivers them with
+ * the share that grows; see {@link TokenPool}. Tokens that cannot be released go to the {@link ShareSavings}.
  */
 public final class ShareLimit {
-    /** Refused keys that are looked at; of more only the first ones, until the next look. */
-    private static final int MOST_REFUSED = 1_000;
+    /** The number of rejected keys whose demand is measured. */
+    private static final int MAX_DEMANDS = 1_000;
+
+    /** Tokens that the end of the lease would destroy are saved this long before it. Two renewals have failed then. */
+    private static final long SAVE_AHEAD_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** The time in which a share follows its load, and so the wait that a rejected client is told at first. */
+    private static final long FOLLOW_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final Share UNLIMITED = new Share(Share.MOST_PER_SECOND, Share.MOST_BURST);
 
-    /** What a node does when its lease has ended, since the store or the way there is gone. */
+    /** The policy of a node whose lease has ended because it cannot reach the store. */
     public enum Away {
-        /** It keeps its last share. Exact while nobody can give it to another; otherwise there may be more. */
+        /** It keeps its last share. The bound holds as long as that share cannot be given to another node. */
         LAST,
         /** It has its floor. */
         HOLD,
-        /** It admits all. */
+        /** It admits everything. */
         OPEN,
         /** It admits nothing. */
         CLOSED
     }
 
-    /** Keys for which a limit says another quota. */
+    /** The keys with a quota of their own. */
     @FunctionalInterface
     public interface Overrides {
         Overrides NONE = _ -> Collections.emptySortedMap();
 
-        /** What all nodes together admit of each, by the number that {@code hash} makes of it. */
+        /** Returns the quota of each key by its hash. */
         SortedMap<Long, Share> by(SecretHash hash);
     }
 
-    /** The keys that have buckets of their own, in the order of their hashes, and what belongs to each. Immutable. */
-    private static final class Apart {
-        private final long[] hashes;
-        private final Own[] own;
-
-        Apart(SortedMap<Long, Own> keys) {
-            hashes = keys.keySet().stream().mapToLong(Long::longValue).toArray();
-            own = keys.values().toArray(Own[]::new);
-        }
-
-        @Nullable
-        Own own(long hash) {
-            int index = Arrays.binarySearch(hashes, hash);
-            return index < 0 ? null : own[index];
-        }
-    }
-
     /**
-     * What belongs to a key that has buckets of its own.
+     * The configuration of a limit.
      *
-     * @param whole what all nodes together admit of it
-     * @param wanted requests, as long as it is negotiated
-     * @param meter the owner's, for {@code wanted}
+     * @param whole what all nodes together admit of a key
+     * @param keys the size of the table, as in {@link Buckets}
+     * @param ban null if keys are not banned
      */
-    private record Own(
-            Share whole,
-            boolean isNegotiated,
-            Allowance allowance,
-            Buckets buckets,
-            LongAdder wanted,
-            ShareMeter meter) {}
-
-    /** A key that was refused something and is not negotiated; {@code whole} as above. */
-    private record Refused(Share whole, LongAdder count, ShareMeter meter) {}
-
-    /** Written by whoever puts configurations in force, read by the owner; so are the {@link #overrides}. */
-    private volatile Share whole;
-
-    private volatile Overrides overrides;
-
-    /** What the overrides are by the hash that requests are counted by. The owner's. */
-    private SortedMap<Long, Share> overridden = Collections.emptySortedMap();
-
-    private final Away away;
-    private final Allowance rest;
-    private final Buckets buckets;
-
-    /** What this node has of every key, in billionths of the rate. */
-    private long usualRate;
-
-    /** Whether it was given a share once. */
-    private boolean hasShare;
-
-    /** Written by the owner, read by any thread. */
-    private volatile Apart apart = new Apart(Collections.emptySortedMap());
-
-    private final Map<Long, Refused> refused = new ConcurrentHashMap<>();
-
-    /** What clients wanted at the last look. Written by the owner, read by any thread. */
-    private volatile SortedMap<String, Long> lastWanted = Collections.emptySortedMap();
+    public record Settings(Share whole, Overrides overrides, Away away, int keys, Bans.@Nullable Policy ban) {}
 
     /**
-     * What this node has of a key at the moment, and what its clients want, as parts of the key's rate.
+     * This node's share of a key and its clients' demand, as fractions of the key's rate.
      *
      * @param has {@code 0..1}
-     * @param wants {@code 0..2}: what is above is not told
+     * @param wants {@code 0..2}; more is not reported
      */
     public record Part(long key, double has, double wants) {}
 
-    /** A limit without overrides, of which this node has nothing yet. */
+    private final ShareBuckets buckets;
+    private final ShareSavings savings = new ShareSavings();
+    private final Map<Long, KeyDemand> demands = new ConcurrentHashMap<>();
+
+    /** When a node that has never had a share stops waiting for one, and applies its {@link Away} policy. */
+    private final long giveUpNanos;
+
+    private volatile Settings settings;
+    private volatile @Nullable Bans bans;
+
+    /** Null until the node is first given a share. */
+    private volatile @Nullable ShareOfLimit share;
+
+    private volatile long leaseEndNanos;
+
+    /** Sorted. */
+    private volatile long[] negotiated = {};
+
+    private volatile SortedMap<String, Long> lastWanted = Collections.emptySortedMap();
+
+    /** Creates a limit without overrides or bans, of which this node has no share yet. */
     public ShareLimit(Share whole, Away away, int keys, long nowNanos) {
-        this(whole, Overrides.NONE, away, keys, nowNanos);
+        this(new Settings(whole, Overrides.NONE, away, keys, /* ban= */ null), nowNanos);
     }
 
-    /**
-     * A limit of which this node has nothing yet.
-     *
-     * @param whole what all nodes together admit of a key
-     * @param keys as {@link Buckets} have them
-     */
-    public ShareLimit(Share whole, Overrides overrides, Away away, int keys, long nowNanos) {
-        this.whole = whole;
-        this.overrides = overrides;
-        this.away = away;
-        rest = Allowance.empty(nowNanos);
-        await(rest, whole, nowNanos);
-        buckets = new Buckets(rest, keys);
+    /** Creates a limit of which this node has no share yet. */
+    public ShareLimit(Settings settings, long nowNanos) {
+        this.settings = settings;
+        giveUpNanos = nowNanos + ShareVisit.TTL.toNanos();
+        buckets = new ShareBuckets(
+                new ShareQuotas(settings.whole, Collections.emptySortedMap()), settings.keys, nowNanos);
     }
 
-    /** A share comes within a second or two. If none does, the store is away, and there is no last one to keep. */
-    private void await(Allowance allowance, Share its, long nowNanos) {
-        allowance.lease(
-                Share.NOTHING,
-                nowNanos + ShareVisit.TTL.toNanos(),
-                switch (away) {
-                    case LAST -> its;
-                    case OPEN -> UNLIMITED;
-                    case HOLD, CLOSED -> Share.NOTHING;
-                },
-                nowNanos);
+    /** Changes the configuration with the next {@link ShareLimits#set}. Used tokens stay used. */
+    public void become(Settings next) {
+        settings = next;
     }
 
-    /** What all nodes together admit of a key that has no quota of its own. */
-    public Share whole() {
-        return whole;
+    /** Applies the configuration, with keys hashed by {@code hash}. {@link #use} must follow. */
+    void configure(SecretHash hash, long nowNanos) {
+        Settings now = settings;
+        var quotas = new ShareQuotas(now.whole, Collections.unmodifiableSortedMap(now.overrides.by(hash)));
+        buckets.configure(quotas, now.keys, nowNanos);
+        Bans before = bans;
+        if (now.ban == null) {
+            bans = null;
+        } else if (before == null) {
+            bans = new Bans(now.ban, now.whole, quotas.overrides(), now.keys, nowNanos);
+        } else {
+            before.configure(now.ban, now.whole, quotas.overrides(), now.keys, nowNanos);
+        }
     }
 
-    /** The limit is another one from the next {@link ShareLimits#set} on. What is used of it stays used. */
-    public void become(Share next, Overrides others) {
-        whole = next;
-        overrides = others;
-    }
-
-    /** Requests are counted by this hash from the next {@link #use} on. */
-    void countBy(SecretHash hash) {
-        overridden = Collections.unmodifiableSortedMap(overrides.by(hash));
-    }
-
-    /** What whoever divides has to know of it. */
     ShareDivider.Limit toDivide(String name) {
-        return new ShareDivider.Limit(name, whole.burst(), overridden);
+        Bans its = bans;
+        return new ShareDivider.Limit(name, buckets.quotas(), its == null ? null : its.policy());
     }
 
-    /** Those of keys that have none of their own. */
+    /** Returns the table of the keys that have no separate bucket. */
     public Buckets buckets() {
-        return buckets;
+        return buckets.common();
     }
 
-    /** Where a key's bucket is. Takes no lock and allocates nothing. */
+    /** Returns the table with a key's bucket. Takes no lock and allocates nothing. */
     public Buckets buckets(long key) {
-        Own own = apart.own(key);
-        return own == null ? buckets : own.buckets;
+        return buckets.of(key);
     }
 
-    /** That a request came, and what became of it. */
+    /** Returns null if the limit bans no keys. */
+    public @Nullable Bans bans() {
+        return bans;
+    }
+
+    /** Counts the demand of one request. */
     public void count(long key, boolean isAdmitted, long nowNanos) {
         count(key, /* requests= */ 1, isAdmitted, nowNanos);
     }
 
-    /** That as many came, and what became of all of them. */
+    /** Counts the demand of requests that were all admitted or all rejected. */
     public void count(long key, long requests, boolean isAdmitted, long nowNanos) {
-        Own own = apart.own(key);
-        if (own != null && own.isNegotiated) {
-            own.wanted.add(requests);
-        } else if (!isAdmitted) {
-            Refused known = refused.get(key);
-            if (known == null && refused.size() < MOST_REFUSED) {
-                Share its = own == null ? whole : own.whole;
-                known = refused.computeIfAbsent(
-                        key, _ -> new Refused(its, new LongAdder(), new ShareMeter(its.perSecond(), nowNanos)));
-            }
-            if (known != null) {
-                known.count.add(requests);
-            }
+        if (isAdmitted && !isNegotiated(key)) {
+            return;
+        }
+        KeyDemand demand = demands.get(key);
+        if (demand == null && (demands.size() < MAX_DEMANDS || isNegotiated(key))) {
+            demand = demands.computeIfAbsent(
+                    key, _ -> new KeyDemand(buckets.quotas().of(key), nowNanos));
+        }
+        if (demand != null) {
+            demand.count(requests);
         }
     }
 
-    /** The text of a key's hash, as nodes tell it one another. */
+    private boolean isNegotiated(long key) {
+        return Arrays.binarySearch(negotiated, key) >= 0;
+    }
+
+    /**
+     * Returns when a rejected client should retry. Other nodes may hold tokens of its key, which get here sooner than
+     * the local bucket refills, unless the key's demand has been known for a while.
+     */
+    public long retryNanos(long key, long refillNanos, long nowNanos) {
+        ShareOfLimit now = share;
+        KeyDemand demand = demands.get(key);
+        boolean mayGetMore = now != null
+                && leaseEndNanos - nowNanos > 0
+                && buckets.quotas().part(now, key).burst() < SharePart.WHOLE
+                && demand != null
+                && demand.ageNanos(nowNanos) < 2 * FOLLOW_NANOS;
+        return mayGetMore ? Math.min(refillNanos, FOLLOW_NANOS) : refillNanos;
+    }
+
+    /** Returns the text of a key's hash, as nodes exchange it. */
     static String text(long key) {
         return Long.toHexString(key);
     }
 
-    /** What {@link #text} was made of. */
+    /** Parses {@link #text}. */
     static long key(String text) {
         return Long.parseUnsignedLong(text, 16);
     }
 
     /**
-     * Uses another share.
+     * Applies a share without exchanging tokens with other nodes. May be repeated.
      *
-     * @param given null: none is given to this node, or not yet
+     * @param given null if the node has none
      * @param untilNanos when its lease ends
      */
     void use(@Nullable ShareOfLimit given, long untilNanos, long nowNanos) {
-        hasShare |= given != null;
-        ShareOfLimit share = given == null ? ShareOfLimit.NOTHING : given;
-        if (hasShare) {
-            usualRate = share.floor().rate() + share.rest().rate();
-            set(rest, whole, share, share.rest(), untilNanos, nowNanos);
+        ShareOfLimit next = given == null && share != null ? ShareOfLimit.NOTHING : given;
+        if (next == null) {
+            buckets.separate(LongStream.empty(), nowNanos);
+            lease(null, giveUpNanos, nowNanos);
+            savings.fill(buckets, buckets.capacity(nowNanos), nowNanos);
+            return;
         }
-        Map<Long, Own> before = new HashMap<>();
-        Apart now = apart;
-        for (int i = 0; i < now.hashes.length; i++) {
-            before.put(now.hashes[i], now.own[i]);
-        }
-        Set<Long> negotiated =
-                share.keys().keySet().stream().map(ShareLimit::key).collect(Collectors.toSet());
-        Set<Long> keys = new TreeSet<>(negotiated);
-        keys.addAll(overridden.keySet());
-        SortedMap<Long, Own> after = new TreeMap<>();
-        for (long key : keys) {
-            Share its = overridden.getOrDefault(key, whole);
-            Own own = own(before.remove(key), its, negotiated.contains(key), nowNanos);
-            if (hasShare) {
-                set(own.allowance, its, share, share.leased(text(key)), untilNanos, nowNanos);
-            }
-            after.put(key, own);
-        }
-        refused.keySet().removeAll(negotiated);
-        var claim = new Claim();
-        before.keySet().forEach(key -> {
-            claim.want(buckets, key, 1);
-            claim.empty(nowNanos);
-        });
-        apart = new Apart(after);
-    }
-
-    /** What a key has that is apart from now on, or still is. */
-    private Own own(@Nullable Own before, Share its, boolean isNegotiated, long nowNanos) {
-        if (before != null && before.isNegotiated == isNegotiated && before.whole.equals(its)) {
-            return before;
-        }
-        var wanted = new LongAdder();
-        var meter = new ShareMeter(its.perSecond(), nowNanos);
-        if (before != null) {
-            return new Own(its, isNegotiated, before.allowance, before.buckets, wanted, meter);
-        }
-        Allowance allowance = Allowance.empty(nowNanos);
-        if (!hasShare) {
-            await(allowance, its, nowNanos);
-        }
-        return new Own(its, isNegotiated, allowance, new Buckets(allowance, 0), wanted, meter);
-    }
-
-    private void set(
-            Allowance allowance, Share its, ShareOfLimit share, SharePart leased, long untilNanos, long nowNanos) {
-        SharePart floor = hasFloor(its, whole.burst()) ? share.floor() : SharePart.NONE;
-        Share held = part(its, floor.plus(leased));
-        Share afterwards = switch (away) {
-            case LAST -> held;
-            case HOLD -> part(its, floor);
-            case OPEN -> UNLIMITED;
-            case CLOSED -> Share.NOTHING;
-        };
-        allowance.lease(held, untilNanos, afterwards, nowNanos);
+        separateAlso(next, nowNanos);
+        Tokens lasting = lastingCapacity(next, untilNanos, nowNanos);
+        save(buckets.withdraw(buckets.level(nowNanos).minus(lasting), nowNanos), nowNanos);
+        lease(next, untilNanos, nowNanos);
+        buckets.separate(next.negotiatedKeys(), nowNanos);
+        savings.fill(buckets, lasting, nowNanos);
     }
 
     /**
-     * Whether nodes have floors of a key. They are one request of the limit's own burst: of a smaller one that is less
-     * than a request, and would only be missing where it could be used.
+     * Adopts a new version of the share under a valid lease.
      *
-     * @param its what all nodes together admit of it
-     * @param burst the limit's own
+     * @param mayRelease whether the divider has been counting the current share as this node's
+     * @return the tokens that the node gives up, together with the part by which its buckets shrink
      */
-    static boolean hasFloor(Share its, double burst) {
-        return its.burst() >= burst;
+    TokenParcel adopt(ShareOfLimit next, ShareDelivery delivery, boolean mayRelease, long untilNanos, long nowNanos) {
+        separateAlso(next, nowNanos);
+        Tokens before = buckets.capacity(nowNanos);
+        Tokens after = buckets.quotas().capacity(next);
+        TokenParcel released = TokenParcel.EMPTY;
+        if (mayRelease) {
+            Tokens taken = buckets.withdraw(toRelease(next, before, after, delivery, nowNanos), nowNanos);
+            released = TokenParcel.of(taken.min(before.minus(after)));
+            save(taken.minus(released.tokens()), nowNanos);
+        } else {
+            save(buckets.withdraw(buckets.level(nowNanos).minus(after), nowNanos), nowNanos);
+        }
+        lease(next, untilNanos, nowNanos);
+        buckets.deposit(delivery.tokens().tokens().min(after.minus(before)), nowNanos);
+        use(next, untilNanos, nowNanos);
+        Bans its = bans;
+        if (its != null) {
+            Map<Long, Long> audits = new TreeMap<>();
+            delivery.audits().forEach((key, id) -> audits.put(key(key), id));
+            its.audit(audits, nowNanos);
+        }
+        return released;
     }
 
-    /** Rates are smaller by what this node's clock may be ahead of the one of who is protected. */
+    /** A bucket that shrinks gives up a proportional part of its tokens, or else those that no longer fit. */
+    private Tokens toRelease(ShareOfLimit next, Tokens before, Tokens after, ShareDelivery delivery, long nowNanos) {
+        Tokens level = buckets.level(nowNanos);
+        Tokens lostPart = before.combine(after, (old, now) -> old > now ? 1 - now / old : 0);
+        Tokens proportional = level.combine(lostPart, (tokens, part) -> tokens * part);
+        if (delivery.isLevelling()) {
+            return proportional;
+        }
+        Tokens excess = level.minus(after);
+        return Tokens.of(
+                excess.others(),
+                buckets.separateKeys(),
+                key -> (next.keys().containsKey(text(key)) ? proportional : excess).get(key));
+    }
+
+    /** A key whose negotiation ends keeps its bucket until that has the same size as the common ones. */
+    private void separateAlso(ShareOfLimit next, long nowNanos) {
+        buckets.separate(LongStream.concat(Arrays.stream(negotiated), next.negotiatedKeys()), nowNanos);
+    }
+
+    /** Returns the size of the buckets, or the size after the lease if that is about to end and they shrink then. */
+    private Tokens lastingCapacity(ShareOfLimit next, long untilNanos, long nowNanos) {
+        return buckets.quotas()
+                .capacity(
+                        untilNanos - nowNanos > SAVE_AHEAD_NANOS
+                                ? next
+                                : switch (settings.away) {
+                                    case LAST, OPEN -> next;
+                                    case HOLD -> next.withoutLease();
+                                    case CLOSED -> ShareOfLimit.NOTHING;
+                                });
+    }
+
+    private void save(Tokens tokens, long nowNanos) {
+        if (!tokens.isEmpty()) {
+            savings.add(tokens, buckets.quotas(), nowNanos);
+        }
+    }
+
+    /** @param next null if the node waits for its first share */
+    private void lease(@Nullable ShareOfLimit next, long untilNanos, long nowNanos) {
+        ShareQuotas quotas = buckets.quotas();
+        ShareOfLimit its = next == null ? ShareOfLimit.NOTHING : next;
+        if (next != null) {
+            share = next;
+            leaseEndNanos = untilNanos;
+            negotiated = next.negotiatedKeys().sorted().toArray();
+        }
+        lease(buckets.common(), quotas.whole(), its.floor().plus(its.rest()), its.floor(), untilNanos, nowNanos);
+        buckets.separateKeys()
+                .forEach(key -> lease(
+                        buckets.of(key),
+                        quotas.of(key),
+                        quotas.part(its, key),
+                        quotas.part(its.withoutLease(), key),
+                        untilNanos,
+                        nowNanos));
+    }
+
+    private void lease(Buckets table, Share quota, SharePart part, SharePart floor, long untilNanos, long nowNanos) {
+        Share held = part(quota, part);
+        Share afterwards = switch (settings.away) {
+            case LAST -> share == null ? quota : held;
+            case HOLD -> part(quota, floor);
+            case OPEN -> UNLIMITED;
+            case CLOSED -> Share.NOTHING;
+        };
+        table.allowance().lease(held, untilNanos, afterwards, nowNanos);
+    }
+
+    /** The rate is reduced by the amount by which this node's clock may be fast. */
     private static Share part(Share its, SharePart part) {
         double perSecond = its.perSecond() * part.rate() / SharePart.WHOLE;
         return new Share(perSecond * (1 - ShareNode.DRIFT_PPM / 1e6), its.burst() * part.burst() / SharePart.WHOLE);
     }
 
-    /** What this node has of each key that is not negotiated: a part of its rate, {@code 0..1}. */
+    /** Returns whether the node has been given its equal share, or at least some of it. */
+    boolean hasShare() {
+        ShareOfLimit now = share;
+        return now != null && now.rest().burst() > 0;
+    }
+
+    /** Returns all tokens that this node owns, as fractions of each key's burst. */
+    Tokens tokens(long nowNanos) {
+        ShareOfLimit now = share;
+        // Without a share, the buckets hold only what the away policy lends.
+        Tokens held = buckets.tokens(nowNanos).min(buckets.quotas().capacity(now == null ? ShareOfLimit.NOTHING : now));
+        return held.plus(savings.at(buckets.quotas(), nowNanos));
+    }
+
+    /** Adds what {@link #tokens} returned in an earlier process, {@code ageNanos} ago. */
+    void restore(Tokens tokens, long ageNanos, long nowNanos) {
+        save(tokens.minus(buckets.quotas().refill(ageNanos)), nowNanos);
+    }
+
+    void discardSavings() {
+        savings.clear();
+    }
+
+    /** Returns this node's fraction of the rate of each key that is not negotiated. */
     public double part(long nowNanos) {
-        return part(rest, whole, nowNanos);
+        return part(buckets.common(), buckets.quotas().whole(), nowNanos);
     }
 
-    private static double part(Allowance allowance, Share its, long nowNanos) {
-        double exact = allowance.share(nowNanos).perSecond() / its.perSecond() / (1 - ShareNode.DRIFT_PPM / 1e6);
-        return Math.min(1, exact);
+    private static double part(Buckets table, Share quota, long nowNanos) {
+        double perSecond = table.allowance().share(nowNanos).perSecond();
+        return Math.min(1, perSecond / quota.perSecond() / (1 - ShareNode.DRIFT_PPM / 1e6));
     }
 
-    /** The keys of which clients of this node want more than that, or lately did; the most wanted first. */
+    /** Returns the keys of which this node's clients want more than that, or recently did; highest demand first. */
     public List<Part> parts(long nowNanos) {
         List<Part> parts = new ArrayList<>();
         lastWanted.forEach((text, wanted) -> {
             long key = key(text);
-            Own own = apart.own(key);
-            double has = own == null ? part(nowNanos) : part(own.allowance, own.whole, nowNanos);
+            double has = part(buckets.of(key), buckets.quotas().of(key), nowNanos);
             parts.add(new Part(key, has, (double) wanted / SharePart.WHOLE));
         });
         parts.sort(Comparator.comparingDouble(Part::wants).reversed());
         return parts;
     }
 
-    /** How many keys are negotiated. */
+    /** Returns the number of negotiated keys. */
     public long negotiated() {
-        return Arrays.stream(apart.own).filter(Own::isNegotiated).count();
+        return negotiated.length;
     }
 
-    /** What clients want of the keys that are negotiated or should be, as {@link ShareDemand} has it. */
+    /** Measures the demand for the keys that are negotiated or should be, as {@link ShareDemand} reports it. */
     SortedMap<String, Long> wanted(long nowNanos) {
+        ShareOfLimit now = share;
+        long usualRate = now == null ? 0 : now.floor().plus(now.rest()).rate();
         SortedMap<String, Long> wanted = new TreeMap<>();
-        Apart now = apart;
-        for (int i = 0; i < now.hashes.length; i++) {
-            Own own = now.own[i];
-            if (own.isNegotiated) {
-                put(wanted, now.hashes[i], 0, own.meter.perSecond(own.wanted.sum(), nowNanos), own.whole);
-            }
-        }
-        refused.entrySet().removeIf(entry -> {
-            Refused its = entry.getValue();
-            double perSecond = its.meter.perSecond(its.count.sum(), nowNanos);
+        demands.entrySet().removeIf(entry -> {
+            long key = entry.getKey();
+            double perSecond = entry.getValue().measure(nowNanos);
+            double fraction = Math.min(1, perSecond / buckets.quotas().of(key).perSecond());
             if (perSecond > 0) {
-                put(wanted, entry.getKey(), usualRate, perSecond, its.whole);
+                // Of a key that is not negotiated, only rejected requests are counted.
+                wanted.put(text(key), (isNegotiated(key) ? 0 : usualRate) + (long) (fraction * SharePart.WHOLE));
             }
-            return perSecond == 0;
+            return perSecond == 0 && !isNegotiated(key);
         });
         lastWanted = Collections.unmodifiableSortedMap(wanted);
         return lastWanted;
     }
 
-    private static void put(SortedMap<String, Long> wanted, long key, long more, double perSecond, Share its) {
-        long part = more + (long) Math.min(SharePart.WHOLE, perSecond / its.perSecond() * SharePart.WHOLE);
-        if (part > 0) {
-            wanted.put(text(key), Math.min(part, 2 * SharePart.WHOLE));
+    /** Returns the rest of this node's report, as of the last {@link #wanted}. */
+    ShareActivity activity() {
+        SortedSet<String> busy = new TreeSet<>();
+        SortedSet<String> quiet = new TreeSet<>();
+        for (long key : negotiated) {
+            KeyDemand demand = demands.get(key);
+            if (demand != null && demand.isBusy()) {
+                busy.add(text(key));
+            } else if (demand != null && demand.isQuiet() && lastWanted.containsKey(text(key))) {
+                quiet.add(text(key));
+            }
         }
+        SortedMap<String, Bans.Tally> tallies = new TreeMap<>();
+        Bans its = bans;
+        if (its != null) {
+            its.tallies().forEach((key, tally) -> tallies.put(text(key), tally));
+        }
+        return new ShareActivity(busy, quiet, savings.hasToken(buckets.quotas()), tallies);
     }
 }

@@ -27,6 +27,9 @@ final class ShareNode {
     /** Between two things that it says. */
     static final long PACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Reports repeat a release for this long, in case the divider has not read the first one. */
+    private static final long RELEASE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /** How long it counts on its floors without a lease. The others keep them free for longer. */
     static final long FLOOR_NANOS = TimeUnit.HOURS.toNanos(24);
 
@@ -56,7 +59,11 @@ final class ShareNode {
         record Given(ShareGiven given) implements Input {}
 
         /** What its clients want, as {@link ShareDemand} has it. */
-        record Wanted(SortedMap<String, SortedMap<String, Long>> wanted) implements Input {}
+        record Wanted(SortedMap<String, SortedMap<String, Long>> wanted, SortedMap<String, ShareActivity> activity)
+                implements Input {}
+
+        /** The result of {@link Effect.Adopt}: the tokens that the node has given up, by limit. */
+        record Adopted(SortedMap<String, TokenParcel> released) implements Input {}
     }
 
     /** What a node does. */
@@ -68,6 +75,13 @@ final class ShareNode {
          * @param untilNanos may be over
          */
         record Use(SortedMap<String, ShareOfLimit> limits, long untilNanos) implements Effect {}
+
+        /**
+         * A new version of the shares under the current lease. {@link Input.Adopted} must follow.
+         *
+         * @param mayRelease whether the previous version was for the same lease
+         */
+        record Adopt(Use use, SortedMap<String, ShareDelivery> deliveries, boolean mayRelease) implements Effect {}
 
         /** To be written under this lease. */
         record Tell(ShareDemand demand, long lease) implements Effect {}
@@ -87,6 +101,13 @@ final class ShareNode {
 
     private ShareGiven given = ShareGiven.NOTHING;
     private SortedMap<String, SortedMap<String, Long>> wanted = Collections.emptySortedMap();
+
+    private SortedMap<String, ShareActivity> activity = Collections.emptySortedMap();
+
+    /** The tokens that were given up for the current version, and when. */
+    private SortedMap<String, TokenParcel> released = Collections.emptySortedMap();
+
+    private long releasedNanos;
 
     /** What the store knows under this lease; null for nothing. */
     private @Nullable ShareDemand told;
@@ -127,11 +148,25 @@ final class ShareNode {
             case Input.Untold _ -> told = null;
             case Input.Given(var newest) -> {
                 if (newest.version() > given.version()) {
+                    boolean mayRelease = isHeld(nowNanos);
                     given = newest;
+                    released = Collections.emptySortedMap();
+                    if (isHeld(nowNanos)) {
+                        return List.of(new Effect.Adopt(use(nowNanos), given.deliveries(), mayRelease));
+                    }
                     effects.add(use(nowNanos));
                 }
             }
-            case Input.Wanted(var now) -> wanted = now;
+            case Input.Adopted(var tokens) -> {
+                released = tokens;
+                releasedNanos = nowNanos;
+                // Other nodes wait for this confirmation, and the divider paces the versions.
+                hasTold = false;
+            }
+            case Input.Wanted(var demand, var now) -> {
+                wanted = demand;
+                activity = now;
+            }
         }
         if (hasFloors && nowNanos - untilNanos >= FLOOR_NANOS) {
             hasFloors = false;
@@ -141,8 +176,12 @@ final class ShareNode {
         return effects;
     }
 
-    private Effect use(long nowNanos) {
-        boolean isHeld = lease != 0 && lease == given.lease() && untilNanos - nowNanos > 0;
+    private boolean isHeld(long nowNanos) {
+        return lease != 0 && lease == given.lease() && untilNanos - nowNanos > 0;
+    }
+
+    private Effect.Use use(long nowNanos) {
+        boolean isHeld = isHeld(nowNanos);
         hasShares |= isHeld;
         hasFloors |= isHeld;
         SortedMap<String, ShareOfLimit> limits = new TreeMap<>();
@@ -157,7 +196,11 @@ final class ShareNode {
             return;
         }
         if (told == null || told.confirmed() != given.version() || isNews(told)) {
-            told = new ShareDemand(given.version(), TimeUnit.NANOSECONDS.toMillis(nowNanos), wanted);
+            if (nowNanos - releasedNanos > RELEASE_NANOS) {
+                released = Collections.emptySortedMap();
+            }
+            long clockMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos);
+            told = new ShareDemand(given.version(), clockMillis, wanted, activity, released, !hasShares);
             toldNanos = nowNanos;
             hasTold = true;
             effects.add(new Effect.Tell(told, lease));
@@ -167,9 +210,10 @@ final class ShareNode {
     private boolean isNews(ShareDemand before) {
         var limits = new TreeSet<>(wanted.keySet());
         limits.addAll(before.wanted().keySet());
-        return limits.stream()
-                .anyMatch(limit ->
-                        isNews(before.wanted(limit), wanted.getOrDefault(limit, Collections.emptySortedMap())));
+        return !activity.equals(before.activity())
+                || limits.stream()
+                        .anyMatch(limit ->
+                                isNews(before.wanted(limit), wanted.getOrDefault(limit, Collections.emptySortedMap())));
     }
 
     private static boolean isNews(SortedMap<String, Long> before, SortedMap<String, Long> now) {

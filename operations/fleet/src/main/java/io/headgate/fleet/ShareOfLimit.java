@@ -3,6 +3,7 @@ package io.headgate.fleet;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /**
  * What one node has of one limit. Each key of the limit, such as each client, has a bucket of its own on each node, and
@@ -22,6 +23,10 @@ public record ShareOfLimit(SharePart floor, SharePart rest, SortedMap<String, Sh
     /** What the lease gives of a key. */
     SharePart leased(String key) {
         return keys.getOrDefault(key, rest);
+    }
+
+    LongStream negotiatedKeys() {
+        return keys.keySet().stream().mapToLong(ShareLimit::key);
     }
 
     /** What is left of it without a lease. */

@@ -14,9 +14,11 @@ import io.headgate.store.Store;
 import io.headgate.store.Transaction;
 import io.headgate.store.Unavailable;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -37,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Keys below {@code /headgate/share/}: {@code given/NODE} is a {@link ShareGiven}, {@code wanted/NODE} a {@link
  * ShareDemand} under the node's lease. Who divides has the {@link Turn} of the loop {@code shares}. What keys are
- * hashed with is {@code /headgate/secret/limits}.
+ * hashed with is {@code /headgate/secret/limits}. {@code limits} is the {@link ShareRegistry}, and {@code bans} belongs
+ * to {@link FleetBans}.
  */
 public final class ShareVisit implements AutoCloseable {
     /** After this, the share of a node that has gone is given to others. */
@@ -47,6 +50,7 @@ public final class ShareVisit implements AutoCloseable {
     private static final String WANTED_ROOT = "/headgate/share/wanted/";
     private static final KeyRange ALL_GIVEN = KeyRange.prefix(Bytes.of(GIVEN_ROOT));
     private static final Bytes SECRET = Bytes.of("/headgate/secret/limits");
+    private static final Bytes REGISTRY = Bytes.of("/headgate/share/limits");
     /** Whose turn it is to divide, see {@link Turn}. */
     private static final String LOOP = "shares";
 
@@ -56,12 +60,18 @@ public final class ShareVisit implements AutoCloseable {
     /** Nodes whose shares are written at once: etcd takes 128 operations in a transaction. */
     private static final int MOST_AT_ONCE = 50;
 
+    /** Their size, after which no further node is added: etcd accepts requests of 1.5 MiB. */
+    private static final int MAX_BYTES_AT_ONCE = 512 << 10;
+
     private final String name;
     private final Store store;
     private final ShareLimits limits;
     private final Memory memory;
     private final LongSupplier nanoTime;
+    private final InstantSource clock;
+    private final FleetBans bans;
     private @Nullable LeaseHold lease;
+    private boolean hasDeferred;
 
     /** What a node remembers from one connection to the next. Confined to its thread. */
     public static final class Memory {
@@ -97,12 +107,15 @@ public final class ShareVisit implements AutoCloseable {
      *
      * @param nanoTime the monotonic clock that {@link ShareLimit} is asked with
      */
-    public ShareVisit(String name, Store store, ShareLimits limits, Memory memory, LongSupplier nanoTime) {
+    public ShareVisit(
+            String name, Store store, ShareLimits limits, Memory memory, LongSupplier nanoTime, InstantSource clock) {
         this.name = name;
         this.store = store;
         this.limits = limits;
         this.memory = memory;
         this.nanoTime = nanoTime;
+        this.clock = clock;
+        bans = new FleetBans(store, limits, nanoTime, clock);
     }
 
     /** What a node waits for: what it is given. */
@@ -140,18 +153,21 @@ public final class ShareVisit implements AutoCloseable {
         long leftNanos = held.leftNanos();
         memory.untilNanos = nanoTime.getAsLong() + leftNanos;
         step(new Input.Leased(held.id(), leftNanos, TTL.toNanos()));
-        step(new Input.Wanted(limits.wanted(nanoTime.getAsLong())));
+        step(limits.measure(nanoTime.getAsLong()));
+        bans.announce();
     }
 
-    /** Takes up what this node was given. */
+    /** Adopts this node's shares and the bans of other nodes. */
     public void hear() {
         store.get(Bytes.of(GIVEN_ROOT + name)).ifPresent(found -> step(new Input.Given(ShareGiven.of(found.value()))));
+        bans.read();
     }
 
     private void step(Input input) {
         for (Effect effect : memory.node.step(input, nanoTime.getAsLong())) {
             switch (effect) {
                 case Effect.Use use -> limits.use(use, nanoTime.getAsLong());
+                case Effect.Adopt adopt -> step(new Input.Adopted(limits.adopt(adopt, nanoTime.getAsLong())));
                 case Effect.Tell(var demand, var with) -> tell(demand, with);
             }
         }
@@ -178,9 +194,10 @@ public final class ShareVisit implements AutoCloseable {
      * @return whether it does
      */
     public boolean divide() {
+        hasDeferred = false;
         LeaseHold held = lease;
-        Turn turn = held == null ? null : Turn.take(store, LOOP, name, held.id(), Instant.now());
-        if (turn == null) {
+        Turn turn = held == null ? null : Turn.take(store, LOOP, name, held.id(), clock.instant());
+        if (held == null || turn == null) {
             memory.divided = new SharesRow(Turn.holder(store, LOOP), 0, null, null);
             return false;
         }
@@ -193,40 +210,76 @@ public final class ShareVisit implements AutoCloseable {
                 0,
                 nodes.values().stream().filter(Node::isThere).count(),
                 nodes.values().stream().filter(Node::isUnconfirmed).count());
-        Decision decision = memory.divider.step(nodes, limits.toDivide(), nanoTime.getAsLong());
+        Optional<KeyValue> stored = store.get(REGISTRY);
+        ShareRegistry registry =
+                stored.map(its -> ShareRegistry.of(its.value())).orElse(ShareRegistry.EMPTY);
+        var view = new ShareDivider.View(nodes, registry, held.id(), clock.millis());
+        Decision decision = memory.divider.step(view, limits.toDivide(), nanoTime.getAsLong());
         memory.drifting.addAll(decision.drifting());
-        Map<String, Long> revisions = new HashMap<>();
-        given.forEach(each -> revisions.put(node(each, GIVEN_ROOT), each.modRevision()));
-        List<String> names = new ArrayList<>(decision.given().keySet());
-        names.addAll(decision.forgotten());
-        for (int from = 0; from < names.size(); from += MOST_AT_ONCE) {
-            List<String> some = names.subList(from, Math.min(names.size(), from + MOST_AT_ONCE));
-            try {
-                store.run(IsolationLevel.SERIALIZABLE, transaction -> {
-                    turn.check(transaction);
-                    some.forEach(each ->
-                            write(transaction, each, revisions, decision.given().get(each)));
-                    return some;
-                });
-            } catch (Turn.Over _) {
-                return false;
-            }
+        limits.impose(decision.offenders(), nanoTime.getAsLong());
+        hasDeferred = decision.hasDeferred();
+
+        Map<Bytes, Long> revisions = new HashMap<>();
+        given.forEach(each -> revisions.put(each.key(), each.modRevision()));
+        stored.ifPresent(each -> revisions.put(each.key(), each.modRevision()));
+        Deque<Write> writes = new ArrayDeque<>();
+        if (!decision.registry().equals(registry)) {
+            writes.add(new Write(REGISTRY, decision.registry().value()));
         }
-        return true;
+        decision.given().forEach((node, its) -> writes.add(new Write(Bytes.of(GIVEN_ROOT + node), its.value())));
+        decision.forgotten().forEach(node -> writes.add(new Write(Bytes.of(GIVEN_ROOT + node), /* value= */ null)));
+        try {
+            write(turn, writes, revisions);
+            return true;
+        } catch (Turn.Over _) {
+            return false;
+        }
     }
 
-    /** Writes what a node is given, unless somebody has done so since this one looked. */
-    private static void write(
-            Transaction transaction, String node, Map<String, Long> revisions, @Nullable ShareGiven given) {
-        Bytes key = Bytes.of(GIVEN_ROOT + node);
-        long revision = transaction.get(key).map(KeyValue::modRevision).orElse(0L);
-        if (revision != revisions.getOrDefault(node, 0L)) {
-            return;
+    /** Returns whether {@link #divide} has more to do soon, even if no node reports anything. */
+    boolean hasDeferred() {
+        return hasDeferred;
+    }
+
+    /** @param value null deletes the record of a node that is gone */
+    private record Write(Bytes key, @Nullable Bytes value) {}
+
+    /** Writes in batches. Skips a node whose record has changed since it was read, and stops if the registry has. */
+    private void write(Turn turn, Deque<Write> writes, Map<Bytes, Long> revisions) {
+        boolean isCurrent = true;
+        while (isCurrent && !writes.isEmpty()) {
+            List<Write> batch = new ArrayList<>();
+            for (int bytes = 0; bytes < MAX_BYTES_AT_ONCE && batch.size() < MOST_AT_ONCE && !writes.isEmpty(); ) {
+                Write next = writes.remove();
+                batch.add(next);
+                bytes += next.value == null ? 0 : next.value.size();
+            }
+            isCurrent = store.run(IsolationLevel.SERIALIZABLE, transaction -> {
+                turn.check(transaction);
+                // The tokens of a new limit may be delivered only by the transaction that registers it.
+                if (batch.getFirst().key.equals(REGISTRY) && !isUnchanged(transaction, REGISTRY, revisions)) {
+                    return false;
+                }
+                batch.stream()
+                        .filter(write -> isUnchanged(transaction, write.key, revisions))
+                        .forEach(write -> write(transaction, write));
+                return true;
+            });
         }
-        if (given != null) {
-            transaction.put(key, given.value());
-        } else if (transaction.get(Bytes.of(WANTED_ROOT + node)).isEmpty()) {
-            transaction.delete(key);
+    }
+
+    private static boolean isUnchanged(Transaction transaction, Bytes key, Map<Bytes, Long> revisions) {
+        long revision = transaction.get(key).map(KeyValue::modRevision).orElse(0L);
+        return revision == revisions.getOrDefault(key, 0L);
+    }
+
+    private static void write(Transaction transaction, Write write) {
+        if (write.value != null) {
+            transaction.put(write.key, write.value);
+        } else if (transaction
+                .get(Bytes.of(WANTED_ROOT + write.key.text().substring(GIVEN_ROOT.length())))
+                .isEmpty()) {
+            transaction.delete(write.key);
         }
     }
 
@@ -250,6 +303,18 @@ public final class ShareVisit implements AutoCloseable {
         limits.use(new Effect.Use(Collections.emptySortedMap(), 0), nanoTime.getAsLong());
         giveUp();
         store.delete(given(name));
+    }
+
+    /** The configuration has no global limits any more. The last node clears the registry, as no divider is left. */
+    void retire() {
+        close();
+        store.run(IsolationLevel.SERIALIZABLE, transaction -> {
+            boolean isLast = transaction.range(ALL_WANTED, 1).isEmpty();
+            if (isLast) {
+                transaction.delete(REGISTRY);
+            }
+            return isLast;
+        });
     }
 
     /** Gives the lease up. What the node does then is its limits' choice. */

@@ -115,13 +115,14 @@ final class RecordedRun implements ShareFleet.Witness {
                 its.askedAt = now;
                 add("ask", node);
             }
+            case Step.Saved _ -> {}
             case Step.Renewed _ -> add("renew", node);
             case Step.Learned _ -> {
                 its.isAsking = false;
                 its.left = Math.max(0, DURATION - (now - its.askedAt));
                 add("learn", node);
             }
-            case Step.Given(var _, var version, var lease, var leased) -> {
+            case Step.Given(var _, var version, var lease, var leased, var _) -> {
                 if (lease == its.lease && !its.isNew) {
                     its.versions.put(version, its.versions.size() + 1);
                     lines.add(Line.of(
@@ -130,7 +131,7 @@ final class RecordedRun implements ShareFleet.Witness {
                             ", rate |-> " + rate(leased.rate()) + ", burst |-> " + burst(leased.burst())));
                 }
             }
-            case Step.Adopted(var _, var version) -> {
+            case Step.Adopted(var _, var version, var _) -> {
                 Integer known = its.versions.get(version);
                 if (known != null) {
                     its.hasNews = true;
@@ -251,7 +252,7 @@ final class RecordedRun implements ShareFleet.Witness {
                 ====
                 """.formatted(
                 IntStream.range(0, nodes).mapToObj(node -> "\"n" + node + "\"").collect(Collectors.joining(", ")),
-                hasFloors ? rate(ShareDivider.FLOOR_RATE / 4) : 0,
+                hasFloors ? rate(ShareRound.FLOOR_RATE / 4) : 0,
                 hasFloors ? REQUEST : 0,
                 its.stream().map(Line::toString).collect(Collectors.joining(",\n")));
     }

@@ -31,6 +31,7 @@ record ShareFaults(int nodes, double perSecond, double burst, ShareLimit.Away aw
     enum Kind {
         LOAD,
         STOP,
+        TERMINATE,
         START,
         CUT,
         HEAL,
@@ -111,6 +112,7 @@ record ShareFaults(int nodes, double perSecond, double burst, ShareLimit.Away aw
         switch (step.kind) {
             case LOAD -> simulation.load(fleet, node, step.size < 75 ? 0 : 2 * perSecond);
             case STOP -> fleet.stop(node);
+            case TERMINATE -> fleet.terminate(node);
             case START -> fleet.start(node);
             case CUT -> fleet.cut(node, true);
             case HEAL -> fleet.cut(node, false);

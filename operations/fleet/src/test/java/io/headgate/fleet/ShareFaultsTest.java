@@ -3,7 +3,6 @@ package io.headgate.fleet;
 import static io.headgate.property.Generators.sampledFrom;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.limit.SecretHash;
 import io.headgate.limit.Share;
 import io.headgate.property.HealthCheck;
 import io.headgate.property.HegelTest;
@@ -32,12 +31,10 @@ class ShareFaultsTest {
         var fleet = new ShareFleet(
                 simulation,
                 ShareFaults.DELAY_NANOS,
-                nowNanos -> {
-                    var limit = new ShareLimit(
-                            others, _ -> new TreeMap<>(Map.of(ShareFleet.KEY, own)), faults.away(), 16, nowNanos);
-                    limit.countBy(new SecretHash(new byte[SecretHash.SECRET_BYTES]));
-                    return limit;
-                },
+                nowNanos -> new ShareLimit(
+                        new ShareLimit.Settings(
+                                others, _ -> new TreeMap<>(Map.of(ShareFleet.KEY, own)), faults.away(), 16, null),
+                        nowNanos),
                 ShareFleet.Witness.NOBODY);
 
         check(faults, faults.run(simulation, fleet));

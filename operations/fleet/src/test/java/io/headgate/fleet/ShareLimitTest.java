@@ -55,7 +55,7 @@ class ShareLimitTest {
         use(HALF, Map.of(), 0);
         assertThat(admitted(CLIENT, 1, 100 * SECOND)).isEqualTo(1);
         use(HALF, Map.of(ShareLimit.text(CLIENT), HALF), 100 * SECOND);
-        assertThat(admitted(CLIENT, 50, 100 * SECOND)).as("begins empty").isZero();
+        assertThat(admitted(CLIENT, 50, 100 * SECOND)).as("keeps its tokens").isEqualTo(9);
         assertThat(admitted(CLIENT, 50, 200 * SECOND)).isEqualTo(10);
 
         use(HALF, Map.of(), 200 * SECOND);

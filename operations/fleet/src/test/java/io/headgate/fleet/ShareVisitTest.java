@@ -1,17 +1,23 @@
 package io.headgate.fleet;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.limit.Bans;
 import io.headgate.limit.Claims;
 import io.headgate.limit.Share;
 import io.headgate.store.Bytes;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.KeyRange;
+import io.headgate.store.LeaseHold;
 import io.headgate.store.MemberStore;
 import io.headgate.store.Store;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,14 +31,27 @@ class ShareVisitTest {
     private long nowNanos;
 
     private final class Node {
-        private final ShareLimit limit = new ShareLimit(LIMIT, ShareLimit.Away.HOLD, 100, nowNanos);
+        private final ShareLimit limit;
         private final ShareVisit visit;
         private final Claims claims = new Claims();
 
         Node(String name) {
+            this(name, /* ban= */ null);
+        }
+
+        Node(String name, Bans.@Nullable Policy ban) {
+            limit = new ShareLimit(
+                    new ShareLimit.Settings(LIMIT, ShareLimit.Overrides.NONE, ShareLimit.Away.HOLD, 100, ban),
+                    nowNanos);
             var limits = new ShareLimits();
             limits.set(Map.of("api", limit), nowNanos);
-            visit = new ShareVisit(name, store, limits, new ShareVisit.Memory(), () -> nowNanos);
+            visit = new ShareVisit(
+                    name,
+                    store,
+                    limits,
+                    new ShareVisit.Memory(),
+                    () -> nowNanos,
+                    () -> Instant.EPOCH.plusNanos(nowNanos));
         }
 
         void look() {
@@ -117,6 +136,51 @@ class ShareVisitTest {
     }
 
     @Test
+    void aBanReachesOtherNodesAndLaterOnesAndIsDeletedAfterItsEnd() {
+        var policy = new Bans.Policy(TimeUnit.SECONDS.toNanos(2), /* countsFailures= */ false, /* isShared= */ true);
+        Node one = new Node("one", policy);
+        Node other = new Node("other", policy);
+        requireNonNull(one.limit.bans()).impose(CLIENT, nowNanos);
+        one.look();
+        pass();
+
+        for (Node node : List.of(other, new Node("later", policy))) {
+            node.look();
+            assertThat(requireNonNull(node.limit.bans()).leftNanos(CLIENT, nowNanos))
+                    .isEqualTo(TimeUnit.SECONDS.toNanos(1));
+        }
+
+        pass();
+        pass();
+        requireNonNull(one.limit.bans()).impose(CLIENT + 1, nowNanos);
+        one.look();
+        assertThat(store.range(KeyRange.prefix(Bytes.of("/headgate/share/bans/")), 0))
+                .hasSize(1);
+    }
+
+    /** The records of a node that runs the previous release. */
+    @Test
+    void aNodeOfAnOlderReleaseKeepsItsPartAndNoTokensAreCreatedBesideIt() {
+        try (LeaseHold lease = store.lease(ShareVisit.TTL)) {
+            store.put(
+                    Bytes.of("/headgate/share/wanted/old"),
+                    Bytes.of("{\"confirmed\":1,\"clockMillis\":0,\"wanted\":{}}"),
+                    lease.id());
+            store.put(Bytes.of("/headgate/share/given/old"), Bytes.of("""
+                    {"version":1,"lease":%d,"before":{},"limits":{"api":{"keys":{},
+                     "floor":{"rate":10000000,"burst":10000000},"rest":{"rate":480000000,"burst":490000000}}}}
+                    """.formatted(lease.id())), 0);
+            Node node = new Node("new");
+
+            node.look();
+            node.look();
+
+            assertThat(node.limit.part(nowNanos)).isBetween(0.48, 0.5);
+            assertThat(node.admitted(10)).isZero();
+        }
+    }
+
+    @Test
     void aQuietClusterWritesNothing() {
         Node one = new Node("one");
         Node other = new Node("other");
@@ -125,12 +189,12 @@ class ShareVisitTest {
             revision = round == 10 ? member.keyspace().revision() : revision;
             one.look();
             other.look();
-            one.admitted(10);
+            one.admitted(round < 5 ? 0 : 10);
             pass();
         }
 
         assertThat(member.keyspace().revision()).isEqualTo(revision);
         assertThat(store.range(KeyRange.prefix(Bytes.of("/headgate/share/")), 0))
-                .hasSize(4);
+                .hasSize(5);
     }
 }

@@ -12,6 +12,8 @@ import io.headgate.store.AbortedException;
 import io.headgate.store.RefusedException;
 import io.headgate.store.Unavailable;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Map;
 
 /** A node of the simulator that keeps the store, and a limit together with the others. */
@@ -69,8 +71,13 @@ final class LimitNode implements Node<ClusterMessage> {
     private void follow(Strand strand) {
         while (true) {
             try (var client = new StrandStore(strand, environment, store::ask);
-                    var visit =
-                            new ShareVisit("n" + environment.self(), client, limits, memory, environment::nanoTime)) {
+                    var visit = new ShareVisit(
+                            "n" + environment.self(),
+                            client,
+                            limits,
+                            memory,
+                            environment::nanoTime,
+                            InstantSource.fixed(Instant.EPOCH))) {
                 do {
                     look(visit);
                     sleep(strand, ROUND_NANOS);

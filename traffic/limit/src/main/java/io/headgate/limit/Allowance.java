@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * and as long as the shares of several nodes add up to no more than a limit, so does what they admit. A share that
  * grows, moves here or begins again after a restart therefore begins its new part empty: {@link #empty}, then {@link
- * #set}. One that shrinks keeps what it holds, up to its new burst.
+ * #set}. One that shrinks keeps what it holds, up to its new burst. {@link Balances} moves existing tokens between
+ * shares.
  *
  * <h2>How</h2>
  *
@@ -82,6 +83,15 @@ public final class Allowance {
                 : leased.until(untilNanos, leased.followedBy(afterwards, untilNanos));
     }
 
+    /** Adds units to every bucket, up to its burst, or removes them. Touches no bucket. */
+    synchronized void shift(long units, long nowNanos) {
+        Terms now = terms.at(nowNanos);
+        Terms shifted = now.followedBy(now.share, nowNanos).shiftedBy(units);
+        terms = now.next == null
+                ? shifted
+                : shifted.until(now.untilNanos, shifted.followedBy(now.next.share, now.untilNanos));
+    }
+
     /** What each bucket gets at a time. */
     public Share share(long nowNanos) {
         return at(nowNanos).share;
@@ -138,6 +148,10 @@ public final class Allowance {
 
         private Terms until(long endNanos, Terms afterwards) {
             return new Terms(share, sinceNanos, refilled, rest, floor, endNanos, afterwards);
+        }
+
+        private Terms shiftedBy(long units) {
+            return new Terms(share, sinceNanos, refilled + units, rest, floor, 0, null);
         }
 
         private Terms followedBy(Share other, long nowNanos) {

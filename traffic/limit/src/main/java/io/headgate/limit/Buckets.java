@@ -4,6 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.LongStream;
 
 /**
  * One bucket for each key, all with the same {@link Allowance}. Any thread may use it, by a {@link Claim} of its own.
@@ -89,6 +90,56 @@ public final class Buckets {
             }
         }
         return count;
+    }
+
+    /** Returns a table for another number of keys with the same allowance and balances, or this one if it fits. */
+    public Buckets resized(int keys, long nowNanos) {
+        if (sets(keys) == sets) {
+            return this;
+        }
+        var next = new Buckets(allowance, keys);
+        if (keys > 0 && sets > 0) {
+            new Balances(next, nowNanos).lowerTo(new Balances(this, nowNanos).all());
+        }
+        return next;
+    }
+
+    /** Returns the keys whose mark is greater than {@code mark}, with {@link Balances#OVERFLOW} for that bucket. */
+    LongStream keysBeyond(long mark) {
+        LongStream.Builder keys = LongStream.builder();
+        for (int place = 0; place <= shared; place += 2) {
+            if ((place == shared || key(place) != NOBODY) && mark(place) > mark) {
+                keys.add(key(place));
+            }
+        }
+        return keys.build();
+    }
+
+    /** Returns a key's mark without giving it a place: {@link Long#MIN_VALUE} if it has none. */
+    long markOf(long hash) {
+        if (sets == 0 || hash == Balances.OVERFLOW) {
+            return mark(shared);
+        }
+        for (int i = 0; i < WAYS; i++) {
+            int place = place(set(hash), hash, i);
+            long mark = mark(place);
+            if (key(place) == hash && !isMoving(mark)) {
+                return mark;
+            }
+            if (key(place) == NOBODY) {
+                break;
+            }
+        }
+        return Long.MIN_VALUE;
+    }
+
+    int placeOrOverflow(long hash, long full) {
+        return hash == Balances.OVERFLOW ? shared : place(hash, full);
+    }
+
+    /** Returns whether a place is the bucket of the keys that found no other. */
+    boolean isOverflow(int place) {
+        return sets > 0 && place == shared;
     }
 
     /**

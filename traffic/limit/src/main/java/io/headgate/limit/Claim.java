@@ -165,40 +165,36 @@ public final class Claim {
         }
     }
 
-    /**
-     * Empties the bucket for a time, after which it has one token again. One that is emptied so already stays as it is.
-     *
-     * @return whether it was not
-     */
-    public boolean ban(long nanos, long nowNanos) {
-        Buckets of = buckets();
-        Allowance.Terms terms = of.allowance().at(nowNanos);
-        long refilled = terms.refilled(nowNanos);
-        long until = refilled + terms.unitsIn(nanos) - Allowance.UNITS;
-        do {
-            find(of, terms.full(refilled));
-            if (seen > refilled) {
-                return false;
-            }
-        } while (until > seen && !of.move(place, seen, until));
-        return true;
+    /** Returns whether the tokens were taken before the bucket held them, so that the request had to wait. */
+    boolean isReservation() {
+        return leftUnits < 0;
     }
 
-    /** Empties the bucket. */
-    public void empty(long nowNanos) {
-        Buckets of = buckets();
-        Allowance.Terms terms = of.allowance().at(nowNanos);
-        long refilled = terms.refilled(nowNanos);
-        do {
-            find(of, terms.full(refilled));
-        } while (seen < refilled && !of.move(place, seen, refilled));
+    /** Returns what was taken, if no other claim has been made on the bucket since. */
+    boolean giveBackIfLast() {
+        return buckets().isOf(place, key) && buckets().move(place, after, start());
     }
 
-    boolean isOn(Buckets others) {
-        return buckets == others;
+    /** Returns whether the key found no place, and shares the overflow bucket with other keys. */
+    boolean isCrowdedOut() {
+        return buckets().isOverflow(place);
     }
 
-    private Buckets buckets() {
+    long key() {
+        return key;
+    }
+
+    /** Returns the bucket's mark before the claim. */
+    long start() {
+        return after - units;
+    }
+
+    /** Returns the bucket's mark after the claim. */
+    long end() {
+        return after;
+    }
+
+    Buckets buckets() {
         Buckets named = buckets;
         if (named == null) {
             throw new IllegalStateException("no bucket has been named");

@@ -37,14 +37,8 @@ public final class Claims {
      *
      * @param patienceNanos how long the request may wait for them. They are taken at once, so that whoever comes later
      *     waits longer.
-     * @throws IllegalArgumentException if there is a claim on one of these buckets already
      */
     public void add(Buckets buckets, long key, int tokens, long patienceNanos) {
-        for (int i = 0; i < count; i++) {
-            if (claims[i].isOn(buckets)) {
-                throw new IllegalArgumentException("two claims on one limit (expected: one)");
-            }
-        }
         if (count == claims.length) {
             claims = Arrays.copyOf(claims, count + 1);
             claims[count] = new Claim();
@@ -78,15 +72,16 @@ public final class Claims {
      *     have to wait the longest; -1 if everything is taken
      */
     public int take(long nowNanos) {
-        while (true) {
-            boolean isRefused = look(nowNanos);
-            if (isRefused) {
-                return slowest;
-            }
-            if (takeSeen(nowNanos)) {
-                return -1;
+        if (look(nowNanos)) {
+            return slowest;
+        }
+        for (int i = 0; i < count; i++) {
+            if (!take(i, nowNanos)) {
+                giveBack(i, nowNanos);
+                return i;
             }
         }
+        return -1;
     }
 
     /**
@@ -109,10 +104,17 @@ public final class Claims {
         return isRefused;
     }
 
-    private boolean takeSeen(long nowNanos) {
-        for (int i = 0; i < count; i++) {
-            if (!claims[i].take()) {
-                giveBack(i, nowNanos);
+    /** Takes one claim. Another thread, or an earlier claim on the same bucket, may have changed it since the look. */
+    private boolean take(int index, long nowNanos) {
+        Claim claim = claims[index];
+        while (!claim.take()) {
+            long nanos = claim.look(nowNanos);
+            boolean isRefused = claim.isRefused(nanos, nowNanos);
+            if (isRefused || nanos > waitNanos) {
+                slowest = index;
+                waitNanos = nanos;
+            }
+            if (isRefused) {
                 return false;
             }
         }

@@ -21,6 +21,9 @@
  *
  * <p>Over any window, a bucket admits at most {@code rate * window + burst}.
  *
+ * <p>{@link io.headgate.limit.Balances} reads and moves the {@link io.headgate.limit.Tokens} of all keys at once.
+ * {@link io.headgate.limit.Bans} bans keys that have exceeded their whole quota.
+ *
  * <h2>So many at a time</h2>
  *
  * <p>A {@link io.headgate.limit.LiveLimit} bounds how many requests are under way, by a number or by what the latency

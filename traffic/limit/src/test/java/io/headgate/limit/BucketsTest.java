@@ -108,19 +108,6 @@ class BucketsTest {
     }
 
     @Test
-    void aBannedKeyWaitsAndThenBeginsWithOneToken() {
-        var buckets = new Buckets(Allowance.full(new Share(10, 5), 0), 8);
-        var claim = new Claim();
-        claim.want(buckets, 1, 1);
-        claim.ban(60 * SECOND, 0);
-        claim.ban(60 * SECOND, 30 * SECOND);
-        assertThat(take(buckets, 2, 0)).as("another key").isTrue();
-        assertThat(take(buckets, 1, 59 * SECOND)).isFalse();
-        assertThat(take(buckets, 1, 60 * SECOND + 1_000_000)).isTrue();
-        assertThat(take(buckets, 1, 60 * SECOND + 1_000_000)).isFalse();
-    }
-
-    @Test
     void whatWasUsedBeforeItWasThereIsOwedAndComesBack() {
         var buckets = new Buckets(Allowance.full(new Share(10, 5), 0), 8);
         var claim = new Claim();

@@ -129,5 +129,13 @@ public interface Admission {
          * @param restNanos above 0
          */
         default void refused(int status, long restNanos) {}
+
+        /** A held request leaves its queue for an endpoint. One that ends without this was never sent. */
+        default void released() {}
+
+        /** Returns whether a request that an endpoint may have received may be sent again, and counts it if so. */
+        default boolean admitsRetry(long nowNanos) {
+            return true;
+        }
     }
 }

@@ -278,6 +278,18 @@ final class Exchange {
         }
     }
 
+    /** The held request leaves its queue for an endpoint. */
+    void released() {
+        if (ending != null) {
+            ending.released();
+        }
+    }
+
+    /** Returns whether the pool's limits allow another attempt, and counts it if so. */
+    boolean admitsRetry(long nowNanos) {
+        return ending == null || ending.admitsRetry(nowNanos);
+    }
+
     /** There is another try. */
     void retried() {
         RouteStats counted = routeStats;

@@ -225,10 +225,14 @@ final class Forwarding extends TimerWheel.Timer implements Caller {
         ticket = worker.held().hold(this, terms, nowNanos);
         if (ticket == null) {
             LocalResponse refusal = terms.refusal();
-            exchange.reply(refusal == null ? LocalResponse.error(503, "overloaded") : refusal);
+            exchange.reply(refusal == null ? queueFull() : refusal);
         } else {
             arm();
         }
+    }
+
+    private static LocalResponse queueFull() {
+        return LocalResponse.error(503, "overloaded").with("retry-after", "1");
     }
 
     /** Where the request goes. */
@@ -240,6 +244,7 @@ final class Forwarding extends TimerWheel.Timer implements Caller {
     void goOn(long nowNanos) {
         ticket = null;
         if (choice.renewPool()) {
+            exchange.released();
             depart(nowNanos);
         } else {
             exchange.reply(LocalResponse.error(503, "no-endpoint"));
@@ -363,7 +368,8 @@ final class Forwarding extends TimerWheel.Timer implements Caller {
         choice.end(outcome, headLatencyNanos, nowNanos);
         if (state == State.RESPONDING || state == State.TUNNEL) {
             exchange.cut(failure.reason(), nowNanos);
-        } else if (tries.takeAnother(failure, bodySent, choice.requirePool().retryBudget(), nowNanos)) {
+        } else if (tries.takeAnother(failure, bodySent, choice.requirePool().retryBudget(), nowNanos)
+                && (!failure.mayHaveArrived() || exchange.admitsRetry(nowNanos))) {
             wantsNewConnection = failure == TryFailure.RESET;
             retry(nowNanos);
         } else {
@@ -431,7 +437,7 @@ final class Forwarding extends TimerWheel.Timer implements Caller {
 
     private void keep(ByteBuf data, HeldQueue<HeldRequests.Held>.Ticket at) {
         if (!at.addContent(data.readableBytes())) {
-            exchange.reply(LocalResponse.error(503, "overloaded"));
+            exchange.reply(queueFull());
             return;
         }
         content().copy(data);
@@ -493,7 +499,8 @@ final class Forwarding extends TimerWheel.Timer implements Caller {
             exchange.refusedByEndpoint(response);
         }
         if (requestComplete
-                && tries.takeAnother(code, bodySent, choice.requirePool().retryBudget(), nowNanos)) {
+                && tries.takeAnother(code, bodySent, choice.requirePool().retryBudget(), nowNanos)
+                && exchange.admitsRetry(nowNanos)) {
             if (end) {
                 back = null;
             } else {

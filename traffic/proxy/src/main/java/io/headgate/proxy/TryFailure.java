@@ -40,4 +40,9 @@ enum TryFailure {
     String reason() {
         return reason;
     }
+
+    /** Returns whether the endpoint may have started to process the request. */
+    boolean mayHaveArrived() {
+        return this != CONNECT && this != OVERLOADED && this != REFUSED;
+    }
 }

@@ -16,7 +16,7 @@ listeners:
   web: { bind: "127.0.0.1:8084", domains: {} }
 limits:
   client: { rate: 5/s }
-  logins: { rate: 5/m, count: [401] }
+  logins: { rate: 5/m, burst: 5, count: [401] }
 #> 2:17 listeners.open.bind: 0.0.0.0:8081 (expected: a loopback address, such as 127.0.0.1:8081, or trusted-proxies or client-ca beside it)
 #> 3:9 listeners.none.domains: missing (expected: a value, it is required)
 #> 3:57 listeners.none.pool: on a listener with protocol rate-limit (expected: protocol tcp or udp)

@@ -1,0 +1,84 @@
+package io.headgate.limit;
+
+import java.util.Arrays;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+
+/**
+ * Buckets that hold a whole quota for each key, including keys with a quota of their own. They start full. Any thread
+ * may use them; a change of the quotas makes a new instance around the same buckets.
+ */
+public final class QuotaBuckets {
+    private final Buckets common;
+    /** Sorted. */
+    private final long[] overridden;
+
+    private final Buckets[] overrides;
+
+    private QuotaBuckets(Buckets common, SortedMap<Long, Buckets> overrides) {
+        this.common = common;
+        overridden = overrides.keySet().stream().mapToLong(Long::longValue).toArray();
+        this.overrides = overrides.values().toArray(Buckets[]::new);
+    }
+
+    /** Returns full buckets; {@code keys} is the size of the table, as in {@link Buckets}. */
+    public static QuotaBuckets full(Share quota, Map<Long, Share> overrides, int keys, long nowNanos) {
+        return new QuotaBuckets(new Buckets(Allowance.full(quota, nowNanos), keys), new TreeMap<>())
+                .with(quota, overrides, keys, nowNanos);
+    }
+
+    /** Changes the quotas. Used tokens stay used, except that a new override starts full. */
+    public QuotaBuckets with(Share quota, Map<Long, Share> nextOverrides, int keys, long nowNanos) {
+        common.allowance().set(quota, nowNanos);
+        SortedMap<Long, Buckets> next = new TreeMap<>();
+        nextOverrides.forEach((key, share) -> {
+            int index = Arrays.binarySearch(overridden, key);
+            Buckets buckets = index < 0 ? new Buckets(Allowance.full(share, nowNanos), 0) : overrides[index];
+            buckets.allowance().set(share, nowNanos);
+            next.put(key, buckets);
+        });
+        return new QuotaBuckets(common.resized(keys, nowNanos), next);
+    }
+
+    /** Returns the table of all keys without an override. */
+    public Buckets common() {
+        return common;
+    }
+
+    /** Returns the table with a key's bucket. Takes no lock and allocates nothing. */
+    public Buckets of(long key) {
+        int index = Arrays.binarySearch(overridden, key);
+        return index < 0 ? common : overrides[index];
+    }
+
+    /** Returns the number of buckets that are not full. */
+    public long inUse(long nowNanos) {
+        return common.inUse(nowNanos)
+                + Arrays.stream(overrides)
+                        .mapToLong(buckets -> buckets.inUse(nowNanos))
+                        .sum();
+    }
+
+    /** Returns the tokens that a key has used and that have not been refilled. */
+    public double used(long key, long nowNanos) {
+        var balances = new Balances(of(key), nowNanos);
+        return balances.unused() - balances.of(key);
+    }
+
+    /** Returns the used tokens of all keys. */
+    public Tokens used(long nowNanos) {
+        LongStream keys = LongStream.concat(new Balances(common, nowNanos).all().keys(), Arrays.stream(overridden));
+        return Tokens.of(0, keys, key -> used(key, nowNanos));
+    }
+
+    /** Marks tokens as used that {@link #used} reported {@code ageNanos} ago, less what has been refilled since. */
+    public void restore(Tokens used, long ageNanos, long nowNanos) {
+        used.keys().forEach(key -> {
+            double refilled = of(key).allowance().share(nowNanos).perSecond() * ageNanos / 1e9;
+            double missing = used.get(key) - refilled - used(key, nowNanos);
+            new Balances(of(key), nowNanos).add(key, -Math.max(0, missing));
+        });
+    }
+}
