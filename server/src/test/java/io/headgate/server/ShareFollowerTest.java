@@ -28,9 +28,9 @@ class ShareFollowerTest {
         private final ShareLimit limit = new ShareLimit(LIMIT, ShareLimit.Away.HOLD, 100, System.nanoTime());
         private final ShareFollower follower;
         private final Claims claims = new Claims();
+        private final ShareLimits limits = new ShareLimits();
 
         Node(String name, StoreAccess store) {
-            var limits = new ShareLimits();
             limits.set(Map.of("api", limit), System.nanoTime());
             follower = new ShareFollower(name, () -> store.connect(Duration.ofSeconds(5)), limits, _ -> {});
         }
@@ -71,6 +71,11 @@ class ShareFollowerTest {
                     assertThat(one.perSecond(CLIENT) + other.perSecond(CLIENT)).isLessThanOrEqualTo(1_000);
                 }
                 Patience.until("the one that is left has all of any client's", () -> one.perSecond(7) > 900);
+                try (Node draining = new Node("draining", store)) {
+                    Patience.until("a new node has half", () -> draining.perSecond(7) > 450);
+                    draining.limits.freeze();
+                    Patience.until("a node without requests gives its share up", () -> one.perSecond(7) > 900);
+                }
             }
         }
     }

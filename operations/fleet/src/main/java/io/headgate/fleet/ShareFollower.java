@@ -87,9 +87,14 @@ public final class ShareFollower implements AutoCloseable {
         }
     }
 
+    /** A process that has only tunnels left may run for hours, and must not hold a share meanwhile. */
+    private boolean isOver() {
+        return isClosed || limits.isFrozen();
+    }
+
     private void run() {
         try {
-            while (!isClosed) {
+            while (!isOver()) {
                 if (!limits.isEmpty()) {
                     visit();
                 }
@@ -106,7 +111,7 @@ public final class ShareFollower implements AutoCloseable {
                 var bans = new Changes(store, FleetBans.COUNTER);
                 var visit = new ShareVisit(node, store, limits, memory, System::nanoTime, InstantSource.system())) {
             follow(store, given, bans, visit);
-            if (isClosed) {
+            if (isOver()) {
                 visit.leave();
             } else if (limits.isEmpty()) {
                 visit.retire();
@@ -131,7 +136,7 @@ public final class ShareFollower implements AutoCloseable {
                 }
                 memory.drifting().forEach(drifting);
                 pause(TICK_NANOS);
-            } while (!isClosed && !limits.isEmpty() && visit.isHeld() && given.isAlive());
+            } while (!isOver() && !limits.isEmpty() && visit.isHeld() && given.isAlive());
         } finally {
             if (wanted != null) {
                 wanted.close();

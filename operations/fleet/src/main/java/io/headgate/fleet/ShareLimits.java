@@ -39,7 +39,7 @@ public final class ShareLimits {
         onChange.run();
     }
 
-    /** @param listener called under the monitor when the limits have been set */
+    /** @param listener called under the monitor when the limits have been set or frozen */
     synchronized void onChange(Runnable listener) {
         onChange = listener;
     }
@@ -115,9 +115,14 @@ public final class ShareLimits {
         }
     }
 
-    /** Stops exchanging tokens with other nodes, so that {@link #tokens} can be saved for the next process. */
+    /** Gives up the shares but keeps their {@link #tokens}, so that they can be saved for the next process. */
     public synchronized void freeze() {
         isFrozen = true;
+        onChange.run();
+    }
+
+    synchronized boolean isFrozen() {
+        return isFrozen;
     }
 
     /** Returns all tokens that this node owns of a limit, as fractions of each key's burst. */
