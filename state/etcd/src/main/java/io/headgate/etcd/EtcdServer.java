@@ -248,11 +248,12 @@ public final class EtcdServer implements AutoCloseable {
 
     /**
      * Takes no more calls, lets those under way end for {@link Limits#CLOSE_GRACE}, then breaks them off. Watches and
-     * lease streams, which do not end by themselves, are broken off then too.
+     * lease streams, which do not end by themselves, are ended at once.
      */
     @Override
     public void close() {
         dismissClients();
+        parts.leaderWatch.endOpenStreams();
         try {
             if (!server.awaitTermination(Limits.CLOSE_GRACE.toNanos(), TimeUnit.NANOSECONDS)) {
                 breakOff();

@@ -3,6 +3,7 @@ package io.headgate.etcd;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -13,11 +14,12 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Sends clients elsewhere that want a member with a leader, as etcd's libraries do: they say {@code hasleader}. Without
  * a leader such a call is refused, and a stream ends when there has been none for {@link Limits#LEADERLESS}: a watch
- * would be silent as if nothing changed.
+ * would be silent as if nothing changed. Also ends all watch and lease streams when the server stops.
  */
 final class LeaderWatch implements ServerInterceptor, AutoCloseable {
     private static final Metadata.Key<String> HAS_LEADER =
@@ -45,24 +47,32 @@ final class LeaderWatch implements ServerInterceptor, AutoCloseable {
         if (member.leader() != 0) {
             checksWithout = 0;
         } else if (++checksWithout >= CHECKS) {
-            streams.forEach(stream -> stream.loop.execute(stream::end));
+            end(stream -> stream.needsLeader, EtcdError.NO_LEADER);
         }
+    }
+
+    /** Ends the watch and lease streams, which never end by themselves. Clients resume them on any member. */
+    void endOpenStreams() {
+        end(stream -> stream.getMethodDescriptor().getType() == MethodType.BIDI_STREAMING, EtcdError.STOPPED);
+    }
+
+    private void end(Predicate<Stream<?, ?>> which, EtcdError error) {
+        streams.stream().filter(which).forEach(stream -> stream.loop.execute(() -> stream.end(error)));
     }
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        if (!"true".equals(headers.get(HAS_LEADER))) {
-            return next.startCall(call, headers);
-        }
-        if (member.leader() == 0) {
+        boolean needsLeader = "true".equals(headers.get(HAS_LEADER));
+        if (needsLeader && member.leader() == 0) {
             call.close(EtcdError.NO_LEADER.status(), new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        if (call.getMethodDescriptor().getType().serverSendsOneMessage()) {
+        MethodType type = call.getMethodDescriptor().getType();
+        if (needsLeader ? type.serverSendsOneMessage() : type != MethodType.BIDI_STREAMING) {
             return next.startCall(call, headers);
         }
-        var stream = new Stream<>(call, loops.current());
+        var stream = new Stream<>(call, loops.current(), needsLeader);
         return stream.begin(next, headers);
     }
 
@@ -71,15 +81,17 @@ final class LeaderWatch implements ServerInterceptor, AutoCloseable {
         checking.cancel(false);
     }
 
-    /** A stream that ends without a leader. Confined to its connection's event loop. */
+    /** A stream that the server may end. Confined to its connection's event loop. */
     private final class Stream<Q, R> extends SimpleForwardingServerCall<Q, R> {
         private final EventExecutor loop;
+        private final boolean needsLeader;
         private ServerCall.Listener<Q> listener = new ServerCall.Listener<>() {};
         private boolean isOver;
 
-        Stream(ServerCall<Q, R> call, EventExecutor loop) {
+        Stream(ServerCall<Q, R> call, EventExecutor loop, boolean needsLeader) {
             super(call);
             this.loop = loop;
+            this.needsLeader = needsLeader;
         }
 
         ServerCall.Listener<Q> begin(ServerCallHandler<Q, R> handler, Metadata headers) {
@@ -101,9 +113,9 @@ final class LeaderWatch implements ServerInterceptor, AutoCloseable {
         }
 
         /** The handler is told that the client has gone, and may say what it likes then. */
-        private void end() {
+        private void end(EtcdError error) {
             if (streams.remove(this) && !isOver) {
-                close(EtcdError.NO_LEADER.status(), new Metadata());
+                close(error.status(), new Metadata());
                 listener.onCancel();
             }
         }

@@ -163,9 +163,7 @@ class HttpPathsTest {
             }
             CompletableFuture.runAsync(server::close).get(Programs.PATIENCE_SECONDS / 2, TimeUnit.SECONDS);
             for (Process watch : watches) {
-                assertThat(watch.waitFor())
-                        .as("curl sees that more was to come")
-                        .isNotZero();
+                assertThat(watch.inputReader().readLine()).contains("\"error\"", "etcdserver: server stopped");
             }
         } finally {
             watches.forEach(Process::destroyForcibly);

@@ -89,6 +89,17 @@ final class LeaderWatchTest {
     }
 
     @Test
+    void closingTheServerEndsAWatchInsteadOfWaitingForIt() throws Exception {
+        var watch = new Watch(client.channel());
+        watch.created.get(Programs.PATIENCE_SECONDS, TimeUnit.SECONDS);
+        server.server().close();
+
+        Status status = watch.ended.get(Programs.PATIENCE_SECONDS, TimeUnit.SECONDS);
+        assertThat(status.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+        assertThat(status.getDescription()).isEqualTo("etcdserver: server stopped");
+    }
+
+    @Test
     void aReadThatWantsALeaderIsRefusedWithoutOneEvenIfAnyMemberCouldAnswerIt() {
         var read = RangeRequest.newBuilder().setKey(KEY).setSerializable(true).build();
         server.member().loseLeader();
