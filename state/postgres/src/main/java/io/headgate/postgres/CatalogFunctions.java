@@ -60,6 +60,8 @@ final class CatalogFunctions {
                 new Function("headgate_item", SqlType.INTEGER, (_, its) -> item(its)),
                 new Function("headgate_place", SqlType.INTEGER, (_, its) -> place(its)),
                 new Function("pg_backend_pid", SqlType.INTEGER, (_, _) -> 0),
+                // Connection pools call it. No function takes an advisory lock, so there is none to release.
+                new Function("pg_advisory_unlock_all", SqlType.TEXT, (_, _) -> ""),
                 new Function("pg_size_pretty", SqlType.TEXT, (_, its) -> text(its, size -> size + " bytes")),
                 new Function("pg_get_function_result", SqlType.TEXT, (_, _) -> ""),
                 new Function("pg_get_function_arguments", SqlType.TEXT, (_, _) -> ""),

@@ -9,6 +9,7 @@ import io.headgate.postgres.ClientMessage.Query;
 import io.headgate.postgres.ClientMessage.Sync;
 import io.headgate.postgres.Gatekeeper.Ruling;
 import io.headgate.sql.SqlEngine;
+import io.headgate.sql.SqlType;
 import io.headgate.sql.SqlUser;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
@@ -30,7 +31,8 @@ import org.junit.jupiter.api.Test;
 /** Message sequences that drivers send, with the responses of PostgreSQL 15. */
 final class ProtocolTest {
     private final EphemeralMember member = new EphemeralMember();
-    private final SqlEngine engine = new SqlEngine(new MemberStore(member, Duration.ofSeconds(30)), List::of);
+    private final SqlEngine engine =
+            new SqlEngine(new MemberStore(member, Duration.ofSeconds(30)), List::of, PostgresCatalog.functions());
     private final PostgresServer server;
     private final Socket socket;
 
@@ -157,11 +159,48 @@ final class ProtocolTest {
     }
 
     @Test
+    void typedByteaParameterKeepsItsBytesInExpressions() throws IOException {
+        connect();
+        query("create table files (id int primary key, body bytea)");
+        Map<String, String> results = Map.of(
+                "update files set body = body || $1",
+                "ffd88081",
+                "update files set body = case when id = 1 then $1 end",
+                "8081",
+                "update files set body = v.b from (values (1, $1), (2, $1)) v (i, b) where i = id",
+                "8081",
+                "update files set body = v.b || body from (select $1 as b) v",
+                "8081ffd8",
+                "insert into files values (1, $1) on conflict (id) do update set body = files.body || $1",
+                "ffd88081");
+        for (String sql : results.keySet()) {
+            query("delete from files; insert into files values (1, '\\xffd8')");
+            assertThat(executeWith(sql, "8081", List.of(true), SqlType.BYTEA.oid()))
+                    .as(sql)
+                    .noneMatch(line -> line.startsWith("error"));
+            assertThat(query("select body from files"))
+                    .as(sql)
+                    .containsExactly("row \\x" + results.get(sql), "SELECT 1");
+        }
+    }
+
+    @Test
+    void resetQueryOfAsyncpgPoolSucceeds() throws IOException {
+        connect();
+        assertThat(query("SELECT pg_advisory_unlock_all();\nCLOSE ALL;\nUNLISTEN *;\nRESET ALL;"))
+                .containsExactly("row ", "SELECT 1", "CLOSE CURSOR", "UNLISTEN", "RESET");
+    }
+
+    @Test
     void untypedParameterIsParsedAsJsonNextToAJsonColumn() throws IOException {
         connect();
         query("create table carts (id int primary key, items jsonb)");
         assertThat(executeText("insert into carts values (1, $1::jsonb) returning items", "5b375d"))
                 .containsExactly("row [7]", "INSERT 0 1");
+        for (String value : List.of("coalesce($1, '{}'::jsonb)", "case when id = 1 then $1 else '{}'::jsonb end")) {
+            assertThat(executeText("update carts set items = " + value + " returning items", "5b375d"))
+                    .containsExactly("row [7]", "UPDATE 1");
+        }
         assertThat(executeText("delete from carts where items = $1 returning id", "5b375d"))
                 .containsExactly("row 1", "DELETE 1");
     }
@@ -198,17 +237,17 @@ final class ProtocolTest {
     }
 
     private List<String> executeBinary(String sql, String hex) throws IOException {
-        return executeWith(sql, hex, List.of(true));
+        return executeWith(sql, hex, List.of(true), /* type= */ 0);
     }
 
     private List<String> executeText(String sql, String hex) throws IOException {
-        return executeWith(sql, hex, List.of(false));
+        return executeWith(sql, hex, List.of(false), /* type= */ 0);
     }
 
-    private List<String> executeWith(String sql, String hex, List<Boolean> areBinary) throws IOException {
+    private List<String> executeWith(String sql, String hex, List<Boolean> areBinary, int type) throws IOException {
         var bind = new Bind(
                 "", "", areBinary, List.of(ByteBuffer.wrap(HexFormat.of().parseHex(hex))), List.of());
-        return exchange(new Parse("", sql, List.of(0)), bind, new Execute("", 0), new Sync());
+        return exchange(new Parse("", sql, List.of(type)), bind, new Execute("", 0), new Sync());
     }
 
     /** Sends messages, and returns a summary of the responses up to ReadyForQuery. */

@@ -359,6 +359,7 @@ final class ClientSession implements SqlSession, ShownTable.Asking {
                         firstNewId = seen.nextId();
                     }
                     planner().follow(seen);
+                    planner().recursion().begin(running);
                     // The library's own loops look at this; it also has them forget an old cancellation.
                     planner().session().setQueryTimeout(timeoutMillis);
                     T done = FunctionBridge.within(ClientSession.this, part);

@@ -20,14 +20,24 @@ final class ColumnName {
         }
         if (expression instanceof CastSpecification cast) {
             Expression operand = cast.getSubexpression(0);
-            if ((operand instanceof Format ? operand.getSubexpression(0) : operand)
-                    instanceof ExpressionColumn column) {
+            if (operand instanceof Format || isConversion(operand)) {
+                operand = operand.getSubexpression(operand.getSubexpressionCount() - 1);
+            }
+            if (operand instanceof ExpressionColumn column) {
                 return column.getOriginalColumnName();
             }
         }
         if (expression instanceof JavaFunction function && alias.startsWith("headgate_")) {
-            return function.getSubexpression(0).getValue(null).getString();
+            return isConversion(function)
+                    ? "?column?"
+                    : function.getSubexpression(0).getValue(null).getString();
         }
         return alias;
+    }
+
+    private static boolean isConversion(Expression expression) {
+        return expression instanceof JavaFunction function
+                && (function.getName().equals(Conversion.TEXT_FUNCTION)
+                        || function.getName().equals(Conversion.BYTEA_FUNCTION));
     }
 }

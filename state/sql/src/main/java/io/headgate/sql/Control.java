@@ -107,6 +107,14 @@ sealed interface Control {
                 }
                 yield new Nothing("DISCARD " + in.next().text().toUpperCase(Locale.ROOT));
             }
+            case "unlisten" -> {
+                // Connection pools send it. Without LISTEN there is nothing to undo.
+                in.next();
+                if (!in.accept("*")) {
+                    in.name();
+                }
+                yield new Nothing("UNLISTEN");
+            }
             case "vacuum", "reindex" -> {
                 while (!in.isAtEnd() && !in.isNext(";")) {
                     in.next();

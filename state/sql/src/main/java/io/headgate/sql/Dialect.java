@@ -16,9 +16,8 @@ final class Dialect {
         this.functions = Map.copyOf(functions);
     }
 
-    /** @param operandTypes see {@link OperandTypes#of} */
-    Translated translate(List<Token> tokens, Map<Token, SqlType> operandTypes) {
-        return new Translation(RecursiveUnion.rewrite(tokens), functions, operandTypes).read();
+    Translated translate(OperandTypes.Typed typed) {
+        return new Translation(RecursiveUnion.rewrite(typed.tokens()), functions, typed.types()).read();
     }
 
     /** What begins at an offset of the translation was at a position of the statement. */

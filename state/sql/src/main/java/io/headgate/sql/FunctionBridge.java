@@ -37,10 +37,18 @@ public final class FunctionBridge {
 
     /** Statements that make the bridge known to the library. */
     static List<String> definitions() {
-        return Stream.concat(METHODS.values().stream(), Stream.of("recursion"))
-                .map(method -> "CREATE ALIAS " + Planner.OWN + ".\"" + alias(method) + "\" FOR \""
-                        + FunctionBridge.class.getName() + "." + method + "\"")
+        return Stream.concat(
+                        Stream.concat(METHODS.values().stream(), Stream.of("recursion"))
+                                .map(method -> definition(alias(method), "", method)),
+                        Stream.of(
+                                definition(Conversion.TEXT_FUNCTION, "DETERMINISTIC", "convertToText"),
+                                definition(Conversion.BYTEA_FUNCTION, "DETERMINISTIC", "convertToBytea")))
                 .toList();
+    }
+
+    private static String definition(String alias, String options, String method) {
+        return "CREATE ALIAS " + Planner.OWN + ".\"" + alias + "\" " + options + " FOR \""
+                + FunctionBridge.class.getName() + "." + method + "\"";
     }
 
     private static String alias(String method) {
@@ -70,6 +78,20 @@ public final class FunctionBridge {
     /** Calls {@link RecursionState#call}. */
     public static boolean recursion(String call, int union, Value... row) {
         return SESSION.get().planner().recursion().call(RecursionState.Call.valueOf(call), union, row);
+    }
+
+    /** Applies a {@link Conversion} that returns text. */
+    public static @Nullable String convertToText(String conversion, Value value) {
+        return Values.isNull(value)
+                ? null
+                : Conversion.valueOf(conversion).apply(value).getString();
+    }
+
+    /** Applies a {@link Conversion} that returns {@code bytea}. */
+    public static byte @Nullable [] convertToBytea(String conversion, Value value) {
+        return Values.isNull(value)
+                ? null
+                : Conversion.valueOf(conversion).apply(value).getBytes();
     }
 
     /** Calls a function that gives a truth value. */

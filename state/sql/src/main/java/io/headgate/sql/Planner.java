@@ -375,10 +375,11 @@ final class Planner implements AutoCloseable {
     /**
      * Translates a statement or an expression for H2.
      *
+     * @param declared the parameter types that the client sent
      * @param owner the table whose columns an expression refers to; null for none
      */
-    Dialect.Translated translate(List<Token> tokens, @Nullable Table owner) {
-        return words.translate(tokens, OperandTypes.of(tokens, this::findTable, owner));
+    Dialect.Translated translate(List<Token> tokens, List<@Nullable SqlType> declared, @Nullable Table owner) {
+        return words.translate(OperandTypes.of(tokens, declared, this::findTable, owner));
     }
 
     private @Nullable Table findTable(String name) {
@@ -388,7 +389,7 @@ final class Planner implements AutoCloseable {
 
     /** An expression in the library's words. */
     private String words(String sql, @Nullable Table owner) {
-        return translate(Lexer.read(sql), owner).sql();
+        return translate(Lexer.read(sql), List.of(), owner).sql();
     }
 
     /** An expression whose columns are not looked up yet. */

@@ -48,7 +48,7 @@ final class QueryStatement implements SqlStatement {
         }
         refusals = new Refusals(tokens, /* translated= */ null);
         try {
-            Compiled compiled = session.look(this::compile);
+            Compiled compiled = session.look(() -> compile(declared));
             translated = compiled.translated();
             prepared = compiled.prepared();
             if (prepared instanceof Query query) {
@@ -70,8 +70,8 @@ final class QueryStatement implements SqlStatement {
 
     private record Compiled(Dialect.Translated translated, Prepared prepared) {}
 
-    private Compiled compile() {
-        Dialect.Translated its = session.planner().translate(tokens, /* owner= */ null);
+    private Compiled compile(List<@Nullable SqlType> declared) {
+        Dialect.Translated its = session.planner().translate(tokens, declared, /* owner= */ null);
         refusals = new Refusals(tokens, its);
         return new Compiled(its, session.planner().prepare(its.sql()));
     }

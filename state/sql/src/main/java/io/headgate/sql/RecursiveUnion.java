@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rewrites {@code WITH RECURSIVE ... UNION} so that it drops duplicates. H2 runs it as {@code UNION ALL}, which never
@@ -23,6 +24,14 @@ import java.util.stream.Collectors;
  *     UNION (SELECT ... FROM "r rows" AS r WHERE is_new(r.c) AND (condition)
  *            EXCEPT SELECT NULL FROM "r rows" WHERE expanded(c))),
  * r (c) AS (SELECT DISTINCT * FROM "r rows")
+ * }</pre>
+ *
+ * <p>H2 also computes all rows before it returns the first, so an outer {@code LIMIT} cannot end a recursion. Another
+ * call, omitted above, counts the input of each iteration so that such a statement fails instead. {@code first UNION
+ * ALL term} only gets that call:
+ *
+ * <pre>{@code
+ * first UNION ALL SELECT NULL WHERE start() UNION ALL (SELECT NULL FROM r HAVING count(COUNT(*)) UNION ALL term)
  * }</pre>
  */
 final class RecursiveUnion {
@@ -72,7 +81,7 @@ final class RecursiveUnion {
             for (int i = find(as + 2, end, Set.of("union")); i < end; i = find(i + 1, end, Set.of("union"))) {
                 union = i;
             }
-            if (is(end, ")") && union < end && !is(union + 1, "all")) {
+            if (is(end, ")") && union < end) {
                 rewriteUnion(name, union, end);
             }
             if (!is(end + 1, ",")) {
@@ -86,23 +95,35 @@ final class RecursiveUnion {
     private void rewriteUnion(int name, int union, int end) {
         // The id must differ from those of the unions in the views that this one reads.
         int id = tokens.subList(name, end).stream().map(Token::text).toList().hashCode();
-        int term = is(union + 1, "distinct") ? union + 2 : union + 1;
-        if (!filterInput(id, name, term, end)) {
-            return;
-        }
+        int term = is(union + 1, "distinct") || is(union + 1, "all") ? union + 2 : union + 1;
         List<String> columns = names(name + 1);
         String nulls = "select " + String.join(" , ", Collections.nCopies(columns.size(), "null"));
+        Input input = findInput(name, term, end);
+        if (input == null) {
+            return;
+        }
+        String counting = " having " + call(Call.COUNT, id, List.of("count ( * )"));
+        if (is(union + 1, "all")) {
+            insert(union, "union all " + nulls + " where " + call(Call.START, id, List.of()));
+            insert(term, "( " + nulls + " from " + quoted(name) + counting + " union all");
+            insert(end, ")");
+            return;
+        }
+        filterInput(id, name, input);
         String rows = Planner.quoted(rowsName(name));
         renamed.put(name, rowsName(name));
         insert(union, "union " + nulls + " where " + call(Call.START, id, List.of()));
-        insert(term, "(");
+        insert(term, "( " + nulls + " from " + rows + counting + " union all");
         insert(end, "except " + nulls + " from " + rows + " where " + call(Call.EXPANDED, id, columns) + " )");
         insert(end, ") , " + quoted(name) + " ( " + String.join(" , ", columns) + " )");
         insert(end, "as ( select distinct * from " + rows);
     }
 
-    /** Makes the recursive term skip rows that it has expanded. Returns false if the term is not recursive. */
-    private boolean filterInput(int id, int name, int term, int termEnd) {
+    /** The indexes of the recursive reference, of {@code WHERE} and of the token after its condition. */
+    private record Input(int reference, int where, int end) {}
+
+    /** Returns null if the term is not recursive. */
+    private @Nullable Input findInput(int name, int term, int termEnd) {
         int select = term;
         int end = termEnd;
         while (is(select, "(")) {
@@ -115,9 +136,14 @@ final class RecursiveUnion {
         while (reference < where && !isReference(reference, name)) {
             reference++;
         }
-        if (reference == where) {
-            return false;
-        }
+        return reference == where ? null : new Input(reference, where, end);
+    }
+
+    /** Makes the recursive term skip rows that it has expanded. */
+    private void filterInput(int id, int name, Input input) {
+        int reference = input.reference();
+        int where = input.where();
+        int end = input.end();
         renamed.put(reference, rowsName(name));
         int alias = is(reference + 1, "as") ? reference + 2 : reference + 1;
         boolean hasAlias = alias < where && tokens.get(alias).isName() && !isAny(alias, AFTER_TABLE);
@@ -134,7 +160,6 @@ final class RecursiveUnion {
             insert(where + 1, call(Call.IS_NEW, id, columns) + " and (");
             insert(end, ")");
         }
-        return true;
     }
 
     private boolean isReference(int index, int name) {

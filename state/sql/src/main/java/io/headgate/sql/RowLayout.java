@@ -6,8 +6,10 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.h2.result.Row;
 import org.h2.result.SearchRow;
+import org.h2.value.DataType;
 import org.h2.value.Value;
 import org.h2.value.ValueNull;
+import org.h2.value.ValueVarbinary;
 import org.jspecify.annotations.Nullable;
 
 /** How rows of a table become keys and values of the store, and back. Confined to one thread, by its reader. */
@@ -20,6 +22,9 @@ final class RowLayout {
 
     /** Where columns stand whose values may come as texts that the library would not read. */
     private final int[] written;
+
+    /** The places of the text columns, to which H2 would assign {@code bytea} by decoding it as UTF-8. */
+    private final int[] texts;
 
     /** Where a column stands in a row that is shown, by its number. */
     private final int[] places;
@@ -42,10 +47,18 @@ final class RowLayout {
         written = IntStream.range(0, size)
                 .filter(i -> types[i].type() == SqlType.BYTEA || types[i].type() == SqlType.JSON)
                 .toArray();
+        texts = IntStream.range(0, size)
+                .filter(i -> DataType.isCharacterStringType(types[i].info().getValueType()))
+                .toArray();
     }
 
-    /** Reads texts in a row that is about to be written, where the library would not know what they stand for. */
-    void readTexts(Row row) {
+    /** Converts the values of a row that is about to be written, where H2 would do it differently from PostgreSQL. */
+    void convert(Row row) {
+        for (int place : texts) {
+            if (row.getValue(place) instanceof ValueVarbinary bytes) {
+                row.setValue(place, Conversion.TO_TEXT.apply(bytes));
+            }
+        }
         for (int place : written) {
             Value value = row.getValue(place);
             // Null is what the statement says nothing of.

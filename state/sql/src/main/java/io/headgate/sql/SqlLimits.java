@@ -32,6 +32,9 @@ public final class SqlLimits {
     /** Rows of an answer, which are in the heap until the client has read them. */
     public static final int MAX_ROWS = 1_000_000;
 
+    /** Iterations of a recursive query in a statement with {@code LIMIT}, which cannot end the recursion. */
+    static final int MAX_RECURSION_DEPTH = 100_000;
+
     /**
      * Digits of a {@code numeric} that is shown, before the point: PostgreSQL's. Few letters can stand for billions.
      */

@@ -98,6 +98,15 @@ final class StoredIndex extends ReadIndex {
         return stored.workspace().meters().counted(this, cursor);
     }
 
+    /**
+     * H2 trusts only a row id index to keep its order under {@code FOR UPDATE}, because locking may return a newer row;
+     * with any other it locks all matching rows and sorts them. Here locking returns the row that was read.
+     */
+    @Override
+    public boolean isRowIdIndex() {
+        return definition != null;
+    }
+
     /** For {@code min} and {@code max} of all rows. */
     @Override
     public boolean canGetFirstOrLast() {

@@ -119,13 +119,13 @@ final class StoredTable extends TableBase {
 
     @Override
     public void convertInsertRow(SessionLocal session, Row row, @Nullable Boolean overridingSystem) {
-        layout.readTexts(row);
+        layout.convert(row);
         super.convertInsertRow(session, row, overridingSystem);
     }
 
     @Override
     public void convertUpdateRow(SessionLocal session, Row row, boolean fromTrigger) {
-        layout.readTexts(row);
+        layout.convert(row);
         super.convertUpdateRow(session, row, fromTrigger);
     }
 

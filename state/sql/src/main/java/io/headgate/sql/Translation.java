@@ -307,7 +307,7 @@ final class Translation {
             case WORD -> word(token);
             case QUOTED -> next(Planner.quoted(token.text()));
             case STRING -> string(token);
-            case PARAMETER -> next("?" + token.text());
+            case PARAMETER -> parameter(token);
             case SYMBOL -> symbol(token);
             case NUMBER, RAW -> next(token.text());
             case END -> at++;
@@ -317,8 +317,15 @@ final class Translation {
         }
     }
 
+    private void parameter(Token token) {
+        String sql = "?" + token.text();
+        next(operandTypes.get(token) == SqlType.BYTEA ? Conversion.TO_BYTEA.opening() + " " + sql + " )" : sql);
+    }
+
     private void string(Token token) {
-        if (isNext(1, "::", "interval")) {
+        if (operandTypes.get(token) == SqlType.BYTEA) {
+            next(written(token, SqlType.BYTEA));
+        } else if (isNext(1, "::", "interval")) {
             say(IntervalLiteral.of(token), token);
             at += 3;
         } else if (isNext(1, "::") && READ_HERE.containsKey(peek(2).text()) && !isNext(3, "[")) {
@@ -331,7 +338,10 @@ final class Translation {
 
     /** A text with its type, as the library writes such a value. */
     private static String written(Token text, Token type) {
-        SqlType its = READ_HERE.getOrDefault(type.text(), SqlType.TEXT);
+        return written(text, READ_HERE.getOrDefault(type.text(), SqlType.TEXT));
+    }
+
+    private static String written(Token text, SqlType its) {
         try {
             return Values.written(ValueVarchar.get(text.text()), its).getSQL(HasSQL.DEFAULT_SQL_FLAGS);
         } catch (SqlRefused _) {

@@ -9,9 +9,11 @@ import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BadInputTest {
     private static final String[] TYPES = {
@@ -104,6 +106,7 @@ class BadInputTest {
                 "select '\\xabc'::bytea                | 22P02 | 8",
                 "select cast('\\xzz' as bytea)         | 22P02 | 13",
                 "select '{\"a\":'::json                | 22P02 | 8",
+                "select id from t where b = '\\xzz'   | 22P02 | 28",
                 "select '2026-13-45'::date             | 22007 | 8",
                 "insert into t (id, b) values (1, '\\xabc') | 22P02 | 0",
                 "insert into t (id, j) values (1, '{')  | 22P02 | 0",
@@ -117,6 +120,38 @@ class BadInputTest {
         assertThat(refused.state().code()).as(refused.getMessage()).isEqualTo(code);
         assertThat(refused.position()).isEqualTo(position);
         assertThat(client.run("select count(*) from t")).containsExactly("0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "update t set j = j || '[2]'",
+                "update t set j = j || j",
+                "select '[1]'::jsonb || '[2]'",
+                "select v.x || '[2]' from (select j as x from t) v",
+                "select v.x || 'a' from (select b as x from t) v",
+                "select b || id::text from t",
+                "select coalesce(v.x, '{}') from (select nullif(j, j) as x from t) v",
+                "select string_agg(b, '') from t",
+                "with recursive r (n) as (select 1 union all select n + 1 from r, generate_series(1, 1000)"
+                        + " where n < 3) select n from r limit 3"
+            })
+    void statementThatWouldCorruptDataOrNotEndIsRejectedWithAHint(String sql) {
+        client.run("create table t (id int primary key, b bytea, j json)");
+        client.run("insert into t values (1, '\\xff', '[1]')");
+        SqlRefused refused = catchThrowableOfType(SqlRefused.class, () -> client.run(sql));
+        assertThat(refused.state()).as(refused.getMessage()).isEqualTo(SqlState.NOT_SUPPORTED);
+        assertThat(refused.hint()).isNotEmpty();
+    }
+
+    @Tag("exhaustive")
+    @ParameterizedTest
+    @ValueSource(strings = {"union", "union all"})
+    void endlessRecursionUnderALimitFails(String union) {
+        String sql = "with recursive r (n) as (select 1 " + union + " select n + 1 from r%s) select max(n) from r";
+        SqlRefused refused = catchThrowableOfType(SqlRefused.class, () -> client.run(sql.formatted("") + " limit 3"));
+        assertThat(refused.state()).as(refused.getMessage()).isEqualTo(SqlState.NOT_SUPPORTED);
+        assertThat(client.run(sql.formatted(" where n < 100002"))).containsExactly("100002");
     }
 
     @Test

@@ -73,7 +73,7 @@ class PostgresComparisonTest {
 
     /** Each statement of a script must return the same rows or fail with the same SQLSTATE. */
     @ParameterizedTest
-    @ValueSource(strings = {"recursive-union.sql", "json-and-bytea.sql"})
+    @ValueSource(strings = {"recursive-union.sql", "json-and-bytea.sql", "json-and-bytea-operands.sql"})
     void scriptHasTheSameResultsAsInPostgres(String script) throws IOException {
         Database.Client client = DATABASE.client();
         client.run("set statement_timeout = '30s'");

@@ -156,6 +156,28 @@ class TablesTest {
         assertThat(client.run("select * from jobs order by id")).containsExactly("2|done", "3|c");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"order by id", "where state = 0 order by state, id"})
+    void limitInTheOrderOfAnIndexLocksOnlyTheReturnedRows(String clauses) {
+        client.run("create table jobs (id int primary key, state int not null, name text)");
+        client.run("create index on jobs (state, id)");
+        client.run("insert into jobs values (3, 0, 'c'), (2, 0, 'b'), (1, 0, 'a')");
+        client.run("begin isolation level read committed");
+        assertThat(client.run("select id from jobs " + clauses + " limit 1 for update"))
+                .containsExactly("1");
+        database.client().run("update jobs set name = 'changed' where id = 3");
+        client.run("commit");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'\\xff'", "$1"})
+    void byteaComparisonUsesAnIndex(String value) {
+        client.run("create table files (hash bytea primary key, name text)");
+        Object[] parameters = value.equals("$1") ? new Object[] {new byte[] {-1}} : new Object[0];
+        assertThat(client.run("explain select name from files where hash = " + value, parameters))
+                .anyMatch(line -> line.contains("Index Cond"));
+    }
+
     @Test
     void locksOnMoreBytesThanACommitHoldsStillExcludeOthers() {
         client.run("create table jobs (id int primary key, payload text)");

@@ -26,3 +26,7 @@ create view reach as with recursive r (id) as (select 10 union select b from cal
 with recursive r (id) as (select 0 union select (r.id + v.id) % 50 from r, reach v) select * from r order by 1;
 insert into calls with recursive r (id) as (select 10 union select b from calls, r where a = id) select 50, id from r;
 select * from calls where a = 50 order by 2;
+with recursive n (i) as (select 1 union all select i + 1 from n where i < 50) select i from n order by 1 desc limit 2;
+with recursive r (id, t) as (values (40, 'a') union all (select b, t || 'b' from r join calls on a = id where length(t)
+    < 3)) select * from r order by 1, 2;
+with recursive n (i) as (select 1 union all select 2) select * from n order by 1;
