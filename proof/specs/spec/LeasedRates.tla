@@ -14,21 +14,30 @@
 (* That key hangs on a lease. When the lease has ended, or before there is *)
 (* one, the holder has only its floor, which is its own for ever.          *)
 (*                                                                         *)
-(* Why both sums within the limit are enough, where LeasedShares needs a   *)
-(* share to rest for a window before it moves: a token is a right to admit *)
-(* that was paid for by time. Time pays Rate a tick to all of them, and    *)
-(* nothing else makes a token. A bucket that grows, moves or restarts      *)
-(* begins its new part empty. So debt and tokens together never exceed     *)
-(* Burst (Covered), however often shares move.                             *)
+(* Only time creates tokens, Rate of them in a tick. So debt and tokens    *)
+(* together never exceed Burst (Covered), however often shares move, and a *)
+(* share need not rest for a window before it moves, as in LeasedShares.   *)
+(*                                                                         *)
+(* Tokens move with shares. A holder whose bucket shrinks releases tokens  *)
+(* and reports them with its confirmation. The allocator collects them in  *)
+(* a pool, and delivers them with a share that grows. Conserving tokens is *)
+(* not enough: while one is under way, time could refill the place that it *)
+(* has left. So each token occupies a part of the burst that no bucket can *)
+(* refill. Those that a holder keeps beyond the size of its bucket, its    *)
+(* savings, have no such part, and decay at the whole Rate instead.        *)
+(*                                                                         *)
+(* A process may resume from a snapshot of its tokens. The limit is then   *)
+(* exceeded by at most what it has admitted or released since (`excess`).  *)
+(* A clean stop or a handover is a Snapshot after which it does neither.   *)
 (*                                                                         *)
 (* Clocks run at 1 to Fast ticks in a tick of true time, and may change    *)
 (* all the time. A fast clock fills a bucket faster than true time pays    *)
 (* for, so that a rate counts Fast times. The store's clock may end a      *)
 (* lease after Duration / Fast, so that the holder's must.                 *)
 (*                                                                         *)
-(* The allocator keeps nothing: it decides by what is in the store, and    *)
-(* its write is a transaction that fails if another has become allocator.  *)
-(* So allocators that crash, or take over, are no step of their own here.  *)
+(* The allocator divides shares by what is in the store, and its write is  *)
+(* a transaction that fails if another has become allocator. Only the pool *)
+(* is in its memory, and is lost in a Takeover.                            *)
 (*                                                                         *)
 (* Source: J. Turner, "New Directions in Communications" (1986), for the   *)
 (* bucket; C. Gray, D. Cheriton, "Leases" (1989).                          *)
@@ -62,20 +71,32 @@ CONSTANTS
     MaxVersions,    \* how many shares each holder is given
     MaxTerms,       \* how many leases each holder takes: one more for each that is lost, and for each restart
     Renewing,       \* the holders that renew their leases
+    Features,       \* which of "full-start", "idle-credit", "release", "snapshot" and "takeover" a model includes
     Removed         \* the names of the conditions to leave out
 
 VARIABLES
     term,       \* per holder the number of its lease; one that starts again takes another
     adopted,    \* per holder the version of the share that it uses, 0 before there is one
-    tokens,     \* per holder how many it may admit at once
+    tokens,     \* per holder how many it may admit at once: its bucket and its savings
     left,       \* per holder how long it may count on its lease, on its own clock
     renewal,    \* per holder the request to renew that is under way: its age on its clock, and whether it was granted
-    shares,     \* per holder every share it was given, by version
+    released,   \* per holder the tokens that it gave up when it adopted its version
+    snapshot,   \* per holder the tokens in its snapshot, if any, and how many it has spent since
+    shares,     \* per holder every share it was given, by version, with the tokens that were delivered with it
     confirmed,  \* per holder the version that the store knows it has taken up
+    reported,   \* per holder the release that came with this confirmation
     kept,       \* per holder which of its leases the store knows, and what that has left on the store's clock
-    debt        \* what really happened: admissions that time has not paid for
+    unclaimed,  \* the tokens that the store shows to be unowned: those of a new limit, or of a time without shares
+    pool,       \* the tokens that the allocator may deliver
+    collected,  \* per holder the last version whose release the allocator has dealt with
+    stalePool,  \* what the previous allocator still has in its pool; 0 unless a condition is removed
+    debt,       \* what really happened: admissions that time has not paid for
+    excess      \* the tokens that were spent and then restored from a snapshot
 
-vars == <<term, adopted, tokens, left, renewal, shares, confirmed, kept, debt>>
+allocator == <<unclaimed, pool, collected, stalePool>>
+
+vars == <<term, adopted, tokens, left, renewal, released, snapshot, shares, confirmed, reported, kept, allocator,
+          debt, excess>>
 
 Guard(name, condition) == name \in Removed \/ condition
 
@@ -92,19 +113,33 @@ Sum(f, keys) == IF keys = {} THEN 0 ELSE LET k == CHOOSE k \in keys : TRUE IN f[
 
 NoRenewal == [age |-> 0, state |-> "none"]
 
+NoSnapshot == [exists |-> FALSE, tokens |-> 0, spent |-> 0]
+
+FloorRates == Sum([h \in Holders |-> Floors[h].rate], Holders)
+
+FloorBursts == Sum([h \in Holders |-> Floors[h].burst], Holders)
+
 \* How long a holder may count on a lease from when it asked for it.
 Counted == Effect("lease-leaves-margin", Duration \div Fast, Duration)
 
 Init ==
     /\ term = [h \in Holders |-> 1]
     /\ adopted = [h \in Holders |-> 0]
-    /\ tokens = [h \in Holders |-> 0]
+    /\ tokens = [h \in Holders |-> IF "full-start" \in Features THEN Floors[h].burst ELSE 0]
     /\ left = [h \in Holders |-> 0]
     /\ renewal = [h \in Holders |-> NoRenewal]
+    /\ released = [h \in Holders |-> 0]
+    /\ snapshot = [h \in Holders |-> NoSnapshot]
     /\ shares = [h \in Holders |-> <<>>]
     /\ confirmed = [h \in Holders |-> 0]
+    /\ reported = [h \in Holders |-> 0]
     /\ kept = [h \in Holders |-> [term |-> 0, left |-> 0]]
+    /\ unclaimed = IF "full-start" \in Features THEN Burst - FloorBursts ELSE 0
+    /\ pool = 0
+    /\ collected = [h \in Holders |-> 0]
+    /\ stalePool = 0
     /\ debt = 0
+    /\ excess = 0
 
 -----------------------------------------------------------------------------
 (* A holder.                                                               *)
@@ -115,80 +150,113 @@ InForce(h, version, remains) ==
     ELSE [rate |-> Floors[h].rate + shares[h][version].rate,
           burst |-> Floors[h].burst + shares[h][version].burst]
 
-\* What a bucket holds that had `held` tokens and would have `filled`, with so much room.
-Spilled(held, filled, burst) ==
-    Effect("smaller-bucket-spills", Min(filled, burst), IF held > burst THEN held ELSE Min(filled, burst))
+\* The snapshots after h has parted with n tokens.
+Spent(h, n) == IF snapshot[h].exists THEN [snapshot EXCEPT ![h].spent = Min(@ + n, Burst)] ELSE snapshot
 
-Admit(h) ==
-    /\ Guard("admits-by-token", tokens[h] > 0)
-    /\ tokens' = [tokens EXCEPT ![h] = Less(@, 1)]
-    /\ debt' = debt + 1
-    /\ UNCHANGED <<term, adopted, left, renewal, shares, confirmed, kept>>
+Admit(h, n) ==
+    /\ Guard("admits-by-token", tokens[h] >= n)
+    /\ tokens' = [tokens EXCEPT ![h] = Less(@, n)]
+    /\ snapshot' = Spent(h, Effect("admission-outdates-snapshot", n, 0))
+    /\ debt' = debt + n
+    /\ UNCHANGED <<term, adopted, left, renewal, released, shares, confirmed, reported, kept, allocator, excess>>
 
 \* Says that it is there, under a lease of its own.
 Join(h) ==
     /\ kept[h].term # term[h]
     /\ kept' = [kept EXCEPT ![h] = [term |-> term[h], left |-> Duration]]
     /\ left' = [left EXCEPT ![h] = Counted]
-    /\ UNCHANGED <<term, adopted, tokens, renewal, shares, confirmed, debt>>
+    /\ UNCHANGED <<term, adopted, tokens, renewal, released, snapshot, shares, confirmed, reported, allocator,
+                   debt, excess>>
 
 Ask(h) ==
     /\ h \in Renewing
     /\ renewal[h] = NoRenewal
     /\ kept[h].term = term[h]
     /\ renewal' = [renewal EXCEPT ![h] = [age |-> 0, state |-> "asked"]]
-    /\ UNCHANGED <<term, adopted, tokens, left, shares, confirmed, kept, debt>>
+    /\ UNCHANGED <<term, adopted, tokens, left, released, snapshot, shares, confirmed, reported, kept, allocator,
+                   debt, excess>>
 
 \* The answer to a renewal comes, however late.
 Learn(h) ==
     /\ renewal[h].state = "granted"
     /\ left' = [left EXCEPT ![h] = Less(Counted, Effect("lease-counts-from-asking", renewal[h].age, 0))]
     /\ renewal' = [renewal EXCEPT ![h] = NoRenewal]
-    /\ UNCHANGED <<term, adopted, tokens, shares, confirmed, kept, debt>>
+    /\ UNCHANGED <<term, adopted, tokens, released, snapshot, shares, confirmed, reported, kept, allocator,
+                   debt, excess>>
 
-\* Takes up a share. It may have heard of it late, when there is a newer one.
+\* The most that h may release when it adopts a version.
+Releasable(h, version) ==
+    LET freed == Less(InForce(h, adopted[h], left[h]).burst, InForce(h, version, left[h]).burst)
+    IN IF "release" \in Features THEN Min(tokens[h], Effect("release-fits-the-freed-part", freed, Burst)) ELSE 0
+
+\* Takes up a share, and releases n tokens.
+AdoptVersion(h, version, n) ==
+    /\ Guard("version-is-adopted-once", version > adopted[h])
+    /\ Guard("share-names-its-lease", shares[h][version].term = term[h])
+    /\ LET grown == Less(InForce(h, version, left[h]).burst, InForce(h, adopted[h], left[h]).burst)
+           delivered == IF Guard("delivery-ends-with-lease", left[h] > 0) THEN shares[h][version].tokens ELSE 0
+           gained == Effect("grown-bucket-starts-empty", delivered, grown)
+       IN tokens' = [tokens EXCEPT ![h] = @ - Effect("release-leaves-the-bucket", n, 0) + gained]
+    /\ adopted' = [adopted EXCEPT ![h] = version]
+    /\ released' = [released EXCEPT ![h] = n]
+    /\ snapshot' = Spent(h, Effect("release-outdates-snapshot", n, 0))
+    /\ UNCHANGED <<term, left, renewal, shares, confirmed, reported, kept, allocator, debt, excess>>
+
+\* It may have heard of the share late, when there is a newer one.
 Adopt(h) ==
-    \E version \in adopted[h] + 1..Len(shares[h]) :
-        LET before == InForce(h, adopted[h], left[h])
-            after == InForce(h, version, left[h])
-            grown == Less(after.burst, before.burst)
-            held == Effect("grown-bucket-starts-empty", tokens[h], tokens[h] + grown)
-        IN /\ Guard("share-names-its-lease", shares[h][version].term = term[h])
-           /\ adopted' = [adopted EXCEPT ![h] = version]
-           /\ tokens' = [tokens EXCEPT ![h] = Spilled(@, held, after.burst)]
-           /\ UNCHANGED <<term, left, renewal, shares, confirmed, kept, debt>>
+    \E version \in Max({1, adopted[h]})..Len(shares[h]) :
+        \E n \in 0..Releasable(h, version) : AdoptVersion(h, version, n)
 
 \* The answer to a renewal is lost, or nobody waits for it any more.
 Forget(h) ==
     /\ renewal[h] # NoRenewal
     /\ renewal' = [renewal EXCEPT ![h] = NoRenewal]
-    /\ UNCHANGED <<term, adopted, tokens, left, shares, confirmed, kept, debt>>
+    /\ UNCHANGED <<term, adopted, tokens, left, released, snapshot, shares, confirmed, reported, kept, allocator,
+                   debt, excess>>
 
-\* The lease is lost. The process goes on with its floor, and may join under another one.
-Lose(h) ==
-    /\ term[h] < MaxTerms
+NextTerm(h) ==
     /\ term' = [term EXCEPT ![h] = @ + 1]
     /\ adopted' = [adopted EXCEPT ![h] = 0]
-    /\ tokens' = [tokens EXCEPT ![h] = Spilled(@, @, Floors[h].burst)]
     /\ left' = [left EXCEPT ![h] = 0]
     /\ renewal' = [renewal EXCEPT ![h] = NoRenewal]
-    /\ UNCHANGED <<shares, confirmed, kept, debt>>
+    /\ released' = [released EXCEPT ![h] = 0]
+
+\* The lease is lost. The process goes on with its floor and its savings, and may join under another one.
+Lose(h) ==
+    /\ term[h] < MaxTerms
+    /\ NextTerm(h)
+    /\ UNCHANGED <<tokens, snapshot, shares, confirmed, reported, kept, allocator, debt, excess>>
 
 Confirm(h) ==
     /\ kept[h].term = term[h]
     /\ kept[h].left > 0
     /\ confirmed' = [confirmed EXCEPT ![h] = Effect("confirms-what-it-uses", Max({@, adopted[h]}), Len(shares[h]))]
-    /\ UNCHANGED <<term, adopted, tokens, left, renewal, shares, kept, debt>>
+    /\ reported' = [reported EXCEPT ![h] = IF adopted[h] > confirmed[h] THEN released[h] ELSE @]
+    /\ UNCHANGED <<term, adopted, tokens, left, renewal, released, snapshot, shares, kept, allocator, debt, excess>>
+
+Snapshot(h) ==
+    /\ "snapshot" \in Features
+    /\ term[h] < MaxTerms
+    /\ snapshot' = [snapshot EXCEPT ![h] = [exists |-> TRUE, tokens |-> tokens[h], spent |-> 0]]
+    /\ UNCHANGED <<term, adopted, tokens, left, renewal, released, shares, confirmed, reported, kept, allocator,
+                   debt, excess>>
 
 \* The process ends and another takes its place, which knows nothing but its floor.
 Restart(h) ==
     /\ term[h] < MaxTerms
-    /\ term' = [term EXCEPT ![h] = @ + 1]
-    /\ adopted' = [adopted EXCEPT ![h] = 0]
+    /\ NextTerm(h)
     /\ tokens' = [tokens EXCEPT ![h] = Effect("restarted-bucket-is-empty", 0, Floors[h].burst)]
-    /\ left' = [left EXCEPT ![h] = 0]
-    /\ renewal' = [renewal EXCEPT ![h] = NoRenewal]
-    /\ UNCHANGED <<shares, confirmed, kept, debt>>
+    /\ snapshot' = [snapshot EXCEPT ![h] = NoSnapshot]
+    /\ UNCHANGED <<shares, confirmed, reported, kept, allocator, debt, excess>>
+
+\* A restart from the snapshot, which stays until it is replaced.
+Resume(h) ==
+    /\ term[h] < MaxTerms
+    /\ snapshot[h].exists
+    /\ NextTerm(h)
+    /\ tokens' = [tokens EXCEPT ![h] = snapshot[h].tokens]
+    /\ excess' = excess + Min(snapshot[h].spent, snapshot[h].tokens)
+    /\ UNCHANGED <<snapshot, shares, confirmed, reported, kept, allocator, debt>>
 
 -----------------------------------------------------------------------------
 (* The store and the allocator.                                            *)
@@ -198,7 +266,8 @@ Renew(h) ==
     /\ Guard("ended-lease-stays-ended", kept[h].left > 0)
     /\ kept' = [kept EXCEPT ![h].left = Duration]
     /\ renewal' = [renewal EXCEPT ![h].state = "granted"]
-    /\ UNCHANGED <<term, adopted, tokens, left, shares, confirmed, debt>>
+    /\ UNCHANGED <<term, adopted, tokens, left, released, snapshot, shares, confirmed, reported, allocator,
+                   debt, excess>>
 
 \* The versions that h may use for all that the store knows: the confirmed one, and all after it.
 MayBeUsed(h, given) ==
@@ -210,43 +279,103 @@ MayBeUsed(h, given) ==
 Most(h, given, floor, part(_)) ==
     Effect("floors-are-reserved", floor, 0) + Max({0} \cup {part(given[v]) : v \in MayBeUsed(h, given)})
 
-\* Any division that fits is allowed; which is best is not asked here.
-Give(h, rate, burst) ==
-    LET given == [shares EXCEPT ![h] = Append(@, [term |-> kept[h].term, rate |-> rate, burst |-> burst])]
-        RateOf(share) == share.rate
-        BurstOf(share) == share.burst
+RateOf(share) == share.rate
+
+BurstOf(share) == share.burst
+
+Bursts(given) == [h \in Holders |-> Most(h, given[h], Floors[h].burst, BurstOf)]
+
+\* Whether the store shows a release of h whose part of the burst is still free.
+IsReported(h) ==
+    /\ reported[h] > 0
+    /\ confirmed[h] \in MayBeUsed(h, shares[h])
+    /\ Guard("release-is-of-newest-version", confirmed[h] = Len(shares[h]))
+
+HasRelease(h) == IsReported(h) /\ collected[h] < confirmed[h]
+
+Collect(h) ==
+    /\ IsReported(h)
+    /\ Guard("release-is-collected-once", collected[h] < confirmed[h])
+    /\ pool' = pool + reported[h]
+    /\ collected' = [collected EXCEPT ![h] = confirmed[h]]
+    /\ UNCHANGED <<term, adopted, tokens, left, renewal, released, snapshot, shares, confirmed, reported, kept,
+                   unclaimed, stalePool, debt, excess>>
+
+\* Another node becomes the allocator. It cannot know which of the reported releases have been delivered.
+Takeover ==
+    /\ "takeover" \in Features
+    /\ pool' = stalePool
+    /\ stalePool' = Effect("pool-ends-with-leadership", 0, pool)
+    /\ collected' = Effect("takeover-skips-old-releases", confirmed, [h \in Holders |-> 0])
+    /\ UNCHANGED <<term, adopted, tokens, left, renewal, released, snapshot, shares, confirmed, reported, kept,
+                   unclaimed, debt, excess>>
+
+Available == Max({pool, unclaimed})
+
+MayGive(h) ==
+    /\ kept[h].left > 0
+    /\ Len(shares[h]) < MaxVersions[h]
+    /\ Guard("collects-before-giving", \A i \in Holders : ~HasRelease(i))
+
+\* The most that may be delivered to h with a share of this burst.
+Deliverable(h, burst) ==
+    LET growth == Less(burst, Most(h, shares[h], 0, BurstOf))
+    IN IF Available = 0 THEN 0 ELSE Min(Available, Effect("delivery-fits-the-growth", growth, Burst))
+
+\* Gives h a share and delivers n tokens with it.
+GiveShare(h, rate, burst, n) ==
+    LET given == [shares EXCEPT ![h] = Append(@, [term |-> kept[h].term, rate |-> rate, burst |-> burst, tokens |-> n])]
         counted == Effect("rate-allows-for-drift", Fast, 1)
         others == Effect("old-share-ends-first", Holders, {h})
         rates == [i \in others |-> Most(i, given[i], Floors[i].rate, RateOf)]
-        bursts == [i \in others |-> Most(i, given[i], Floors[i].burst, BurstOf)]
-    IN /\ kept[h].left > 0
-       /\ Len(shares[h]) < MaxVersions[h]
-       /\ Guard("rates-fit-the-limit", Sum(rates, others) * counted <= Rate)
-       /\ Guard("bursts-fit-the-limit", Sum(bursts, others) <= Burst)
+        taken == Sum(Bursts(given), others)
+        rest == Available - Effect("delivery-leaves-the-pool", n, 0)
+    IN /\ Guard("rates-fit-the-limit", Sum(rates, others) * counted <= Rate)
+       /\ Guard("bursts-fit-the-limit", taken <= Burst)
        /\ shares' = given
-       /\ UNCHANGED <<term, adopted, tokens, left, renewal, confirmed, kept, debt>>
+       /\ pool' = Effect("pool-fits-the-free-part", Min(rest, Less(Burst, taken)), rest)
+       /\ unclaimed' = Effect("unowned-tokens-are-claimed-once", 0, unclaimed)
+       /\ UNCHANGED <<term, adopted, tokens, left, renewal, released, snapshot, confirmed, reported, kept,
+                      collected, stalePool, debt, excess>>
+
+\* Any division that fits is allowed; which is best is not asked here.
+Give(h) ==
+    /\ MayGive(h)
+    /\ \E rate \in 0..Rate, burst \in 0..Burst : \E n \in 0..Deliverable(h, burst) : GiveShare(h, rate, burst, n)
 
 -----------------------------------------------------------------------------
 (* Time.                                                                   *)
 
-Tick ==
-    \E ticks \in [Holders -> 1..Fast], storeTicks \in 1..Fast :
-        LET remains == [h \in Holders |-> Less(left[h], ticks[h])]
-            Filled(h) == tokens[h] + InForce(h, adopted[h], left[h]).rate * ticks[h]
-            Older(r, by) == IF r = NoRenewal THEN r ELSE [r EXCEPT !.age = Min(@ + by, Duration)]
-        IN /\ left' = remains
-           /\ tokens' = [h \in Holders |-> Spilled(tokens[h], Filled(h), InForce(h, adopted[h], remains[h]).burst)]
-           /\ renewal' = [h \in Holders |-> Older(renewal[h], ticks[h])]
-           /\ kept' = [h \in Holders |-> [kept[h] EXCEPT !.left = Less(@, storeTicks)]]
-           /\ debt' = Less(debt, Rate)
-           /\ UNCHANGED <<term, adopted, shares, confirmed>>
+\* n ticks of true time pass, in which the clocks of the holders and of the store make so many.
+Elapse(n, ticks, storeTicks) ==
+    LET Remains(h) == Less(left[h], ticks[h])
+        Refilled(h) ==
+            LET filled == tokens[h] + InForce(h, adopted[h], left[h]).rate * ticks[h]
+                size == InForce(h, adopted[h], Remains(h)).burst
+                savings == Less(Effect("savings-decay", filled - Rate * n, tokens[h]), size)
+            IN IF filled <= size THEN filled ELSE size + savings
+        Older(r, by) == IF r = NoRenewal THEN r ELSE [r EXCEPT !.age = Min(@ + by, Duration)]
+        isIdle == Guard("idle-time-has-no-shares", \A h \in Holders : MayBeUsed(h, shares[h]) = {})
+        credit == Less(Rate, Effect("idle-credit-spares-floors", FloorRates * Fast, 0)) * n
+    IN /\ left' = [h \in Holders |-> Remains(h)]
+       /\ tokens' = [h \in Holders |-> Refilled(h)]
+       /\ renewal' = [h \in Holders |-> Older(renewal[h], ticks[h])]
+       /\ snapshot' = [h \in Holders |->
+                          [snapshot[h] EXCEPT !.tokens = Less(@, Effect("snapshot-decays", Rate * n, 0))]]
+       /\ kept' = [h \in Holders |-> [kept[h] EXCEPT !.left = Less(@, storeTicks)]]
+       /\ unclaimed' = IF "idle-credit" \in Features /\ isIdle
+                       THEN Min(unclaimed + credit, Burst - FloorBursts)
+                       ELSE unclaimed
+       /\ debt' = Less(debt, Rate * n)
+       /\ UNCHANGED <<term, adopted, released, shares, confirmed, reported, pool, collected, stalePool, excess>>
 
 Next ==
     \/ \E h \in Holders :
-        \/ Admit(h) \/ Join(h) \/ Ask(h) \/ Renew(h) \/ Learn(h) \/ Forget(h) \/ Lose(h)
-        \/ Adopt(h) \/ Confirm(h) \/ Restart(h)
-        \/ \E rate \in 0..Rate, burst \in 0..Burst : Give(h, rate, burst)
-    \/ Tick
+        \/ Admit(h, 1) \/ Join(h) \/ Ask(h) \/ Renew(h) \/ Learn(h) \/ Forget(h) \/ Lose(h)
+        \/ Adopt(h) \/ Confirm(h) \/ Snapshot(h) \/ Restart(h) \/ Resume(h)
+        \/ Collect(h) \/ Give(h)
+    \/ Takeover
+    \/ \E ticks \in [Holders -> 1..Fast], storeTicks \in 1..Fast : Elapse(1, ticks, storeTicks)
 
 Spec == Init /\ [][Next]_vars
 
@@ -259,21 +388,40 @@ Abstract == INSTANCE Bucket WITH BucketRate <- Rate, BucketBurst <- Burst, level
 
 Refines == Abstract!Spec
 
-\* Over any length of time no more than the limit is admitted.
-WithinLimit == debt <= Burst
+\* Over any length of time no more than the limit is admitted, plus what was restored after it had been spent.
+WithinLimit == debt <= Burst + excess
 
-\* Whatever may still be admitted at once fits, too.
-Covered == debt + Sum(tokens, Holders) <= Burst
+\* The tokens on their way to h, or from h to the pool, that can still arrive.
+UnderWay(h) ==
+    LET usable == MayBeUsed(h, shares[h])
+        pending == {v \in adopted[h] + 1..Len(shares[h]) :
+                        shares[h][v].tokens > 0 /\ shares[h][v].term = term[h] /\ v \in usable}
+        isUnreported == released[h] > 0 /\ adopted[h] > confirmed[h] /\ adopted[h] = Len(shares[h])
+                        /\ adopted[h] \in usable
+    IN Sum([v \in pending |-> shares[h][v].tokens], pending)
+        + (IF isUnreported THEN released[h] ELSE 0)
+        + (IF HasRelease(h) THEN reported[h] ELSE 0)
+
+\* Whatever may still be admitted without a refill fits, too.
+Covered == debt + Available + Sum([h \in Holders |-> tokens[h] + UnderWay(h)], Holders) <= Burst + excess
 
 TypeOK ==
     /\ \A h \in Holders :
         /\ term[h] \in 1..MaxTerms
         /\ adopted[h] \in 0..Len(shares[h])
-        /\ tokens[h] \in 0..Burst
+        /\ tokens[h] \in 0..Burst + excess
         /\ left[h] \in 0..Duration
         /\ renewal[h] \in [age : 0..Duration, state : {"none", "asked", "granted"}]
-        /\ \A v \in 1..Len(shares[h]) : shares[h][v] \in [term : 1..MaxTerms, rate : 0..Rate, burst : 0..Burst]
+        /\ released[h] \in 0..Burst
+        /\ snapshot[h] \in [exists : BOOLEAN, tokens : 0..Burst + excess, spent : 0..Burst]
+        /\ \A v \in 1..Len(shares[h]) :
+            shares[h][v] \in [term : 1..MaxTerms, rate : 0..Rate, burst : 0..Burst, tokens : 0..Burst]
+        /\ reported[h] \in 0..Burst
+        /\ collected[h] \in 0..confirmed[h]
         /\ confirmed[h] \in 0..Len(shares[h])
         /\ kept[h] \in [term : 0..MaxTerms, left : 0..Duration]
-    /\ debt \in 0..Burst
+    /\ unclaimed \in 0..Burst
+    /\ pool \in 0..Burst
+    /\ stalePool = 0
+    /\ debt \in 0..Burst + excess
 =============================================================================

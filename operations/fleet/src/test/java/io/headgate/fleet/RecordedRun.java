@@ -25,13 +25,16 @@ import java.util.stream.IntStream;
  * Writes down a run of {@link ShareFleet} in the terms of the specification {@code LeasedRates}, and asks TLC whether
  * it is a behaviour of that.
  *
- * <p>The specification lets holders use a little more than nodes do, and never less: parts are rounded up, and it
- * does not make leases and rates smaller for clocks that drift. So a run that it refuses is one in which a node has
- * done what it must not.
+ * <p>The specification lets holders use a little more than nodes do, and never less: parts are rounded up, leases are
+ * not shortened for clock drift, and savings need no bucket to be spent. So a run that it refuses is one in which a
+ * node has done what it must not.
  */
 final class RecordedRun implements ShareFleet.Witness {
     /** Parts of a request: what a share is rounded to. */
-    private static final long REQUEST = 100_000;
+    private static final long REQUEST = 10_000_000;
+
+    /** The parts by which the rounded amounts of a run may differ from the exact ones. */
+    private static final long ROUNDING = 100;
 
     /** A tick of the specification. */
     static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -58,6 +61,7 @@ final class RecordedRun implements ShareFleet.Witness {
         /** Whether its process has begun since it joined. */
         private boolean isNew = true;
 
+        private boolean hasSnapshot;
         private long left;
         private long askedAt;
         private boolean isAsking;
@@ -93,7 +97,8 @@ final class RecordedRun implements ShareFleet.Witness {
         switch (step) {
             case Step.Admitted _ -> add("admit", node);
             case Step.Restarted _ -> {
-                add("restart", node);
+                add(its.hasSnapshot ? "resume" : "restart", node);
+                its.hasSnapshot = false;
                 lose(its);
                 its.isNew = true;
             }
@@ -115,27 +120,30 @@ final class RecordedRun implements ShareFleet.Witness {
                 its.askedAt = now;
                 add("ask", node);
             }
-            case Step.Saved _ -> {}
+            case Step.Saved _ -> {
+                its.hasSnapshot = true;
+                add("snapshot", node);
+            }
             case Step.Renewed _ -> add("renew", node);
             case Step.Learned _ -> {
                 its.isAsking = false;
                 its.left = Math.max(0, DURATION - (now - its.askedAt));
                 add("learn", node);
             }
-            case Step.Given(var _, var version, var lease, var leased, var _) -> {
+            case Step.Given(var _, var version, var lease, var leased, var tokens) -> {
                 if (lease == its.lease && !its.isNew) {
                     its.versions.put(version, its.versions.size() + 1);
-                    lines.add(Line.of(
-                            "give",
-                            node,
-                            ", rate |-> " + rate(leased.rate()) + ", burst |-> " + burst(leased.burst())));
+                    // A floor comes with the first version. In the specification it is there, and full, from the start.
+                    long delivered = Math.max(0, parts(tokens) - (version == 1 ? floorBurst() : 0));
+                    String share = ", rate |-> " + rate(leased.rate()) + ", burst |-> " + burst(leased.burst());
+                    lines.add(Line.of("give", node, share + ", tokens |-> " + delivered));
                 }
             }
-            case Step.Adopted(var _, var version, var _) -> {
+            case Step.Adopted(var _, var version, var released) -> {
                 Integer known = its.versions.get(version);
                 if (known != null) {
                     its.hasNews = true;
-                    lines.add(Line.of("adopt", node, ", version |-> " + known));
+                    lines.add(Line.of("adopt", node, ", version |-> " + known + ", tokens |-> " + parts(released)));
                 }
             }
             case Step.Confirmed _ -> {
@@ -161,7 +169,8 @@ final class RecordedRun implements ShareFleet.Witness {
     private void pass() {
         long until = nowNanos.getAsLong() / TICK_NANOS;
         while (now < until) {
-            long ticks = until - now;
+            // TLC's integers have 32 bits.
+            long ticks = Math.min(until - now, DURATION);
             for (Holder holder : holders.values()) {
                 ticks = holder.left > 0 ? Math.min(ticks, holder.left) : ticks;
             }
@@ -173,14 +182,27 @@ final class RecordedRun implements ShareFleet.Witness {
         }
     }
 
-    /** Parts of a request in a tick, rounded up. */
+    private double wholeRate() {
+        return limit.perSecond() * REQUEST * TICK_NANOS / TimeUnit.SECONDS.toNanos(1);
+    }
+
+    /** Returns the parts of a request that a node refills in a tick. Its margin for drift leaves room to round up. */
     private long rate(long part) {
-        double perTick = limit.perSecond() * REQUEST * TICK_NANOS / TimeUnit.SECONDS.toNanos(1);
-        return (long) Math.ceil(perTick * part / SharePart.WHOLE);
+        return (long) Math.ceil(wholeRate() * part / SharePart.WHOLE * (1 - ShareNode.DRIFT_PPM / 1e6));
     }
 
     private long burst(long part) {
-        return (long) Math.ceil(limit.burst() * REQUEST * part / SharePart.WHOLE);
+        return parts((double) part / SharePart.WHOLE);
+    }
+
+    /** Converts a fraction of the burst to parts of a request, rounded up. */
+    private long parts(double fraction) {
+        return (long) Math.ceil(limit.burst() * REQUEST * fraction);
+    }
+
+    /** With fewer nodes than places for floors, there are floors if the burst has room for all of them. */
+    private long floorBurst() {
+        return limit.burst() >= 16 ? burst((long) Math.ceil(SharePart.WHOLE / limit.burst())) : 0;
     }
 
     /** Whether the specification allows all of these lines; if not, its result tells how far it came. */
@@ -205,19 +227,22 @@ final class RecordedRun implements ShareFleet.Witness {
                         MaxVersions <- RunVersions
                         MaxTerms = 1000000
                         Renewing <- RunHolders
+                        Features = {"full-start", "idle-credit", "release", "snapshot"}
                         Removed = {}
                         Request = %d
+                        Rounding = %d
                         Happened <- RunHappened
                     """.formatted(
-                            rate(SharePart.WHOLE) + slack, burst(SharePart.WHOLE) + slack, DURATION, REQUEST));
+                            (long) wholeRate(), burst(SharePart.WHOLE) + slack, DURATION, REQUEST, ROUNDING));
             Result result =
                     new Tlc(SPECIFICATIONS, /* workers= */ 1, PATIENCE).run(new Model("Run", "run", folder), _ -> {});
             return switch (result.outcome()) {
                 case Outcome.Refuted _ -> true;
                 case Outcome.Holds() -> {
-                    int stuck = result.depth() - 1;
-                    System.err.println("refused after " + stuck + " of " + its.size() + " steps: "
-                            + its.get(Math.min(stuck, its.size() - 1)));
+                    // The depth also counts collections, which are not lines.
+                    int stuck = Math.min(result.depth() - 1, its.size() - 1);
+                    System.err.println("refused at or shortly before step " + stuck + " of " + its.size() + ": "
+                            + its.subList(Math.max(0, stuck - 10), stuck + 1));
                     yield false;
                 }
                 case Outcome.Undecided(var reason) -> throw new AssertionError(reason);
@@ -237,8 +262,6 @@ final class RecordedRun implements ShareFleet.Witness {
     }
 
     private String module(List<Line> its) {
-        // With fewer nodes than places for floors, and a burst that has room for all of them.
-        boolean hasFloors = limit.burst() >= 16;
         return """
                 ---- MODULE Run ----
                 EXTENDS LeasedRatesRun
@@ -252,8 +275,8 @@ final class RecordedRun implements ShareFleet.Witness {
                 ====
                 """.formatted(
                 IntStream.range(0, nodes).mapToObj(node -> "\"n" + node + "\"").collect(Collectors.joining(", ")),
-                hasFloors ? rate(ShareRound.FLOOR_RATE / 4) : 0,
-                hasFloors ? REQUEST : 0,
+                floorBurst() > 0 ? rate(ShareRound.FLOOR_RATE / 4) : 0,
+                floorBurst(),
                 its.stream().map(Line::toString).collect(Collectors.joining(",\n")));
     }
 }

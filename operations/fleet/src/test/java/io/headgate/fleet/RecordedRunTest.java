@@ -10,6 +10,7 @@ import io.headgate.testkit.TestLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Nodes with processes that end and links that are cut do what the specification {@code LeasedRates} allows, by the
@@ -28,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("system-limits")
 class RecordedRunTest {
     private static final Share LIMIT = new Share(10, 20);
-    private static final int NODES = 3;
+    private static final int NODES = TokenFaults.NODES;
 
     /** A run that is the same for each seed; clocks are right, as the specification counts whole ticks. */
     private static RecordedRun run(int seed) {
@@ -42,15 +44,23 @@ class RecordedRunTest {
                         random.nextInt(100),
                         random.nextInt(8_000)))
                 .toList();
-        var simulation = new ShareSimulation(LIMIT, NODES, seed, RecordedRun.TICK_NANOS);
-        var recorded = new RecordedRun(LIMIT, NODES, simulation::nowNanos);
+        var faults = new ShareFaults(NODES, LIMIT.perSecond(), LIMIT.burst(), ShareLimit.Away.HOLD, seed, steps);
+        return record(LIMIT, seed, faults::run);
+    }
+
+    private static RecordedRun tokenRun(int seed) {
+        return record(TokenFaults.LIMIT, seed, (simulation, fleet) -> TokenFaults.run(seed, simulation, fleet));
+    }
+
+    private static RecordedRun record(Share limit, int seed, BiConsumer<ShareSimulation, ShareFleet> scenario) {
+        var simulation = new ShareSimulation(limit, NODES, seed, RecordedRun.TICK_NANOS);
+        var recorded = new RecordedRun(limit, NODES, simulation::nowNanos);
         var fleet = new ShareFleet(
                 simulation,
                 ShareFaults.DELAY_NANOS,
-                nowNanos -> new ShareLimit(LIMIT, ShareLimit.Away.HOLD, 16, nowNanos),
+                nowNanos -> new ShareLimit(limit, ShareLimit.Away.HOLD, 16, nowNanos),
                 recorded);
-        new ShareFaults(NODES, LIMIT.perSecond(), LIMIT.burst(), ShareLimit.Away.HOLD, seed, steps)
-                .run(simulation, fleet);
+        scenario.accept(simulation, fleet);
         return recorded;
     }
 
@@ -67,6 +77,31 @@ class RecordedRunTest {
                 .as("what it is about")
                 .contains("admit", "give", "adopt", "confirm", "renew", "restart");
         assertThat(run.isAllowed(run.lines())).isTrue();
+    }
+
+    /** The first seeds whose runs have a release, a resumed snapshot and a lost lease. */
+    static IntStream tokenSeeds() {
+        return IntStream.rangeClosed(1, 100)
+                .filter(seed -> tokenRun(seed).lines().stream()
+                        .filter(line -> !line.kind().equals("adopt") || !line.equals(withoutTokens(line)))
+                        .map(Line::kind)
+                        .toList()
+                        .containsAll(List.of("adopt", "resume", "lose")))
+                .limit(TestLevel.isFull() ? 3 : 1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("tokenSeeds")
+    void movingAndSavingTokensIsAllowed(int seed) throws Exception {
+        RecordedRun run = tokenRun(seed);
+
+        assertThat(run.isAllowed(run.lines())).isTrue();
+    }
+
+    private static Line withoutTokens(Line line) {
+        return new Line(
+                line.kind().equals("resume") ? "restart" : line.kind(),
+                line.fields().replaceFirst("tokens [|]-> \\d+", "tokens |-> 0"));
     }
 
     /** What somebody has changed in a run that was allowed. */
@@ -89,7 +124,7 @@ class RecordedRunTest {
                 List<Line> changed = new ArrayList<>(lines);
                 changed.set(
                         last,
-                        new Line("give", lines.get(last).fields().replaceFirst("rate [|]-> \\d+", "rate |-> 1000")));
+                        new Line("give", lines.get(last).fields().replaceFirst("rate [|]-> \\d+", "rate |-> 100000")));
                 return changed;
             }
         },
@@ -135,5 +170,17 @@ class RecordedRunTest {
         RecordedRun run = run(1);
 
         assertThat(run.isAllowed(tampering.in(run.lines()))).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"adopt", "give", "resume"})
+    @Tag("exhaustive")
+    void aRunIsRejectedWithoutTheTokensOfOneKindOfStep(String kind) throws Exception {
+        RecordedRun run = tokenRun(tokenSeeds().findFirst().orElseThrow());
+        List<Line> changed = run.lines().stream()
+                .map(line -> line.kind().equals(kind) ? withoutTokens(line) : line)
+                .toList();
+
+        assertThat(run.isAllowed(changed)).isFalse();
     }
 }

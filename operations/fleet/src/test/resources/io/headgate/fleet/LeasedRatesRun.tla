@@ -10,50 +10,55 @@ EXTENDS LeasedRates
 
 CONSTANTS
     Happened,   \* the steps in their order
-    Request     \* the parts of a request
+    Request,    \* the parts of a request
+    Rounding    \* the parts by which rounding may have raised a recorded amount of tokens
 
 VARIABLE step   \* the number of the next one
 
 Now == Happened[step]
 
-\* As many ticks as a step says. No lease ends in one of them but the last: until then each fills its bucket alike.
-Pass ==
-    LET n == Now.ticks
-        remains == [h \in Holders |-> Less(left[h], n)]
-        Filled(h) == tokens[h] + InForce(h, adopted[h], left[h]).rate * n
-        Older(r) == IF r = NoRenewal THEN r ELSE [r EXCEPT !.age = Min(@ + n, Duration)]
-    IN /\ \A h \in Holders : left[h] = 0 \/ left[h] >= n
-       /\ left' = remains
-       /\ tokens' = [h \in Holders |-> Spilled(tokens[h], Filled(h), InForce(h, adopted[h], remains[h]).burst)]
-       /\ renewal' = [h \in Holders |-> Older(renewal[h])]
-       /\ kept' = [h \in Holders |-> [kept[h] EXCEPT !.left = Less(@, n)]]
-       /\ debt' = Less(debt, Rate * n)
-       /\ UNCHANGED <<term, adopted, shares, confirmed>>
+\* No holder's lease ends in one of these ticks but the last: until then each fills its bucket alike.
+Pass(n) ==
+    /\ \A h \in Holders : left[h] = 0 \/ left[h] >= n
+    /\ Elapse(n, [h \in Holders |-> n], n)
 
-\* Admit, once for each part.
-AdmitRequest(h) ==
-    /\ tokens[h] >= Request
-    /\ tokens' = [tokens EXCEPT ![h] = @ - Request]
-    /\ debt' = debt + Request
-    /\ UNCHANGED <<term, adopted, left, renewal, shares, confirmed, kept>>
+RecordedGive(h) ==
+    LET most == Deliverable(h, Now.burst)
+    IN /\ MayGive(h)
+       /\ Now.tokens <= most + Rounding
+       /\ GiveShare(h, Now.rate, Now.burst, Min(Now.tokens, most))
+
+RecordedAdopt(h) ==
+    /\ Now.version \in 1..Len(shares[h])
+    /\ LET most == Releasable(h, Now.version)
+       IN /\ Now.tokens <= most + Rounding
+          /\ AdoptVersion(h, Now.version, Min(Now.tokens, most))
 
 Happen ==
-    CASE Now.kind = "pass" -> Pass
-      [] Now.kind = "admit" -> AdmitRequest(Now.node)
+    CASE Now.kind = "pass" -> Pass(Now.ticks)
+      [] Now.kind = "admit" -> Admit(Now.node, Request - Rounding)
       [] Now.kind = "join" -> Join(Now.node)
       [] Now.kind = "ask" -> Ask(Now.node)
       [] Now.kind = "renew" -> Renew(Now.node)
       [] Now.kind = "learn" -> Learn(Now.node)
       [] Now.kind = "forget" -> Forget(Now.node)
       [] Now.kind = "lose" -> Lose(Now.node)
+      [] Now.kind = "snapshot" -> Snapshot(Now.node)
       [] Now.kind = "restart" -> Restart(Now.node)
-      [] Now.kind = "give" -> Give(Now.node, Now.rate, Now.burst)
-      [] Now.kind = "adopt" -> Adopt(Now.node) /\ adopted'[Now.node] = Now.version
+      \* Simulated processes save their tokens only when they stop cleanly.
+      [] Now.kind = "resume" -> Resume(Now.node) /\ excess' = 0
+      [] Now.kind = "give" -> RecordedGive(Now.node)
+      [] Now.kind = "adopt" -> RecordedAdopt(Now.node)
       [] Now.kind = "confirm" -> Confirm(Now.node)
 
 RunInit == Init /\ step = 1
 
-RunNext == step <= Len(Happened) /\ Happen /\ step' = step + 1
+\* Collections and takeovers are not recorded. The pool here collects every release at once and is never lost, so it
+\* holds at least as much as the real one.
+RunNext ==
+    IF \E h \in Holders : HasRelease(h)
+    THEN Collect(CHOOSE h \in Holders : HasRelease(h)) /\ UNCHANGED step
+    ELSE step <= Len(Happened) /\ Happen /\ step' = step + 1
 
 \* Violated if the whole run can happen.
 Unfinished == step <= Len(Happened)
