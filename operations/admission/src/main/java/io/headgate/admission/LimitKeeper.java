@@ -98,6 +98,8 @@ final class LimitKeeper implements AutoCloseable {
         if (files != null && next == RateLimits.Role.REPLACED) {
             files.writeHandover(snapshot(Ownership.KEPT));
         }
+        // The predecessor's snapshot has tokens that it will hand over, so a crash must not resume from it.
+        save();
     }
 
     private synchronized void tick() {

@@ -4,8 +4,8 @@ import io.headgate.fleet.ShareDivider.LimitKey;
 import io.headgate.fleet.ShareDivider.Node;
 import io.headgate.limit.Bans;
 import io.headgate.limit.Share;
+import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -30,7 +30,11 @@ final class BanAudits {
      * @return the ID of each key's audit
      */
     SortedMap<String, Long> step(
-            ShareDivider.Limit limit, Set<String> keys, List<Node> nodes, Set<LimitKey> offenders, long nowNanos) {
+            ShareDivider.Limit limit,
+            Set<String> keys,
+            Map<String, Node> nodes,
+            Set<LimitKey> offenders,
+            long nowNanos) {
         Bans.Policy policy = limit.ban();
         startNanos.keySet().removeIf(key -> key.limit().equals(limit.name()) && !keys.contains(key.key()));
         SortedMap<String, Long> ids = new TreeMap<>();
@@ -40,11 +44,17 @@ final class BanAudits {
         for (String key : keys) {
             var audited = new LimitKey(limit.name(), key);
             long id = startNanos.computeIfAbsent(audited, _ -> nowNanos);
-            List<Bans.Tally> tallies = nodes.stream()
-                    .map(node -> node.demand().activity(limit.name()).tallies().get(key))
-                    .filter(tally -> tally != null && tally.audit() == id)
-                    .toList();
-            if (isExceeded(limit.quotas().of(ShareLimit.key(key)), policy, tallies, nowNanos - id)) {
+            // The two processes of a handover share one ledger, so only the greater tally counts.
+            Map<String, Bans.Tally> tallies = new TreeMap<>();
+            nodes.forEach((name, node) -> {
+                Bans.Tally tally =
+                        node.demand().activity(limit.name()).tallies().get(key);
+                if (tally != null && tally.audit() == id) {
+                    tallies.merge(
+                            ShareRound.machine(name), tally, (one, other) -> one.used() > other.used() ? one : other);
+                }
+            });
+            if (isExceeded(limit.quotas().of(ShareLimit.key(key)), policy, tallies.values(), nowNanos - id)) {
                 offenders.add(audited);
                 startNanos.put(audited, nowNanos);
             }
@@ -53,7 +63,7 @@ final class BanAudits {
         return ids;
     }
 
-    private static boolean isExceeded(Share quota, Bans.Policy policy, List<Bans.Tally> tallies, long nanos) {
+    private static boolean isExceeded(Share quota, Bans.Policy policy, Collection<Bans.Tally> tallies, long nanos) {
         double used = tallies.stream().mapToDouble(Bans.Tally::used).sum();
         double left = quota.burst() + quota.perSecond() * nanos / 1e9 * (1 + ShareNode.DRIFT_PPM / 1e6) - used;
         // A rejected request is not a failure and so not counted, but it must have found the quota used up.

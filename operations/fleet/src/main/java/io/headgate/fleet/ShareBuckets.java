@@ -154,7 +154,8 @@ final class ShareBuckets {
     private Tokens merged(Tokens inCommon, LongToDoubleFunction ofSeparate) {
         double burst = quotas.whole().burst();
         return Tokens.of(
-                inCommon.others() / burst,
+                // A key that found no place in the table looks unused, but has only what the overflow bucket has.
+                Math.min(inCommon.others(), inCommon.get(Balances.OVERFLOW)) / burst,
                 LongStream.concat(inCommon.keys(), separateKeys()),
                 key -> separate.of(key) == null ? inCommon.get(key) / burst : ofSeparate.applyAsDouble(key));
     }

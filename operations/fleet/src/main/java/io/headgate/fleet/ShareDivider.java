@@ -51,8 +51,8 @@ final class ShareDivider {
     private final BanAudits audits = new BanAudits();
     private TokenPool pool = new TokenPool();
 
-    /** The lease under which the pool was filled. */
-    private long poolLease;
+    /** The term in which the pool was filled. */
+    private long poolTerm;
 
     record LimitKey(String limit, String key) {}
 
@@ -108,10 +108,10 @@ final class ShareDivider {
      * The contents of the store.
      *
      * @param nodes all that have shares or want some
-     * @param lease the divider's own lease, which identifies its term
+     * @param term identifies the divider's present leadership
      * @param wallMillis the wall-clock time
      */
-    record View(SortedMap<String, Node> nodes, ShareRegistry registry, long lease, long wallMillis) {}
+    record View(SortedMap<String, Node> nodes, ShareRegistry registry, long term, long wallMillis) {}
 
     /**
      * The result of a step.
@@ -178,10 +178,10 @@ final class ShareDivider {
 
     /** Collects released tokens, adds those that no node has, and returns the next registry. */
     private ShareRegistry fillPool(View view, Collection<Limit> limits) {
-        if (poolLease != view.lease) {
+        if (poolTerm != view.term) {
             // Another divider may have given away the parts that the tokens belonged to.
             pool = new TokenPool();
-            poolLease = view.lease;
+            poolTerm = view.term;
         }
         TreeSet<String> names = limits.stream().map(Limit::name).collect(Collectors.toCollection(TreeSet::new));
         pool.collect(view.nodes, names);
@@ -214,9 +214,7 @@ final class ShareDivider {
         Set<String> negotiated =
                 shares.isEmpty() ? Set.of() : shares.getFirst().keys().keySet();
         var delivery = new ShareDelivery(
-                TokenParcel.EMPTY,
-                round.needsLevelling(),
-                audits.step(limit, negotiated, List.copyOf(nodes.values()), offenders, nowNanos));
+                TokenParcel.EMPTY, round.needsLevelling(), audits.step(limit, negotiated, nodes, offenders, nowNanos));
         for (int i = 0; i < drafts.size(); i++) {
             drafts.get(i).shares.put(limit.name, shares.get(i));
             drafts.get(i).deliveries.put(limit.name, delivery);

@@ -52,6 +52,8 @@ final class ShareDrift {
                 long apart = Math.abs(clockMillis - firstClock - passed);
                 if (apart > JITTER_MILLIS + passed * ShareNode.DRIFT_PPM / 1_000_000) {
                     wrong.add(name);
+                    // Measure again, so that one late report is not reported for ever.
+                    nodes.put(name, new Seen(node.lease(), clockMillis, 0, 0));
                 }
             }
         });

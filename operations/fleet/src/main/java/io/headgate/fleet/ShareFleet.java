@@ -466,7 +466,7 @@ final class ShareFleet implements ShareSimulation.Scheme {
             drifting.addAll(decision.drifting());
             ask(
                     () -> {
-                        if (loop == seen.lease() && registry.equals(seen.registry())) {
+                        if (loop == seen.term() && registry.equals(seen.registry())) {
                             registry = decision.registry();
                             write(decision.given(), decision.forgotten());
                         }

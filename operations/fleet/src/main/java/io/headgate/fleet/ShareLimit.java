@@ -185,14 +185,18 @@ public final class ShareLimit {
      * the local bucket refills, unless the key's demand has been known for a while.
      */
     public long retryNanos(long key, long refillNanos, long nowNanos) {
+        return mayGetMore(key, nowNanos) ? Math.min(refillNanos, FOLLOW_NANOS) : refillNanos;
+    }
+
+    private boolean mayGetMore(long key, long nowNanos) {
         ShareOfLimit now = share;
+        if (now == null || leaseEndNanos - nowNanos <= 0) {
+            return true;
+        }
+        double part = (double) buckets.quotas().part(now, key).burst() / SharePart.WHOLE;
         KeyDemand demand = demands.get(key);
-        boolean mayGetMore = now != null
-                && leaseEndNanos - nowNanos > 0
-                && buckets.quotas().part(now, key).burst() < SharePart.WHOLE
-                && demand != null
-                && demand.ageNanos(nowNanos) < 2 * FOLLOW_NANOS;
-        return mayGetMore ? Math.min(refillNanos, FOLLOW_NANOS) : refillNanos;
+        return part * buckets.quotas().of(key).burst() < 1
+                || (part < 1 && demand != null && demand.ageNanos(nowNanos) < 2 * FOLLOW_NANOS);
     }
 
     /** Returns the text of a key's hash, as nodes exchange it. */
@@ -221,7 +225,7 @@ public final class ShareLimit {
         }
         separateAlso(next, nowNanos);
         Tokens lasting = lastingCapacity(next, untilNanos, nowNanos);
-        save(buckets.withdraw(buckets.level(nowNanos).minus(lasting), nowNanos), nowNanos);
+        saveExcess(lasting, nowNanos);
         lease(next, untilNanos, nowNanos);
         buckets.separate(next.negotiatedKeys(), nowNanos);
         savings.fill(buckets, lasting, nowNanos);
@@ -238,12 +242,12 @@ public final class ShareLimit {
         Tokens before = buckets.capacity(nowNanos);
         Tokens after = buckets.quotas().capacity(next);
         TokenParcel released = TokenParcel.EMPTY;
-        if (mayRelease) {
+        if (mayRelease && !isBorrowing(nowNanos)) {
             Tokens taken = buckets.withdraw(toRelease(next, before, after, delivery, nowNanos), nowNanos);
             released = TokenParcel.of(taken.min(before.minus(after)));
             save(taken.minus(released.tokens()), nowNanos);
         } else {
-            save(buckets.withdraw(buckets.level(nowNanos).minus(after), nowNanos), nowNanos);
+            saveExcess(after, nowNanos);
         }
         lease(next, untilNanos, nowNanos);
         buckets.deposit(delivery.tokens().tokens().min(after.minus(before)), nowNanos);
@@ -288,6 +292,18 @@ public final class ShareLimit {
                                     case HOLD -> next.withoutLease();
                                     case CLOSED -> ShareOfLimit.NOTHING;
                                 });
+    }
+
+    /** Moves the tokens above a level to the savings, if they are this node's own. */
+    private void saveExcess(Tokens level, long nowNanos) {
+        if (!isBorrowing(nowNanos)) {
+            save(buckets.withdraw(buckets.level(nowNanos).minus(level), nowNanos), nowNanos);
+        }
+    }
+
+    /** Returns whether the buckets may hold tokens that the {@link Away} policy has lent, outside the bound. */
+    private boolean isBorrowing(long nowNanos) {
+        return share == null || (settings.away == Away.OPEN && leaseEndNanos - nowNanos <= 0);
     }
 
     private void save(Tokens tokens, long nowNanos) {

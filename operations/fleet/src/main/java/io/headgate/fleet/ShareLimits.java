@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -29,6 +30,11 @@ public final class ShareLimits {
     /** Whether the last attempt to reach the store failed. */
     private boolean isCutOff;
 
+    /** Tokens delivered for limits that the divider's configuration has, and this node's does not have yet. */
+    private final Map<String, Early> early = new HashMap<>();
+
+    private record Early(Tokens tokens, long sinceNanos) {}
+
     private boolean isFrozen;
     private Runnable onChange = () -> {};
 
@@ -36,6 +42,13 @@ public final class ShareLimits {
     public synchronized void set(Map<String, ShareLimit> next, long nowNanos) {
         limits = new TreeMap<>(next);
         configure(secret, nowNanos);
+        limits.forEach((name, limit) -> {
+            Early delivered = early.remove(name);
+            if (delivered != null) {
+                limit.restore(delivered.tokens, nowNanos - delivered.sinceNanos, nowNanos);
+            }
+        });
+        use(use, nowNanos);
         onChange.run();
     }
 
@@ -91,6 +104,15 @@ public final class ShareLimits {
             }
         });
         released.values().removeIf(TokenParcel.EMPTY::equals);
+        adopt.deliveries().forEach((name, delivery) -> {
+            if (!limits.containsKey(name)) {
+                early.merge(
+                        name,
+                        new Early(delivery.tokens().tokens(), nowNanos),
+                        (first, next) -> new Early(first.tokens.plus(next.tokens), first.sinceNanos));
+            }
+        });
+        early.keySet().retainAll(adopt.use().limits().keySet());
         use(adopt.use(), nowNanos);
         return released;
     }

@@ -171,7 +171,8 @@ final class ShareRound {
                 .toList();
     }
 
-    private static String machine(String name) {
+    /** Returns the node that a process belongs to. */
+    static String machine(String name) {
         int at = name.indexOf('@');
         return at < 0 ? name : name.substring(0, at);
     }

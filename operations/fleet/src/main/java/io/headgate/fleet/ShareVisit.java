@@ -130,6 +130,12 @@ public final class ShareVisit implements AutoCloseable {
     public void meet(RandomGenerator random) {
         String secret = store.run(IsolationLevel.SERIALIZABLE, transaction -> {
             Optional<KeyValue> known = transaction.get(SECRET);
+            if (transaction.get(REGISTRY).isEmpty()) {
+                // Only an older release leaves a secret without a registry. Its limits are in use, and not new.
+                var used = new TreeSet<String>(known.isPresent() ? limits.names() : List.of());
+                transaction.put(
+                        REGISTRY, ShareRegistry.EMPTY.next(used, clock.millis()).value());
+            }
             if (known.isPresent()) {
                 return known.get().value().text();
             }
@@ -213,7 +219,7 @@ public final class ShareVisit implements AutoCloseable {
         Optional<KeyValue> stored = store.get(REGISTRY);
         ShareRegistry registry =
                 stored.map(its -> ShareRegistry.of(its.value())).orElse(ShareRegistry.EMPTY);
-        var view = new ShareDivider.View(nodes, registry, held.id(), clock.millis());
+        var view = new ShareDivider.View(nodes, registry, turn.token(), clock.millis());
         Decision decision = memory.divider.step(view, limits.toDivide(), nanoTime.getAsLong());
         memory.drifting.addAll(decision.drifting());
         limits.impose(decision.offenders(), nanoTime.getAsLong());
@@ -311,7 +317,7 @@ public final class ShareVisit implements AutoCloseable {
         store.run(IsolationLevel.SERIALIZABLE, transaction -> {
             boolean isLast = transaction.range(ALL_WANTED, 1).isEmpty();
             if (isLast) {
-                transaction.delete(REGISTRY);
+                transaction.put(REGISTRY, ShareRegistry.EMPTY.value());
             }
             return isLast;
         });

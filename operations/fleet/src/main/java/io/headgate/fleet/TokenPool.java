@@ -1,5 +1,7 @@
 package io.headgate.fleet;
 
+import static java.util.Objects.requireNonNull;
+
 import io.headgate.fleet.ShareDivider.Node;
 import io.headgate.limit.Tokens;
 import java.util.ArrayList;
@@ -34,10 +36,13 @@ final class TokenPool {
         Map<String, Receipt> after = new HashMap<>();
         nodes.forEach((name, node) -> {
             var receipt = new Receipt(node.lease(), node.demand().confirmed());
-            after.put(name, receipt);
+            Receipt last = before == null ? null : before.get(name);
+            // A report that timed out may reach the store after a later one.
+            boolean isNew = last == null || last.lease != receipt.lease || last.version < receipt.version;
+            after.put(name, isNew ? receipt : requireNonNull(last));
             boolean isCurrent = node.lease() == node.given().lease()
                     && receipt.version == node.given().version();
-            if (before != null && isCurrent && !receipt.equals(before.get(name))) {
+            if (before != null && isCurrent && isNew) {
                 node.demand().released().forEach((limit, parcel) -> pools.merge(limit, parcel.tokens(), Tokens::plus));
             }
         });

@@ -134,6 +134,20 @@ class ShareFleetTest {
         assertThat(admittedWithoutStore(ShareLimit.Away.OPEN)).isGreaterThan(550);
     }
 
+    @Test
+    void anOpenNodeKeepsTheLimitAgainOnceItReachesTheStore() {
+        var simulation = new ShareSimulation(new Share(10, 40), 2, /* seed= */ 8);
+        var fleet = new ShareFleet(simulation, DELAY, ShareLimit.Away.OPEN);
+        simulation.load(fleet, 0, 60);
+        simulation.run(10 * SECOND);
+        fleet.cut(0, true);
+        simulation.run(20 * SECOND);
+        fleet.cut(0, false);
+        simulation.run(40 * SECOND);
+
+        assertThat(admitted(simulation, 40, 70) * 30).isLessThanOrEqualTo(10 * 30 + 40);
+    }
+
     private static double admittedWithoutStore(ShareLimit.Away away) {
         var simulation = new ShareSimulation(new Share(400, 100), 2, /* seed= */ 6);
         var fleet = new ShareFleet(simulation, DELAY, away);

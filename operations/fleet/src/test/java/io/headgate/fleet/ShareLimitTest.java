@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.limit.Claims;
 import io.headgate.limit.Share;
+import io.headgate.limit.Tokens;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** A limit as one node applies it, at chosen times. */
@@ -39,6 +41,50 @@ class ShareLimitTest {
     @Test
     void aNodeThatHasNothingYetAdmitsNothing() {
         assertThat(admitted(CLIENT, 3, SECOND)).isZero();
+    }
+
+    @Test
+    void aClientIsToldToRetrySoonWhileTheNodeCannotHoldAToken() {
+        long day = TimeUnit.DAYS.toNanos(1);
+        assertThat(limit.retryNanos(CLIENT, day, 0)).as("no share").isEqualTo(3 * SECOND);
+
+        use(new SharePart(1, 1), Map.of(), 0);
+        assertThat(limit.retryNanos(CLIENT, day, 0)).as("less than a token").isEqualTo(3 * SECOND);
+
+        use(new SharePart(SharePart.WHOLE, SharePart.WHOLE), Map.of(), 0);
+        assertThat(limit.retryNanos(CLIENT, day, 0)).as("the whole limit").isEqualTo(day);
+    }
+
+    @Test
+    void tokensThatArriveBeforeTheirLimitIsConfiguredAreKept() {
+        var limits = new ShareLimits();
+        var share = new ShareOfLimit(SharePart.NONE, HALF, new TreeMap<>());
+        var delivery = new ShareDelivery(TokenParcel.of(Tokens.of(0.5)), false, new TreeMap<>());
+        limits.adopt(
+                new ShareNode.Effect.Adopt(
+                        new ShareNode.Effect.Use(new TreeMap<>(Map.of("api", share)), 1_000 * SECOND),
+                        new TreeMap<>(Map.of("api", delivery)),
+                        /* mayRelease= */ true),
+                0);
+
+        limits.set(Map.of("api", limit), 0);
+
+        assertThat(admitted(CLIENT, 50, 0)).isEqualTo(10);
+    }
+
+    @Test
+    void aKeyThatFoundNoPlaceInTheTableIsNotSavedAsUnused() {
+        use(HALF, Map.of(), 0);
+        for (long key = 1; key <= 5_000; key++) {
+            admitted(key * 0x9e3779b97f4a7c15L, 10, 100 * SECOND);
+        }
+
+        Tokens saved = limit.tokens(100 * SECOND);
+
+        assertThat(LongStream.rangeClosed(1, 5_000)
+                        .mapToDouble(key -> saved.get(key * 0x9e3779b97f4a7c15L))
+                        .max())
+                .hasValue(0);
     }
 
     @Test

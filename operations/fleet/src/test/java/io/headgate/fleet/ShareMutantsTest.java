@@ -46,7 +46,7 @@ class ShareMutantsTest {
                 "ShareLimit",
                 "buckets.withdraw(toRelease(next, before, after, delivery, nowNanos), nowNanos)",
                 "toRelease(next, before, after, delivery, nowNanos)"),
-        A_RELEASE_IS_COLLECTED_AGAIN("TokenPool", " && !receipt.equals(before.get(name))", ""),
+        A_RELEASE_IS_COLLECTED_AGAIN("TokenPool", " && isNew", ""),
         A_NEW_DIVIDER_COLLECTS_OLD_RELEASES(
                 "TokenPool", "before = collected;", "before = collected == null ? Map.of() : collected;"),
         DELIVERED_TOKENS_STAY_IN_THE_POOL("TokenPool", "pool = pool.minus(parcel.tokens());", ""),

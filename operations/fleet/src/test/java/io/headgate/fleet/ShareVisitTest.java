@@ -16,10 +16,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes at a store, round by round. A round takes a second by the nodes' clock, and no time. */
 class ShareVisitTest {
@@ -156,6 +159,21 @@ class ShareVisitTest {
         one.look();
         assertThat(store.range(KeyRange.prefix(Bytes.of("/headgate/share/bans/")), 0))
                 .hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 100", "true, 0"})
+    void aLimitStartsFullUnlessAnOlderReleaseHasUsedTheStore(boolean wasUsed, int admitted) {
+        if (wasUsed) {
+            store.put(Bytes.of("/headgate/secret/limits"), Bytes.of("00".repeat(16)), 0);
+        }
+        Node node = new Node("one");
+        node.visit.meet(new SplittableRandom(1));
+
+        node.look();
+        node.look();
+
+        assertThat(node.admitted(150)).isEqualTo(admitted);
     }
 
     /** The records of a node that runs the previous release. */
