@@ -17,7 +17,6 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-configuration</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-fleet</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-http</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-identity</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-limit</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-proxy</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-view</artifactId></dependency>

@@ -138,7 +138,7 @@ limits:
     max-wait: 1s
     max-waiting: 1000
     keys: 100000
-  logins: { rate: 5/m, key: [client, "path:/tenants/{tenant}"], count: [401, 403], ban: 10m }
+  logins: { rate: 5/m, burst: 5, key: [client, "path:/tenants/{tenant}"], count: [401, 403], ban: 10m }
   api-total: { rate: 5000/s, key: all, scope: global, away: hold }
   api-live: { concurrency: { min: 5, max: 1000 }, min-share: 5%, retry-after: [503], max-wait: 100ms }
 

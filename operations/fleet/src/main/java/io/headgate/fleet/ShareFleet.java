@@ -384,6 +384,9 @@ final class ShareFleet implements ShareSimulation.Scheme {
                         if (lease == before) {
                             witness.sees(new Step.Learned(machine.name));
                         }
+                        if (lease != before) {
+                            step(shares.measure(machine.nanos()));
+                        }
                         step(new Input.Leased(lease, TTL_NANOS - (machine.nanos() - sentNanos), TTL_NANOS));
                     });
         }

@@ -158,8 +158,9 @@ public final class ShareVisit implements AutoCloseable {
         }
         long leftNanos = held.leftNanos();
         memory.untilNanos = nanoTime.getAsLong() + leftNanos;
-        step(new Input.Leased(held.id(), leftNanos, TTL.toNanos()));
+        // The first report under a lease must show the node's savings, or the others would share their tokens with it.
         step(limits.measure(nanoTime.getAsLong()));
+        step(new Input.Leased(held.id(), leftNanos, TTL.toNanos()));
         bans.announce();
     }
 

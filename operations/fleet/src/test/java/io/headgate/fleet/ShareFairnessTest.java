@@ -78,6 +78,15 @@ record ShareFairnessTest(int nodes, int requests, int periodSeconds, int burst) 
             }
         }
 
+        void assertAKeyGetsItsQuotaAt(int node) {
+            double admitted = saturate(node, 10);
+
+            // Every other node keeps a floor of one token, which is more than 10% in a large fleet with a small burst.
+            assertThat(admitted).as("burst").isGreaterThanOrEqualTo(Math.min(0.9 * burst, burst - (nodes - 1)));
+            assertThat((double) fleet.leased(node) / SharePart.WHOLE).as("rate").isGreaterThanOrEqualTo(0.9);
+            assertThat(simulation.overshoot()).isZero();
+        }
+
         long banningNodes() {
             return IntStream.range(0, nodes)
                     .filter(node -> fleet.isBanned(node, ShareFleet.KEY))
@@ -118,15 +127,7 @@ record ShareFairnessTest(int nodes, int requests, int periodSeconds, int burst) 
 
     @Test
     void aKeyUsesNinetyPercentOfItsBurstAndRateAtOneNode() {
-        var run = new Run(null);
-
-        int first = run.saturate(nodes - 1, 10);
-        double part = (double) run.fleet.leased(nodes - 1) / SharePart.WHOLE;
-
-        // Every other node keeps a floor of one token, which is more than 10% in a large fleet with a small burst.
-        assertThat((double) first).as("burst").isGreaterThanOrEqualTo(Math.min(0.9 * burst, burst - (nodes - 1)));
-        assertThat(part).as("rate").isGreaterThanOrEqualTo(0.9);
-        assertThat(run.simulation.overshoot()).isZero();
+        new Run(null).assertAKeyGetsItsQuotaAt(nodes - 1);
     }
 
     @Test
@@ -164,6 +165,23 @@ record ShareFairnessTest(int nodes, int requests, int periodSeconds, int burst) 
         run.simulation.run(30 * SECOND);
         run.fleet.start(0);
         run.simulation.run(START);
+
+        run.assertEveryNodeServesUnusedKeys(100);
+        run.saturate(0, 10);
+        assertThat(run.simulation.overshoot()).isZero();
+    }
+
+    @Test
+    void everyNodeServesUnusedKeysAfterAnOutageOfTheStore() {
+        var run = new Run(null);
+
+        IntStream.range(0, nodes).forEach(node -> run.fleet.cut(node, true));
+        run.simulation.run(15 * SECOND);
+        for (int node = 0; node < nodes; node++) {
+            run.fleet.cut(node, false);
+            run.simulation.run(2 * SECOND);
+        }
+        run.simulation.run(2 * START);
 
         run.assertEveryNodeServesUnusedKeys(100);
         run.saturate(0, 10);

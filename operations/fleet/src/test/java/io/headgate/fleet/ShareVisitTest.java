@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.limit.Bans;
 import io.headgate.limit.Claims;
 import io.headgate.limit.Share;
+import io.headgate.limit.Tokens;
 import io.headgate.store.Bytes;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.KeyRange;
+import io.headgate.store.KeyValue;
 import io.headgate.store.LeaseHold;
 import io.headgate.store.MemberStore;
 import io.headgate.store.Store;
@@ -102,6 +104,17 @@ class ShareVisitTest {
         // Clients that nobody speaks of have an equal part everywhere.
         assertThat(other.limit.buckets(7).allowance().share(nowNanos).perSecond())
                 .isBetween(47.0, 51.0);
+    }
+
+    @Test
+    void theFirstReportOfARestartedNodeShowsItsSavings() {
+        Node node = new Node("one");
+        node.limit.restore(Tokens.of(0.5), /* ageNanos= */ 0, nowNanos);
+
+        node.visit.tell();
+
+        KeyValue report = store.get(Bytes.of("/headgate/share/wanted/one")).orElseThrow();
+        assertThat(ShareDemand.of(report.value()).activity("api").hasSavings()).isTrue();
     }
 
     @Test
