@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("exhaustive")
 class ShareMutantsTest {
-    private static final int RUNS = 40;
+    private static final int RUNS = 80;
     private static final int TOKEN_RUNS = 120;
 
     enum Change {
