@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * taken while the request is in flight, so that a client cannot make a hundred attempts at once.
  */
 final class Charge implements Admission.Ending {
-    /** How the request goes on. */
+    /** The reason, if any, why the request is queued. */
     enum Wait {
         /** It is sent at once. */
         NONE,

@@ -67,11 +67,12 @@ class LiveRequestsTest {
         }
     }
 
+    /** A {@code min-share} would entitle the low priority to the only slot whenever its event loop polls first. */
     @ParameterizedTest
     @EnumSource
-    void whoMayWaitGoesOnByPriorityWhenOthersAreDone(HttpClient.Version version) throws Exception {
+    void queuedRequestsAreAdmittedInPriorityOrder(HttpClient.Version version) throws Exception {
         try (LimitedFront front = new LimitedFront(version)) {
-            front.serve("a: { concurrency: 1, max-wait: 1m }", BY_HEADER, "rate-limits: [a]");
+            front.serve("a: { concurrency: 1, max-wait: 1m, min-share: 0% }", BY_HEADER, "rate-limits: [a]");
             occupy(front, 1, "x-priority", "critical");
             var low = front.send("/slow", "x-priority", "low");
             awaitWaiting(front, 1);

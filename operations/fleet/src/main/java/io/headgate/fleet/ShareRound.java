@@ -28,20 +28,20 @@ import java.util.stream.IntStream;
  * limit there, and not a fiftieth.
  */
 final class ShareRound {
-    /** What floors take of the rate, all together. */
+    /** The fraction of the rate reserved for all floors together. */
     static final long FLOOR_RATE = WHOLE / 25;
 
-    /** What floors may take of the burst, all together, with one request each. */
+    /** The largest fraction of the burst that floors of one request each may reserve. */
     private static final long FLOOR_BURST = WHOLE / 4;
 
-    /** The negotiated keys of one limit. Each takes about 40 bytes in every node's record. */
-    private static final int MOST_KEYS = 64;
+    /** The maximum number of negotiated keys per limit. Each takes about 40 bytes in every node's record. */
+    private static final int MAX_KEYS = 64;
 
     /** A key stays negotiated for this long after the last node wanted more than its equal part. */
-    private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long COOLDOWN_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /** What a node would have to gain, for shares to be moved for it. */
-    private static final long WORTH_IT = WHOLE / 200;
+    /** The smallest gain for which shares are moved to a node. */
+    private static final long MIN_GAIN = WHOLE / 200;
 
     private final Limit limit;
     private final List<String> names;
@@ -199,7 +199,7 @@ final class ShareRound {
         others.entrySet().stream()
                 .sorted(Map.Entry.<String, Long>comparingByValue(Comparator.reverseOrder())
                         .thenComparing(Map.Entry.comparingByKey()))
-                .limit(Math.max(0, MOST_KEYS - known.size()))
+                .limit(Math.max(0, MAX_KEYS - known.size()))
                 .forEach(each -> keys.add(each.getKey()));
         wantedNanos.keySet().removeIf(each -> each.limit().equals(limit.name()) && !keys.contains(each.key()));
         return keys;
@@ -208,7 +208,7 @@ final class ShareRound {
     /** Whether a key may be like any other again. Who has just begun to divide waits first. */
     private boolean isCalm(String key) {
         long last = wantedNanos.computeIfAbsent(new LimitKey(limit.name(), key), _ -> nowNanos);
-        return nowNanos - last >= CALM_NANOS;
+        return nowNanos - last >= COOLDOWN_NANOS;
     }
 
     /**
@@ -228,7 +228,7 @@ final class ShareRound {
         for (int i = 0; i < there.length; i++) {
             long gain = Math.min(rates[i], wanted[i])
                     - current(there[i]).leased(key).rate();
-            isSettled = isSettled && gain < WORTH_IT;
+            isSettled = isSettled && gain < MIN_GAIN;
         }
         if (isSettled) {
             return IntStream.range(0, nodes.size())
