@@ -9,11 +9,6 @@ import org.jspecify.annotations.Nullable;
  * allocation after construction; confined to one thread.
  */
 final class Composer {
-    /**
-     * CNAMEs that are followed. A resolver goes on from there by itself; a longer chain is a mistake of the operator.
-     */
-    static final int MAX_ALIASES = 16;
-
     static final int NO_ERROR = 0;
     static final int SERVER_FAILURE = 2;
     static final int NAME_ERROR = 3;
@@ -28,11 +23,11 @@ final class Composer {
     private static final int TYPE_ANY = 255;
 
     /** Where the CNAMEs of an answer lead, in their order. */
-    private final LookupName[] targets = new LookupName[MAX_ALIASES];
+    private final LookupName[] targets = new LookupName[Zone.MAX_ALIASES];
 
     // The DNAME records of an answer: their nodes, where they are in the output, and their number.
-    private final int[] dnameNodes = new int[MAX_ALIASES];
-    private final int[] dnameRecords = new int[MAX_ALIASES];
+    private final int[] dnameNodes = new int[Zone.MAX_ALIASES];
+    private final int[] dnameRecords = new int[Zone.MAX_ALIASES];
     private int dnames;
 
     /** The labels that a DNAME's substitution keeps, in the case that the message has them in. */
@@ -144,7 +139,7 @@ final class Composer {
             }
             if (targetAt == END
                     || asksForAlias()
-                    || aliases == MAX_ALIASES - 1
+                    || aliases == Zone.MAX_ALIASES - 1
                     || !zone.contains(target)
                     || hasComeRound(query.name, aliases)) {
                 return;

@@ -15,6 +15,10 @@ final class Query {
     static final int OPTION_NAME_SERVER = 3;
     static final int OPTION_CLIENT_SUBNET = 8;
     static final int OPTION_COOKIE = 10;
+    static final int CLIENT_COOKIE_OCTETS = 8;
+
+    /** The largest message: over TCP its length is sent in 16 bits (RFC 1035, section 4.2.2). */
+    static final int MAX_MESSAGE_OCTETS = 65_535;
 
     /** What every receiver takes without EDNS, and the least that EDNS can announce. */
     static final int PLAIN_UDP_OCTETS = 512;
@@ -257,7 +261,9 @@ final class Query {
         if (code == OPTION_COOKIE && cookieAt == 0) {
             cookieAt = from;
             cookieOctets = to - from;
-            return ServerCookies.isWellFormed(cookieOctets);
+            // RFC 7873, section 4: a client cookie alone, or followed by a server cookie of 8 to 32 octets.
+            int serverOctets = cookieOctets - CLIENT_COOKIE_OCTETS;
+            return serverOctets == 0 || (serverOctets >= 8 && serverOctets <= 32);
         }
         return true;
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Responder {
     /** Room that a response over TCP needs, without the two octets of its length. */
-    public static final int TCP_OCTETS = 65_535;
+    public static final int TCP_OCTETS = Query.MAX_MESSAGE_OCTETS;
 
     private static final int TYPE_TKEY = 249;
     private static final int TYPE_TSIG = 250;

@@ -8,11 +8,10 @@ import org.jspecify.annotations.Nullable;
  * cookie, these, and the client's address. Confined to one thread; allocates nothing after construction.
  */
 final class ServerCookies {
-    static final int CLIENT_OCTETS = 8;
+    static final int CLIENT_OCTETS = Query.CLIENT_COOKIE_OCTETS;
     static final int SERVER_OCTETS = 16;
     static final int OCTETS = CLIENT_OCTETS + SERVER_OCTETS;
 
-    private static final int MOST_OCTETS = 40;
     private static final byte VERSION = 1;
 
     /** Octets that are hashed before the address. */
@@ -31,11 +30,6 @@ final class ServerCookies {
         current = new SipHash(secrets.current().toByteArray());
         Octets other = secrets.accepted();
         accepted = other == null ? null : new SipHash(other.toByteArray());
-    }
-
-    /** RFC 7873, section 4: the client's alone, or with 8 to 32 octets of a server's. */
-    static boolean isWellFormed(int octets) {
-        return octets == CLIENT_OCTETS || (octets >= CLIENT_OCTETS + 8 && octets <= MOST_OCTETS);
     }
 
     /** Whether the cookie at {@code at} is one that we gave to this client lately. */

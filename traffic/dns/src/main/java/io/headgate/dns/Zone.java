@@ -34,6 +34,9 @@ import java.util.function.IntConsumer;
  * }</pre>
  */
 public final class Zone {
+    /** The most CNAMEs that one answer follows. A longer chain is a mistake; a resolver follows the rest itself. */
+    static final int MAX_ALIASES = 16;
+
     /**
      * Stands where types stand: the NS records of a delegation with their glue. Reserved by IANA, so nobody asks for
      * it.
@@ -146,7 +149,7 @@ public final class Zone {
     public Optional<SiteHost> hostOf(DnsName name) {
         var lookup = new LookupName();
         lookup.read(name.toWire(), 0, name.length());
-        for (int aliases = 0; aliases < Composer.MAX_ALIASES && lookup.toName().isWithin(apex); aliases++) {
+        for (int aliases = 0; aliases < MAX_ALIASES && lookup.toName().isWithin(apex); aliases++) {
             int node = find(lookup);
             if (node != NONE && redirects(node, lookup)) {
                 if (!substitute(node, lookup, lookup)) {

@@ -69,7 +69,7 @@ public final class ZoneReview {
     private final LookupName lookup = new LookupName();
 
     /** An answer with the records that are looked at. */
-    private final byte[] message = new byte[Responder.TCP_OCTETS];
+    private final byte[] message = new byte[Query.MAX_MESSAGE_OCTETS];
 
     private List<Finding> findings = new ArrayList<>();
 
@@ -234,13 +234,13 @@ public final class ZoneReview {
             if (!followed.add(next)) {
                 return;
             }
-            if (followed.size() == Composer.MAX_ALIASES) {
+            if (followed.size() == Zone.MAX_ALIASES) {
                 found(
                         owner,
                         RecordType.CNAME,
                         target,
                         Kind.ENDLESS,
-                        "more than " + Composer.MAX_ALIASES
+                        "more than " + Zone.MAX_ALIASES
                                 + " aliases follow one another (expected: fewer, as resolvers give up)");
                 return;
             }

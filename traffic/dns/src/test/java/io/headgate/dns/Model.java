@@ -50,7 +50,7 @@ final class Model {
         var response = new Message();
         response.getHeader().setFlag(Flags.AA);
         Name name = Name.fromConstantString(question);
-        for (int aliases = 0; aliases < Composer.MAX_ALIASES && name.subdomain(apex); aliases++) {
+        for (int aliases = 0; aliases < Zone.MAX_ALIASES && name.subdomain(apex); aliases++) {
             Name cut = cut(name);
             if (cut != null && !(type == Type.DS && cut.equals(name))) {
                 if (aliases == 0) {

@@ -59,7 +59,7 @@ class RedirectionTest {
     void aDnameThatLeadsBelowItselfEndsAtTheAliasLimit() {
         Message response = Asked.plain(Zones.zone("grow.example.test. 60 DNAME a.grow.example.test."))
                 .ask("x.grow.example.test.", Type.A);
-        assertThat(answers(response)).hasSize(1 + Composer.MAX_ALIASES);
+        assertThat(answers(response)).hasSize(1 + Zone.MAX_ALIASES);
     }
 
     @Test

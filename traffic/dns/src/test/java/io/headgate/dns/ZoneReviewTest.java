@@ -164,7 +164,7 @@ class ZoneReviewTest {
 
     @Test
     void aChainThatIsTooLongIsTold() {
-        int aliases = Composer.MAX_ALIASES + 1;
+        int aliases = Zone.MAX_ALIASES + 1;
         var lines = new String[aliases + 1];
         Arrays.setAll(lines, i -> "n" + i + ".example.test. 60 CNAME n" + (i + 1) + ".example.test.");
         lines[aliases] = "n" + aliases + ".example.test. 60 A 192.0.2.1";

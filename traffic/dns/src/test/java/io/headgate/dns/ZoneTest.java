@@ -112,12 +112,12 @@ class ZoneTest {
 
     @Test
     void soManyAliasesAreFollowed() {
-        var lines = new String[2 * Composer.MAX_ALIASES];
+        var lines = new String[2 * Zone.MAX_ALIASES];
         Arrays.setAll(lines, i -> "n" + i + ".example.test. 60 CNAME n" + (i + 1) + ".example.test.");
         assertThat(Asked.plain(Zones.zone(lines))
                         .ask("n0.example.test.", Type.A)
                         .getSection(Section.ANSWER))
-                .hasSize(Composer.MAX_ALIASES);
+                .hasSize(Zone.MAX_ALIASES);
     }
 
     @Test
