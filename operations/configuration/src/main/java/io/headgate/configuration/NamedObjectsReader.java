@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,11 @@ import org.jspecify.annotations.Nullable;
  * them, then the objects. Confined to one reading.
  */
 final class NamedObjectsReader {
+    private static final Map<ObjectKind<?>, Value.Reader<Named, ?>> READERS = Map.ofEntries(
+            reader(ObjectKind.SITES, SiteReader::read),
+            reader(ObjectKind.LIMITS, LimitReader::read),
+            reader(ObjectKind.SCALING, ScalingReader::read));
+
     private record Declared(Names names, List<Named> entries) {}
 
     private final Map<ObjectKind<?>, Declared> declared = new LinkedHashMap<>();
@@ -21,6 +27,12 @@ final class NamedObjectsReader {
             List<Named> entries = named(top.find(kind.key()));
             declared.put(kind, new Declared(new Names(kind.noun(), entries), entries));
         }
+    }
+
+    /** Pairs a kind with its reader, so that the compiler checks that their types agree. */
+    private static <T> Map.Entry<ObjectKind<?>, Value.Reader<Named, ?>> reader(
+            ObjectKind<T> kind, Value.Reader<Named, T> reader) {
+        return Map.entry(kind, reader);
     }
 
     /** The entries of a top-level key; none if it is absent. */
@@ -43,7 +55,8 @@ final class NamedObjectsReader {
 
     NamedObjects read() {
         Map<ObjectKind<?>, List<?>> byKind = new LinkedHashMap<>();
-        declared.forEach((kind, its) -> byKind.put(kind, all(its.entries, kind.reader())));
+        declared.forEach((kind, its) ->
+                byKind.put(kind, all(its.entries, Objects.requireNonNull(READERS.get(kind), kind.key()))));
         return new NamedObjects(byKind);
     }
 

@@ -1,39 +1,34 @@
 package io.headgate.configuration;
 
-import io.headgate.configuration.Value.Named;
-import io.headgate.configuration.Value.Reader;
 import java.util.List;
 
 /**
- * A kind of objects that a configuration has by name, under a top-level key of their own. All that the rest of the
- * module needs to know of a kind stands here, so a new one takes:
+ * A kind of named configuration object that has its own top-level key, such as {@code limits}. A new kind needs:
  *
  * <ol>
- *   <li>a record for an object, and a reader that records every mistake with its place, its value and what is accepted;
- *   <li>a line below, and its place in {@link #ALL};
- *   <li>its piece of {@code front.schema.json}: {@code $defs/NOUN}, to which the top-level key refers. {@code
- *       SchemaTest} tells what is missing there and in docs/configuration.md.
+ *   <li>a record for one object, and a reader that reports each problem with its position, value and accepted values;
+ *   <li>a constant below, listed in {@link #ALL}, and a line in {@code NamedObjectsReader.READERS};
+ *   <li>a definition {@code $defs/NOUN} in {@code front.schema.json}, to which the top-level key refers. {@code
+ *       SchemaTest} reports what is missing there and in docs/configuration.md.
  * </ol>
  *
- * <p>Files are then checked, compared and shared object by object, {@link FrontDoor#all} gives the objects, and other
- * readers refer to their {@linkplain NamedObjectsReader#names names}. Listeners, hosts and pools are no such kinds:
- * each of them is read with the others in sight, by {@link FrontDoorReader}.
+ * <p>Objects of the kind are then validated, compared and shared one by one, {@link FrontDoor#all} returns them, and
+ * other readers can refer to their names. Listeners, hosts and pools are not such kinds, because each is validated
+ * against the others.
  *
  * @param key the top-level key
- * @param noun one of them, for people and for the schema
- * @param reader reads one; null, with its problems recorded, if it is refused
- * @param isForOthers whether one that no other object names is worth a warning
- * @param <T> what one is read into
+ * @param noun the singular, for messages and for the schema
+ * @param isForOthers whether an object that no other object refers to causes a warning
+ * @param <T> the record of one object
  */
-public record ObjectKind<T>(String key, String noun, Reader<Named, T> reader, boolean isForOthers) {
-    public static final ObjectKind<SiteConfig> SITES =
-            new ObjectKind<>("sites", "site", SiteReader::read, /* isForOthers= */ false);
+@SuppressWarnings("UnusedTypeParameter") // it gives FrontDoor.all its result type
+public record ObjectKind<T>(String key, String noun, boolean isForOthers) {
+    public static final ObjectKind<SiteConfig> SITES = new ObjectKind<>("sites", "site", /* isForOthers= */ false);
 
-    public static final ObjectKind<Limit> LIMITS =
-            new ObjectKind<>("limits", "limit", LimitReader::read, /* isForOthers= */ true);
+    public static final ObjectKind<Limit> LIMITS = new ObjectKind<>("limits", "limit", /* isForOthers= */ true);
 
     public static final ObjectKind<ScalingConfig> SCALING =
-            new ObjectKind<>("scaling", "scaling", ScalingReader::read, /* isForOthers= */ false);
+            new ObjectKind<>("scaling", "scaling", /* isForOthers= */ false);
 
     static final List<ObjectKind<?>> ALL = List.of(SITES, LIMITS, SCALING);
 

@@ -158,7 +158,7 @@ public record Value(YamlNode node, String path, Problems problems) {
         boolean number = !digits.isEmpty()
                 && digits.length() <= 3
                 && digits.chars().allMatch(c -> c >= '0' && c <= '9')
-                && PoolConfig.PERCENT.contains(Integer.parseInt(digits));
+                && Integer.parseInt(digits) <= 100;
         return number ? Integer.valueOf(digits) : wrong("a percentage, 0%..100%");
     }
 
