@@ -43,7 +43,8 @@ public record NodeReport(
         @Nullable List<ZoneSerial> zones,
         @Nullable Integer layout,
         NodeSecrets.@Nullable Known secrets,
-        @Nullable String answers) {
+        @Nullable String answers)
+        implements NodeSecrets.Holder {
     private static final Bytes ROOT = Bytes.of("/headgate/node/");
 
     /** What is worth a line in somebody's terminal. */

@@ -115,6 +115,16 @@ public record NodeSecrets(Secret used, @Nullable Next next, List<Old> old) {
         }
     }
 
+    /** A node that takes part in a rotation, as its latest report describes it. */
+    public interface Holder {
+        /** The node's name. */
+        String node();
+
+        /** The secrets that the node uses and accepts; null if its report does not list them. */
+        @Nullable
+        Known secrets();
+    }
+
     public NodeSecrets {
         old = List.copyOf(old);
     }
@@ -211,14 +221,14 @@ public record NodeSecrets(Secret used, @Nullable Next next, List<Old> old) {
                 "the nodes' secret is changed" + (next == null ? " at once; " + before.used + " counts no more" : ""));
     }
 
-    /** Who has to accept the next one before it is used, and does not; nobody if there is none. */
-    public SortedSet<String> missing(Collection<NodeReport> nodes) {
+    /** The nodes that must still accept the next secret before it is used; empty if there is no next secret. */
+    public SortedSet<String> missing(Collection<? extends Holder> nodes) {
         SortedSet<String> missing = new TreeSet<>();
         if (next == null) {
             return missing;
         }
         Set<String> accepting = new TreeSet<>();
-        for (NodeReport node : nodes) {
+        for (Holder node : nodes) {
             Known known = node.secrets();
             missing.add(node.node());
             if (known != null && known.accepts.contains(next.secret.number)) {
@@ -230,8 +240,8 @@ public record NodeSecrets(Secret used, @Nullable Next next, List<Old> old) {
         return missing;
     }
 
-    /** What is to be done now, if anything is. */
-    NodeSecrets step(Collection<NodeReport> nodes, Instant now) {
+    /** Drops expired secrets, and switches to the next secret once all nodes accept it. */
+    NodeSecrets step(Collection<? extends Holder> nodes, Instant now) {
         NodeSecrets left = at(now);
         return next != null && missing(nodes).isEmpty() ? left.useNext(now) : left;
     }

@@ -61,8 +61,8 @@ public final class SharedSecrets {
         return find().orElseGet(() -> change(drawn(random), there -> there));
     }
 
-    /** Does what is due, by what the nodes say; says what they are then. */
-    public NodeSecrets step(NodeSecrets known, Collection<NodeReport> nodes, Instant now) {
+    /** Advances the rotation according to the nodes' reports, and returns the resulting secrets. */
+    public NodeSecrets step(NodeSecrets known, Collection<? extends NodeSecrets.Holder> nodes, Instant now) {
         return known.step(nodes, now).equals(known)
                 ? known
                 : change(known.used().hex(), there -> there.step(nodes, now));
