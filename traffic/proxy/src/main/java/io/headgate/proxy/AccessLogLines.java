@@ -1,6 +1,6 @@
 package io.headgate.proxy;
 
-import static io.headgate.proxy.RequestHeadWriter.ascii;
+import static io.headgate.proxy.ByteSink.ascii;
 
 import io.headgate.http.HeaderId;
 import io.headgate.http.RequestHead;
@@ -57,14 +57,14 @@ final class AccessLogLines extends TimerWheel.Timer {
     private static final byte[] END = ascii("}\n");
     private static final byte[] HEX = ascii("0123456789abcdef");
 
-    private final Worker worker;
+    private final TimerWheel wheel;
     private final AccessLog log;
     private final ByteSink lines = new ByteSink(BATCH_BYTES + 8192);
     private long renderedSecond = -1;
     private byte[] renderedTime = {};
 
-    AccessLogLines(Worker worker, AccessLog log) {
-        this.worker = worker;
+    AccessLogLines(TimerWheel wheel, AccessLog log) {
+        this.wheel = wheel;
         this.log = log;
     }
 
@@ -82,22 +82,21 @@ final class AccessLogLines extends TimerWheel.Timer {
             long firstByteNanos) {}
 
     /** Renders the beginning of a line. */
-    void request(ByteSink out, HttpListener listener, ClientConnection client, RequestHead request, String protocol) {
+    void request(ByteSink out, HttpListener listener, Client client, RequestHead request, String protocol) {
         putTime(out);
         out.put(LISTENER);
         putText(out, listener.name());
-        Client from = client.client();
         out.put(CLIENT);
-        out.put(from.peerText());
+        out.put(client.peerText());
         out.put(SCHEME);
-        out.put(from.peerScheme());
-        if (!from.isPeer()) {
+        out.put(client.peerScheme());
+        if (!client.isPeer()) {
             out.put(SOURCE);
-            from.putText(out);
+            client.putText(out);
         }
-        if (from.isSecure() != from.isPeerSecure()) {
+        if (client.isSecure() != client.isPeerSecure()) {
             out.put(SOURCE_SCHEME);
-            out.put(from.scheme());
+            out.put(client.scheme());
         }
         out.put(PROTOCOL);
         out.put(protocol);
@@ -115,7 +114,7 @@ final class AccessLogLines extends TimerWheel.Timer {
         putHeader(out, USER_AGENT, request, HeaderId.USER_AGENT);
         putHeader(out, REFERER, request, HeaderId.REFERER);
         putHeader(out, TRACEPARENT, request, HeaderId.TRACEPARENT);
-        if (from.isPeerTrusted()) {
+        if (client.isPeerTrusted()) {
             putHeader(out, FORWARDED_FOR, request, HeaderId.X_FORWARDED_FOR);
             putHeader(out, REQUEST_ID, request, HeaderId.X_REQUEST_ID);
         }
@@ -129,14 +128,14 @@ final class AccessLogLines extends TimerWheel.Timer {
     }
 
     /** Renders the beginning of a line about a request whose head could not be read. */
-    void unreadable(ByteSink out, HttpListener listener, ClientConnection client, String protocol) {
+    void unreadable(ByteSink out, HttpListener listener, Client client, String protocol) {
         putTime(out);
         out.put(LISTENER);
         putText(out, listener.name());
         out.put(CLIENT);
-        out.put(client.client().peerText());
+        out.put(client.peerText());
         out.put(SCHEME);
-        out.put(client.client().peerScheme());
+        out.put(client.peerScheme());
         out.put(PROTOCOL);
         out.put(protocol);
     }
@@ -173,7 +172,7 @@ final class AccessLogLines extends TimerWheel.Timer {
         if (out.length() >= BATCH_BYTES) {
             flush();
         } else if (!armed()) {
-            worker.wheel().arm(this, System.nanoTime() + BATCH_NANOS);
+            wheel.arm(this, System.nanoTime() + BATCH_NANOS);
         }
     }
 
@@ -184,7 +183,7 @@ final class AccessLogLines extends TimerWheel.Timer {
             lines.clear();
             log.accept(batch);
         }
-        worker.wheel().disarm(this);
+        wheel.disarm(this);
     }
 
     @Override

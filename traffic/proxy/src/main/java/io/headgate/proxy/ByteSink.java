@@ -12,6 +12,11 @@ final class ByteSink {
         bytes = new byte[initialCapacity];
     }
 
+    /** Encodes text in advance, so that writing it is a plain copy. */
+    static byte[] ascii(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
+    }
+
     void clear() {
         length = 0;
     }

@@ -1,6 +1,7 @@
 package io.headgate.proxy;
 
 import io.headgate.http.HostTable;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -97,7 +98,8 @@ public final class CertificateChoice {
 
     /** The first that the client can verify; when there is none the first, and then the handshake fails. */
     int choose(@Nullable String host, ClientOffer offer) {
-        int[] candidates = host == null ? otherwise : candidates(RequestHeadWriter.ascii(host), 0, host.length());
+        int[] candidates =
+                host == null ? otherwise : candidates(host.getBytes(StandardCharsets.US_ASCII), 0, host.length());
         for (int candidate : candidates) {
             if (offer.verifies(kinds.get(candidate))) {
                 return candidate;

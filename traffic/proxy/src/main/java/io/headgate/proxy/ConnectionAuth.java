@@ -14,8 +14,8 @@ final class ConnectionAuth {
     private static final List<String> SCHEMES = List.of("ntlm", "nego", "kerberos", "credssp");
 
     private static final byte[][] SCHEME_BYTES =
-            SCHEMES.stream().map(RequestHeadWriter::ascii).toArray(byte[][]::new);
-    private static final byte[] WWW_AUTHENTICATE = RequestHeadWriter.ascii("www-authenticate");
+            SCHEMES.stream().map(ByteSink::ascii).toArray(byte[][]::new);
+    private static final byte[] WWW_AUTHENTICATE = ByteSink.ascii("www-authenticate");
     /** A scheme without a token only invites the client to begin a handshake. */
     private static final Pattern CHALLENGE_WITH_TOKEN =
             Pattern.compile("(?i)(?:^|,)\\s*+(?:" + String.join("|", SCHEMES) + ")\\w*+\\s++[^,]");

@@ -118,9 +118,9 @@ final class Exchange {
             line = line == null ? new ExchangeLine() : line;
             line.begin(log, at.listener(), client, request, front.protocol(request));
         }
-        switch (Routing.find(worker, at, request, client)) {
-            case LocalResponse answer -> reply(answer);
-            case Route found -> follow(found, request, client);
+        Route found = Routing.findOrReply(worker, at, request, client, this);
+        if (found != null) {
+            follow(found, request, client);
         }
     }
 
@@ -128,7 +128,8 @@ final class Exchange {
         route = found;
         routeStats = worker.routeStats(found);
         switch (found.action()) {
-            case Action.Respond respond -> reply(LocalResponse.fixed(respond));
+            case Action.Respond respond ->
+                reply(LocalResponse.fixed(respond.status(), respond.contentType(), respond.body()));
             case Action.Redirect redirect ->
                 reply(Redirects.answer(redirect, client, request, found.matchedPrefixLength()));
             case Action.ToPool toPool -> toPool(toPool.pool(), found, request, client);

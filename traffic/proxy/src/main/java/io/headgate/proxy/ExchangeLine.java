@@ -18,7 +18,7 @@ final class ExchangeLine {
         beginning.clear();
         requestBytes = 0;
         responseBytes = 0;
-        log.request(beginning, listener, client, request, protocol);
+        log.request(beginning, listener, client.client(), request, protocol);
     }
 
     /** The request goes to an endpoint with this id, unless a trusted peer has given it another. */

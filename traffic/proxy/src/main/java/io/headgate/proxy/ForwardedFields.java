@@ -1,6 +1,6 @@
 package io.headgate.proxy;
 
-import static io.headgate.proxy.RequestHeadWriter.ascii;
+import static io.headgate.proxy.ByteSink.ascii;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.headgate.http.RequestHead;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An {@link Admission} may put HELD between IDLE and WAITING; whoever is held can end as those who wait can.
  */
-final class Forwarding extends TimerWheel.Timer implements Caller {
+final class Forwarding extends TimerWheel.Timer implements Caller, HeldRequests.Request {
     /**
      * A tunnel without traffic in either direction is closed after this: half of what stateful firewalls commonly
      * allow. A response may be silent for as long as it likes, as streams of events are: whether the endpoint is still
@@ -33,11 +33,10 @@ final class Forwarding extends TimerWheel.Timer implements Caller {
     private static final long TUNNEL_IDLE_NANOS = 3_600_000_000_000L;
 
     /**
-     * A held request's client is told to wait when so much of its content is here: as much as HTTP/2 clients send
-     * without being asked. Up to there it is read, because only a connection that is read tells that its client has
-     * left.
+     * How much of a held request's body is buffered before reading pauses: HTTP/2's default flow-control window.
+     * Reading continues until then because that is the only way to notice that the client has left.
      */
-    private static final int HELD_BYTES = Http2.DEFAULT_WINDOW_BYTES;
+    private static final int HELD_BYTES = 65_535;
 
     private enum State {
         /** No request. */
@@ -235,13 +234,13 @@ final class Forwarding extends TimerWheel.Timer implements Caller {
         return LocalResponse.error(503, "overloaded").with("retry-after", "1");
     }
 
-    /** Where the request goes. */
-    String poolName() {
+    @Override
+    public String poolName() {
         return choice.requirePool().pool().name();
     }
 
-    /** Its turn has come, or it waits for a pool that is gone; it has left the queue. */
-    void goOn(long nowNanos) {
+    @Override
+    public void goOn(long nowNanos) {
         ticket = null;
         if (choice.renewPool()) {
             exchange.released();
@@ -251,8 +250,8 @@ final class Forwarding extends TimerWheel.Timer implements Caller {
         }
     }
 
-    /** It has been held in vain; it has left the queue. */
-    void refuse(LocalResponse answer) {
+    @Override
+    public void refuse(LocalResponse answer) {
         ticket = null;
         exchange.reply(answer);
     }

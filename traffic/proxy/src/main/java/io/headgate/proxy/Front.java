@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * instead of anything that is still missing. What was written reaches the client at the next {@link #flush}.
  */
 interface Front {
+    /** The write timeout as a multiple of the body timeout. A slow reader's receive window opens in large steps. */
+    int WRITE_TIMEOUT_FACTOR = 10;
+
     /** The version that the client speaks, as logs name it. */
     String protocol(RequestHead request);
 

@@ -18,13 +18,25 @@ final class HeldRequests {
 
     private boolean isLooking;
 
+    /** The queue's view of a held request. The request has left the queue when it is resumed or rejected. */
+    interface Request {
+        /** Returns the name of the pool that the request is routed to. */
+        String poolName();
+
+        /** Resumes the request: it was admitted, or its pool was removed. */
+        void goOn(long nowNanos);
+
+        /** Rejects the request, whose wait has timed out. */
+        void refuse(LocalResponse response);
+    }
+
     /**
      * A request that waits.
      *
      * @param refusal what the client gets when its time is over; null if the request goes on then
      * @param turn null if others do not matter
      */
-    record Held(Forwarding request, @Nullable LocalResponse refusal, Admission.@Nullable Turn turn) {
+    record Held(Request request, @Nullable LocalResponse refusal, Admission.@Nullable Turn turn) {
         private void timeIsOver(long nowNanos) {
             if (refusal == null) {
                 request.goOn(nowNanos);
@@ -92,7 +104,7 @@ final class HeldRequests {
     }
 
     /** Null if there is no room. */
-    HeldQueue<Held>.@Nullable Ticket hold(Forwarding request, Admission.Verdict.Hold terms, long nowNanos) {
+    HeldQueue<Held>.@Nullable Ticket hold(Request request, Admission.Verdict.Hold terms, long nowNanos) {
         Admission.Queue in = terms.queue();
         Admission.Turn turn = terms.turn();
         TimedQueue timed = queues.computeIfAbsent(in.name(), name -> new TimedQueue(name, turn != null));

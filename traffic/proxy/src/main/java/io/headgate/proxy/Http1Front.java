@@ -44,8 +44,6 @@ final class Http1Front extends ChannelInboundHandlerAdapter implements Front, Ch
     private static final long REST_NANOS = 1_000_000;
     /** When it is first asked whether the last bytes of a connection are leaving: most have left long before. */
     private static final long LAST_WRITE_NANOS = 2_000_000_000L;
-    /** A client that does not read gets this many times the body timeout: a receiver's window opens in large steps. */
-    static final int WRITE_PATIENCE = 10;
 
     private enum State {
         HEAD,
@@ -884,7 +882,7 @@ final class Http1Front extends ChannelInboundHandlerAdapter implements Front, Ch
 
     private void watchWrites(long nowNanos) {
         pendingWriteBytes = unwrittenBytes();
-        worker.wheel().arm(timer, nowNanos + WRITE_PATIENCE * listener.bodyTimeoutNanos());
+        worker.wheel().arm(timer, nowNanos + Front.WRITE_TIMEOUT_FACTOR * listener.bodyTimeoutNanos());
     }
 
     /** A slow reader keeps its connection as long as bytes leave. */

@@ -1,6 +1,6 @@
 package io.headgate.proxy;
 
-import static io.headgate.proxy.RequestHeadWriter.ascii;
+import static io.headgate.proxy.ByteSink.ascii;
 
 /** The numbers of HTTP/2 (RFC 9113), by the names the RFC gives them. */
 final class Http2 {

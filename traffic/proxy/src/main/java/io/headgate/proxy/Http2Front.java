@@ -253,7 +253,7 @@ final class Http2Front implements Http2Connection.Role, Worker.Drainable {
         stalled = !writable;
         if (stalled) {
             unwrittenWhenStalled = unwritten();
-            worker.wheel().arm(timer, System.nanoTime() + Http1Front.WRITE_PATIENCE * listener.bodyTimeoutNanos());
+            worker.wheel().arm(timer, System.nanoTime() + Front.WRITE_TIMEOUT_FACTOR * listener.bodyTimeoutNanos());
         } else if (connection.streamCount() > 0 && !blockOpen) {
             disarmUnlessAnnounced();
         }

@@ -300,7 +300,7 @@ final class Http2FrontStream extends Http2Stream implements Front {
                 .wheel()
                 .arm(
                         this,
-                        nowNanos + Http1Front.WRITE_PATIENCE * front.listener().bodyTimeoutNanos());
+                        nowNanos + Front.WRITE_TIMEOUT_FACTOR * front.listener().bodyTimeoutNanos());
     }
 
     @Override

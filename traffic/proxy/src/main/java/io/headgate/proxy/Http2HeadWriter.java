@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  * and {@link RequestHeadWriter}.
  */
 final class Http2HeadWriter {
-    private static final byte[] SET_COOKIE = RequestHeadWriter.ascii("set-cookie");
-    private static final byte[] CONTENT_TYPE = RequestHeadWriter.ascii("content-type");
-    private static final byte[] CONTENT_LENGTH = RequestHeadWriter.ascii("content-length");
-    private static final byte[] DATE = RequestHeadWriter.ascii("date");
-    private static final byte[] CONNECT = RequestHeadWriter.ascii("CONNECT");
-    private static final byte[] PROTOCOL = RequestHeadWriter.ascii(":protocol");
-    private static final byte[] WEBSOCKET = RequestHeadWriter.ascii("websocket");
+    private static final byte[] SET_COOKIE = ByteSink.ascii("set-cookie");
+    private static final byte[] CONTENT_TYPE = ByteSink.ascii("content-type");
+    private static final byte[] CONTENT_LENGTH = ByteSink.ascii("content-length");
+    private static final byte[] DATE = ByteSink.ascii("date");
+    private static final byte[] CONNECT = ByteSink.ascii("CONNECT");
+    private static final byte[] PROTOCOL = ByteSink.ascii(":protocol");
+    private static final byte[] WEBSOCKET = ByteSink.ascii("websocket");
 
     private Http2HeadWriter() {}
 
@@ -60,7 +60,7 @@ final class Http2HeadWriter {
                     response.contentType().getBytes(ISO_8859_1));
         }
         if (response.status() != 204 && response.status() != 304) {
-            field(out, HeaderId.CONTENT_LENGTH, CONTENT_LENGTH, RequestHeadWriter.ascii(Integer.toString(length)));
+            field(out, HeaderId.CONTENT_LENGTH, CONTENT_LENGTH, ByteSink.ascii(Integer.toString(length)));
         }
         lines(out, edits.appended(), 0, edits.appended().length);
     }

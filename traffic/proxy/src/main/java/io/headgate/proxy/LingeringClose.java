@@ -50,7 +50,7 @@ final class LingeringClose extends ChannelInboundHandlerAdapter {
     private LingeringClose(Worker worker, long bodyTimeoutNanos) {
         this.worker = worker;
         silenceNanos = Math.min(SILENCE_NANOS, bodyTimeoutNanos);
-        writeNanos = Http1Front.WRITE_PATIENCE * bodyTimeoutNanos;
+        writeNanos = Front.WRITE_TIMEOUT_FACTOR * bodyTimeoutNanos;
     }
 
     /**

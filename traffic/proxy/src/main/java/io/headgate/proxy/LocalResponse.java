@@ -12,8 +12,7 @@ import java.util.Arrays;
  * @param close whether the connection must not be used again
  */
 @SuppressWarnings("ArrayRecordComponent") // bytes as they go out; never changed
-public record LocalResponse(int status, String reason, String contentType, byte[] body, byte[] fields, boolean close)
-        implements Routing.Found {
+public record LocalResponse(int status, String reason, String contentType, byte[] body, byte[] fields, boolean close) {
     private static final byte[] NOTHING = {};
 
     private static final String REDIRECT = "redirect";
@@ -44,9 +43,8 @@ public record LocalResponse(int status, String reason, String contentType, byte[
         return new LocalResponse(status, REDIRECT, "text/plain", NOTHING, field, /* close= */ false);
     }
 
-    static LocalResponse fixed(Action.Respond respond) {
-        return new LocalResponse(
-                respond.status(), RESPOND, respond.contentType(), respond.body(), NOTHING, /* close= */ false);
+    static LocalResponse fixed(int status, String contentType, byte[] body) {
+        return new LocalResponse(status, RESPOND, contentType, body, NOTHING, /* close= */ false);
     }
 
     /**

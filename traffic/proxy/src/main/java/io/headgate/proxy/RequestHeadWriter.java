@@ -1,11 +1,12 @@
 package io.headgate.proxy;
 
+import static io.headgate.proxy.ByteSink.ascii;
+
 import io.headgate.http.FieldNames;
 import io.headgate.http.Framing;
 import io.headgate.http.HeaderId;
 import io.headgate.http.RequestHead;
 import io.headgate.http.RequestPath;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,10 +34,6 @@ final class RequestHeadWriter {
     private static final byte[] CONNECTION_UPGRADE = ascii("connection: upgrade\r\nupgrade: ");
 
     private RequestHeadWriter() {}
-
-    static byte[] ascii(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
-    }
 
     /**
      * Writes the whole head, the empty line included.

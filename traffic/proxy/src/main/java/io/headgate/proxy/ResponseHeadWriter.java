@@ -1,6 +1,6 @@
 package io.headgate.proxy;
 
-import static io.headgate.proxy.RequestHeadWriter.ascii;
+import static io.headgate.proxy.ByteSink.ascii;
 
 import io.headgate.http.HeaderId;
 import io.headgate.http.ResponseHead;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What is done with a request once it matched. Immutable; shared by all workers.
  */
-public final class Route implements Routing.Found {
+public final class Route {
     private final String host;
     private final String name;
     private final Action action;

@@ -5,46 +5,52 @@ import io.headgate.http.Method;
 import io.headgate.http.RequestHead;
 import io.headgate.http.RequestPath;
 import io.headgate.http.TargetForm;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the route of a request by its host and path. Stateless. */
 final class Routing {
     /** To {@code OPTIONS *}, which asks whether there is a server at all (RFC 9110 section 9.3.7). */
-    private static final LocalResponse SERVER_IS_THERE =
-            LocalResponse.fixed(new Action.Respond(200, "text/plain", new byte[0]));
-
-    /** What is found: a route, or our own answer to a request that has none. */
-    sealed interface Found permits Route, LocalResponse {}
+    private static final LocalResponse SERVER_IS_THERE = LocalResponse.fixed(200, "text/plain", new byte[0]);
 
     private Routing() {}
 
-    /** Reads the head and the client's address; the path of {@code client} is the request's from then on. */
-    static Found find(Worker worker, WorkerListener at, RequestHead request, ClientConnection client) {
+    /**
+     * Returns the request's route, or null after sending a local response on {@code exchange}. Parses the request's
+     * path into {@code client.path()}.
+     */
+    static @Nullable Route findOrReply(
+            Worker worker, WorkerListener at, RequestHead request, ClientConnection client, Exchange exchange) {
         if (request.targetForm() == TargetForm.AUTHORITY) {
-            return LocalResponse.error(501, "connect-not-supported", /* close= */ true);
+            return reply(exchange, LocalResponse.error(501, "connect-not-supported", /* close= */ true));
         }
         if (request.targetForm() == TargetForm.ASTERISK || isLastHop(request)) {
-            return SERVER_IS_THERE;
+            return reply(exchange, SERVER_IS_THERE);
         }
         RequestPath path = client.path();
         int pathLength = request.pathEnd() - request.pathStart();
         if (!path.parsePlain(request.bytes(), request.pathStart(), request.pathEnd())
                 && !path.parse(worker.pathScratch(RequestPath.scratchBytes(pathLength)))) {
-            return LocalResponse.error(400, "bad-path");
+            return reply(exchange, LocalResponse.error(400, "bad-path"));
         }
         HttpListener listener = at.listener();
         Action.Redirect redirectAll = listener.redirect();
         if (redirectAll != null && !client.client().isSecure()) {
-            return Redirects.answer(redirectAll, client, request, /* matchedPrefixLength= */ -1);
+            return reply(exchange, Redirects.answer(redirectAll, client, request, /* matchedPrefixLength= */ -1));
         }
         VirtualHost host = listener.hosts().find(request.bytes(), request.hostStart(), request.hostEnd());
         if (host == null || !client.servesHost(request)) {
-            return LocalResponse.error(421, "no-host");
+            return reply(exchange, LocalResponse.error(421, "no-host"));
         }
         Route route = host.routes().find(request, path);
         if (route == null) {
-            return withoutRoute(path, at.stats());
+            return reply(exchange, withoutRoute(path, at.stats()));
         }
-        return route.leadsOut(path) ? LocalResponse.error(400, "ambiguous-path") : route;
+        return route.leadsOut(path) ? reply(exchange, LocalResponse.error(400, "ambiguous-path")) : route;
+    }
+
+    private static @Nullable Route reply(Exchange exchange, LocalResponse response) {
+        exchange.reply(response);
+        return null;
     }
 
     private static LocalResponse withoutRoute(RequestPath path, ListenerStats stats) {

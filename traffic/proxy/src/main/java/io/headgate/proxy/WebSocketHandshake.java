@@ -18,7 +18,7 @@ import java.util.Base64;
  * Immutable.
  */
 final class WebSocketHandshake {
-    private static final byte[] ACCEPT = RequestHeadWriter.ascii("sec-websocket-accept");
+    private static final byte[] ACCEPT = ByteSink.ascii("sec-websocket-accept");
     private static final String ACCEPT_GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
     /** Empty if the client sent none. */

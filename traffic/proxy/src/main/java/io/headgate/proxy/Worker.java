@@ -611,7 +611,7 @@ final class Worker {
             before.flush();
             wheel.remove(before);
         }
-        accessLog = log == null ? null : new AccessLogLines(this, log);
+        accessLog = log == null ? null : new AccessLogLines(wheel, log);
     }
 
     @Nullable
@@ -656,7 +656,7 @@ final class Worker {
         AccessLogLines log = accessLog;
         if (log != null) {
             ByteSink line = new ByteSink(256);
-            log.unreadable(line, listener, client, protocol);
+            log.unreadable(line, listener, client.client(), protocol);
             log.end(line, new AccessLogLines.End(status, reason, null, null, null, 0, 0, 0, 0, 0));
         }
     }
