@@ -113,7 +113,7 @@ public abstract class SqlScenario implements Scenario<ClusterMessage, SqlErrand,
 
     @Override
     public Client<ClusterMessage, SqlErrand> client(ClientEnvironment<ClusterMessage, List<Access>> environment) {
-        return new SqlClient(environment);
+        return new SimulatedSqlClient(environment);
     }
 
     @Override

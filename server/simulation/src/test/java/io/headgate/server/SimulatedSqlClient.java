@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** A client that has transactions run by SQL, at the same node until that one does not do what it is asked. */
-final class SqlClient implements Client<ClusterMessage, SqlErrand> {
+final class SimulatedSqlClient implements Client<ClusterMessage, SqlErrand> {
     /** Longer than a node goes on asking what came of a commit. */
     private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
 
@@ -20,7 +20,7 @@ final class SqlClient implements Client<ClusterMessage, SqlErrand> {
     private long awaited;
     private Timer patience = () -> {};
 
-    SqlClient(ClientEnvironment<ClusterMessage, List<Access>> environment) {
+    SimulatedSqlClient(ClientEnvironment<ClusterMessage, List<Access>> environment) {
         this.environment = environment;
         node = environment.self() % environment.nodes();
     }
