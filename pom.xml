@@ -27,6 +27,7 @@
     <module>proof/simulation</module>
     <module>proof/coordination</module>
     <module>proof/specs</module>
+    <module>platform/libc</module>
     <module>identity</module>
     <module>state/consensus</module>
     <module>state/log</module>
@@ -128,6 +129,7 @@
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-disk</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-simulation</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-libc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-identity</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-consensus</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-log</artifactId><version>${project.version}</version></dependency>

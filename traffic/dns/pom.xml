@@ -13,6 +13,7 @@
   <name>Headgate: authoritative DNS</name>
 
   <dependencies>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-libc</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-handover</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>

@@ -13,6 +13,7 @@
   <name>Headgate: sockets from one process to the next</name>
 
   <dependencies>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-libc</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -1,5 +1,6 @@
 package io.headgate.server;
 
+import io.headgate.libc.CLibrary;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -39,9 +40,9 @@ final class ShortSlices {
     private static final long SCHED_FLAG_RESET_ON_FORK = 1;
 
     private static final MethodHandle SET =
-            SystemFunctions.call(ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_INT);
+            CLibrary.linkSyscall(ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_INT);
     private static final MethodHandle GET =
-            SystemFunctions.call(ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT);
+            CLibrary.linkSyscall(ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT);
 
     private ShortSlices() {}
 

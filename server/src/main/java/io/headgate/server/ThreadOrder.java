@@ -1,7 +1,10 @@
 package io.headgate.server;
 
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import io.headgate.libc.CLibrary;
 import java.io.IOException;
-import java.lang.foreign.ValueLayout;
+import java.lang.foreign.FunctionDescriptor;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -100,8 +103,8 @@ final class ThreadOrder {
     private static final class Last {
         private static final int PRIO_PROCESS = 0;
         private static final MethodHandle SET_PRIORITY =
-                SystemFunctions.find("setpriority", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT);
-        private static final MethodHandle YIELD = SystemFunctions.find("sched_yield");
+                CLibrary.link("setpriority", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
+        private static final MethodHandle YIELD = CLibrary.link("sched_yield", FunctionDescriptor.of(JAVA_INT));
 
         static void giveWay() {
             try {

@@ -1,12 +1,7 @@
 package io.headgate.replica;
 
+import io.headgate.libc.Errno;
 import java.io.IOException;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
-import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -29,9 +24,6 @@ enum Shortage {
 
     /** Of the process, or of the whole system. */
     DESCRIPTORS("it may have no more files open (expected: a higher limit, as by ulimit -n)");
-
-    /** Longer than any of these messages is in any language. */
-    private static final int MOST_BYTES = 1_000;
 
     /** What is wrong with a member that lacks it. */
     final String complaint;
@@ -95,46 +87,13 @@ enum Shortage {
 
         private static Map<Shortage, List<String>> ask() {
             Map<Shortage, List<String>> words = new EnumMap<>(Shortage.class);
-            Optional<MethodHandle> strerror = strerror();
             for (Shortage shortage : values()) {
                 List<String> its = new ArrayList<>(shortage.english());
-                strerror.ifPresent(
-                        function -> shortage.errorNumbers().forEach(number -> its.add(ofSystem(function, number))));
+                shortage.errorNumbers().forEach(number -> Errno.message(number).ifPresent(its::add));
                 its.removeIf(String::isBlank);
                 words.put(shortage, List.copyOf(its));
             }
             return words;
-        }
-
-        /** Empty where there is no such function, or the process may not call any. */
-        @SuppressWarnings("restricted") // the launcher allows it
-        private static Optional<MethodHandle> strerror() {
-            try {
-                Linker linker = Linker.nativeLinker();
-                return linker.defaultLookup()
-                        .find("strerror")
-                        .map(found -> linker.downcallHandle(
-                                found, FunctionDescriptor.of(ValueLayout.ADDRESS, ValueLayout.JAVA_INT)));
-            } catch (IllegalCallerException | UnsupportedOperationException _) {
-                return Optional.empty();
-            }
-        }
-
-        @SuppressWarnings("restricted") // strerror(3) promises a string that ends
-        private static String ofSystem(MethodHandle strerror, int number) {
-            MemorySegment text;
-            try {
-                text = ((MemorySegment) strerror.invokeExact(number)).reinterpret(MOST_BYTES);
-            } catch (Throwable e) {
-                throw new IllegalStateException("strerror", e);
-            }
-            int size = 0;
-            while (size < MOST_BYTES && text.get(ValueLayout.JAVA_BYTE, size) != 0) {
-                size++;
-            }
-            // As the JDK decodes it.
-            Charset charset = Charset.forName(System.getProperty("sun.jnu.encoding", ""), Charset.defaultCharset());
-            return new String(text.asSlice(0, size).toArray(ValueLayout.JAVA_BYTE), charset);
         }
     }
 }

@@ -1,14 +1,14 @@
 package io.headgate.dns;
 
+import io.headgate.libc.CLibrary;
+import io.headgate.libc.Errno;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.StructLayout;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
@@ -31,7 +31,6 @@ final class DatagramBatch {
     private static final int DO_NOT_WAIT = 0x40; // MSG_DONTWAIT
     private static final int WAIT_FOR_ONE = 0x10000; // MSG_WAITFORONE
     private static final int SET_FLAGS = 4; // F_SETFL
-    private static final int TRY_AGAIN = 11; // EAGAIN
     private static final int INET = 2; // AF_INET
 
     /** struct mmsghdr: a struct msghdr of 56 octets and the datagram's length. */
@@ -56,27 +55,23 @@ final class DatagramBatch {
     private static final ValueLayout.OfInt NETWORK_INT = INT.withOrder(ByteOrder.BIG_ENDIAN);
     private static final ValueLayout.OfLong NETWORK_LONG = LONG.withOrder(ByteOrder.BIG_ENDIAN);
 
-    private static final StructLayout CALL_STATE = Linker.Option.captureStateLayout();
-    private static final VarHandle ERRNO = CALL_STATE.varHandle(StructLayout.PathElement.groupElement("errno"));
-    private static final Linker.Option TELLS_WHY = Linker.Option.captureCallState("errno");
-
     // Addresses are numbers here, and errno is kept only where it matters: both are paid for at each call.
     private static final MethodHandle RECVMMSG =
-            function("recvmmsg", FunctionDescriptor.of(INT, INT, LONG, INT, INT, LONG));
+            CLibrary.link("recvmmsg", FunctionDescriptor.of(INT, INT, LONG, INT, INT, LONG));
     private static final MethodHandle SENDMMSG =
-            function("sendmmsg", FunctionDescriptor.of(INT, INT, LONG, INT, INT), TELLS_WHY);
+            CLibrary.linkWithErrno("sendmmsg", FunctionDescriptor.of(INT, INT, LONG, INT, INT));
     private static final MethodHandle RECVFROM =
-            function("recvfrom", FunctionDescriptor.of(LONG, INT, LONG, LONG, INT, LONG, LONG));
+            CLibrary.link("recvfrom", FunctionDescriptor.of(LONG, INT, LONG, LONG, INT, LONG, LONG));
     private static final MethodHandle SENDTO =
-            function("sendto", FunctionDescriptor.of(LONG, INT, LONG, LONG, INT, LONG, INT));
-    private static final MethodHandle USLEEP = function("usleep", FunctionDescriptor.of(INT, INT));
-    private static final MethodHandle FCNTL =
-            function("fcntl", FunctionDescriptor.of(INT, INT, INT, INT), Linker.Option.firstVariadicArg(2), TELLS_WHY);
+            CLibrary.link("sendto", FunctionDescriptor.of(LONG, INT, LONG, LONG, INT, LONG, INT));
+    private static final MethodHandle USLEEP = CLibrary.link("usleep", FunctionDescriptor.of(INT, INT));
+    private static final MethodHandle FCNTL = CLibrary.linkWithErrno(
+            "fcntl", FunctionDescriptor.of(INT, INT, INT, INT), Linker.Option.firstVariadicArg(2));
 
     /** Freed by the collector, with this batch; so whatever hands an address to the kernel uses the batch after it. */
     private final Arena arena = Arena.ofAuto();
 
-    private final MemorySegment callState = arena.allocate(CALL_STATE);
+    private final MemorySegment callState = Errno.allocate(arena);
     private final int queryOctets;
     private final int replyOctets;
     private final MemorySegment addresses = arena.allocate((long) SIZE * ADDRESS_OCTETS, 8);
@@ -120,12 +115,6 @@ final class DatagramBatch {
         headers.set(LONG, (long) index * HEADER_OCTETS + VECTORS, 1);
     }
 
-    @SuppressWarnings("restricted")
-    private static MethodHandle function(String name, FunctionDescriptor type, Linker.Option... options) {
-        Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
-    }
-
     /** Lets {@link #await} wait at a socket that was opened not to; all other calls say that they do not. */
     void letWait(int socket) throws IOException {
         int failed;
@@ -135,7 +124,7 @@ final class DatagramBatch {
             throw new IllegalStateException("fcntl", e);
         }
         if (failed != 0) {
-            throw new IOException("fcntl: errno " + (int) ERRNO.get(callState, 0L));
+            throw new IOException("fcntl: errno " + Errno.read(callState));
         }
     }
 
@@ -251,7 +240,7 @@ final class DatagramBatch {
         if (sent >= 0) {
             return sent;
         }
-        return (int) ERRNO.get(callState, 0L) == TRY_AGAIN ? 0 : FAILED;
+        return Errno.read(callState) == Errno.EAGAIN ? 0 : FAILED;
     }
 
     private int sendOne(int socket) throws Throwable {

@@ -1,15 +1,14 @@
 package io.headgate.handover;
 
+import io.headgate.libc.CLibrary;
+import io.headgate.libc.Errno;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.StructLayout;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
-import java.lang.invoke.VarHandle;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
@@ -26,9 +25,6 @@ final class Linux {
     private static final ValueLayout.OfLong SIZE = ValueLayout.JAVA_LONG;
     private static final MemoryLayout POINTER = ValueLayout.ADDRESS;
 
-    private static final int INTERRUPTED = 4; // EINTR
-    private static final int TRY_AGAIN = 11; // EAGAIN
-
     // struct sockaddr_in6; sockaddr_in is shorter, with the address at 4.
     private static final int ADDRESS_BYTES = 28;
     private static final int PORT_AT = 2;
@@ -41,10 +37,6 @@ final class Linux {
     static final int SOCKET_LEVEL = 1; // SOL_SOCKET
     static final int INET = 2; // AF_INET
     static final int INET6 = 10; // AF_INET6
-
-    private static final Linker LINKER = Linker.nativeLinker();
-    private static final StructLayout CALL_STATE = Linker.Option.captureStateLayout();
-    private static final VarHandle ERRNO = CALL_STATE.varHandle(StructLayout.PathElement.groupElement("errno"));
 
     static final Function SOCKET = function("socket", INT, INT, INT, INT);
     static final Function BIND = function("bind", INT, INT, POINTER, INT);
@@ -72,20 +64,20 @@ final class Linux {
          */
         long call(Object... arguments) throws IOException {
             try (Arena arena = Arena.ofConfined()) {
-                MemorySegment state = arena.allocate(CALL_STATE);
+                MemorySegment state = Errno.allocate(arena);
                 List<Object> all = new ArrayList<>();
                 all.add(state);
                 all.addAll(List.of(arguments));
                 while (true) {
                     long result = ((Number) handle.invokeWithArguments(all)).longValue();
-                    int error = (int) ERRNO.get(state, 0L);
+                    int error = Errno.read(state);
                     if (result >= 0) {
                         return result;
                     }
-                    if (error == TRY_AGAIN) {
+                    if (error == Errno.EAGAIN) {
                         throw new SocketTimeoutException(name + ": took too long");
                     }
-                    if (error != INTERRUPTED) {
+                    if (error != Errno.EINTR) {
                         throw new IOException(name + ": errno " + error);
                     }
                 }
@@ -97,14 +89,8 @@ final class Linux {
         }
     }
 
-    @SuppressWarnings("restricted")
     private static Function function(String name, MemoryLayout result, MemoryLayout... arguments) {
-        return new Function(
-                name,
-                LINKER.downcallHandle(
-                        LINKER.defaultLookup().findOrThrow(name),
-                        FunctionDescriptor.of(result, arguments),
-                        Linker.Option.captureCallState("errno")));
+        return new Function(name, CLibrary.linkWithErrno(name, FunctionDescriptor.of(result, arguments)));
     }
 
     /** Closes a descriptor; one that is gone already is no news. */

@@ -1,9 +1,13 @@
 package io.headgate.proxy;
 
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import io.headgate.libc.CLibrary;
+import io.headgate.libc.Errno;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -41,7 +45,6 @@ final class Libc {
     private static final int TCP_QUICKACK = 12;
     private static final int MSG_NOSIGNAL = 0x4000;
     private static final int MSG_MORE = 0x8000;
-    private static final int EAGAIN = 11;
 
     // struct sockaddr_in6; sockaddr_in is shorter, with the address at 4.
     private static final int ADDRESS_BYTES = 28;
@@ -52,48 +55,31 @@ final class Libc {
     private static final int SCOPE_AT = 24;
 
     private static final ValueLayout.OfShort PORT = ValueLayout.JAVA_SHORT.withOrder(ByteOrder.BIG_ENDIAN);
-    private static final MethodHandle SOCKET = find("socket", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT);
-    private static final MethodHandle CONNECT = find("connect", ValueLayout.ADDRESS, ValueLayout.JAVA_INT);
-    private static final MethodHandle SHUTDOWN = find("shutdown", ValueLayout.JAVA_INT);
+    private static final MethodHandle SOCKET = link("socket", JAVA_INT, JAVA_INT);
+    private static final MethodHandle CONNECT = link("connect", ValueLayout.ADDRESS, JAVA_INT);
+    private static final MethodHandle SHUTDOWN = link("shutdown", JAVA_INT);
     /** {@code fcntl(int, int, ...)}; an int may follow as if it were declared. */
-    private static final MethodHandle FCNTL = find("fcntl", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT);
+    private static final MethodHandle FCNTL = link("fcntl", JAVA_INT, JAVA_INT);
 
     private static final MethodHandle SET_OPTION =
-            find("setsockopt", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_INT);
-    private static final MethodHandle RECEIVE = findTransfer("recv");
-    private static final MethodHandle SEND = findTransfer("send");
-    private static final long ERRNO_AT =
-            Linker.Option.captureStateLayout().byteOffset(MemoryLayout.PathElement.groupElement("errno"));
+            link("setsockopt", JAVA_INT, JAVA_INT, ValueLayout.ADDRESS, JAVA_INT);
+    private static final MethodHandle RECEIVE = linkTransfer("recv");
+    private static final MethodHandle SEND = linkTransfer("send");
 
     private final Arena arena = Arena.ofAuto();
-    private final MemorySegment address = arena.allocate(ADDRESS_BYTES, ValueLayout.JAVA_LONG.byteAlignment());
-    private final MemorySegment off = arena.allocateFrom(ValueLayout.JAVA_INT, 0);
-    private final MemorySegment on = arena.allocateFrom(ValueLayout.JAVA_INT, 1);
-    private final MemorySegment callState = arena.allocate(Linker.Option.captureStateLayout());
+    private final MemorySegment address = arena.allocate(ADDRESS_BYTES, JAVA_LONG.byteAlignment());
+    private final MemorySegment off = arena.allocateFrom(JAVA_INT, 0);
+    private final MemorySegment on = arena.allocateFrom(JAVA_INT, 1);
+    private final MemorySegment callState = Errno.allocate(arena);
 
-    /** A function of an int and {@code more}, which gives an int. */
-    @SuppressWarnings("restricted")
-    private static MethodHandle find(String name, MemoryLayout... more) {
-        Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(
-                linker.defaultLookup().findOrThrow(name),
-                FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT)
-                        .appendArgumentLayouts(more));
+    /** Links a function that takes an int and {@code more}, and returns an int. */
+    private static MethodHandle link(String name, MemoryLayout... more) {
+        return CLibrary.link(name, FunctionDescriptor.of(JAVA_INT, JAVA_INT).appendArgumentLayouts(more));
     }
 
-    /** A function of a descriptor, where bytes stand, how many, and flags. */
-    @SuppressWarnings("restricted")
-    private static MethodHandle findTransfer(String name) {
-        Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(
-                linker.defaultLookup().findOrThrow(name),
-                FunctionDescriptor.of(
-                        ValueLayout.JAVA_LONG,
-                        ValueLayout.JAVA_INT,
-                        ValueLayout.JAVA_LONG,
-                        ValueLayout.JAVA_LONG,
-                        ValueLayout.JAVA_INT),
-                Linker.Option.captureCallState("errno"));
+    /** Links a function that takes a descriptor, a buffer's address and length, and flags. */
+    private static MethodHandle linkTransfer(String name) {
+        return CLibrary.linkWithErrno(name, FunctionDescriptor.of(JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));
     }
 
     /**
@@ -111,7 +97,7 @@ final class Libc {
         address.set(PORT, PORT_AT, (short) to.getPort());
         MemorySegment.copy(bytes, 0, address, ValueLayout.JAVA_BYTE, v4 ? V4_AT : V6_AT, bytes.length);
         if (to.getAddress() instanceof Inet6Address v6) {
-            address.set(ValueLayout.JAVA_INT, SCOPE_AT, v6.getScopeId());
+            address.set(JAVA_INT, SCOPE_AT, v6.getScopeId());
         }
         try {
             int descriptor = (int) SOCKET.invokeExact(v4 ? AF_INET : AF_INET6, SOCK_STREAM | FLAGS, 0);
@@ -181,7 +167,7 @@ final class Libc {
         if (returned >= 0) {
             return (int) returned;
         }
-        return callState.get(ValueLayout.JAVA_INT, ERRNO_AT) == EAGAIN ? 0 : BROKEN;
+        return Errno.read(callState) == Errno.EAGAIN ? 0 : BROKEN;
     }
 
     /** Ends the direction away from us. False if the connection is gone. */

@@ -5,12 +5,12 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import io.headgate.libc.CLibrary;
+import io.headgate.libc.Errno;
 import io.netty.channel.unix.Socket;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
@@ -30,10 +30,6 @@ import org.jspecify.annotations.Nullable;
 final class MessageBatch {
     /** The maximum number of datagrams per system call. */
     static final int SIZE = 16;
-
-    static final int EAGAIN = 11;
-    static final int EMSGSIZE = 90;
-    static final int ENOBUFS = 105;
 
     private static final int AF_INET = 2;
     private static final int AF_INET6 = 10;
@@ -82,13 +78,14 @@ final class MessageBatch {
     private static final int V6_BYTES = 16;
 
     private static final ValueLayout.OfShort PORT = JAVA_SHORT.withOrder(ByteOrder.BIG_ENDIAN);
-    private static final long ERRNO =
-            Linker.Option.captureStateLayout().byteOffset(MemoryLayout.PathElement.groupElement("errno"));
-    private static final MethodHandle RECVMMSG = function("recvmmsg", JAVA_LONG);
-    private static final MethodHandle SENDMMSG = function("sendmmsg");
+    private static final FunctionDescriptor TRANSFER =
+            FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_INT, JAVA_INT);
+    private static final MethodHandle RECVMMSG =
+            CLibrary.linkWithErrno("recvmmsg", TRANSFER.appendArgumentLayouts(JAVA_LONG));
+    private static final MethodHandle SENDMMSG = CLibrary.linkWithErrno("sendmmsg", TRANSFER);
 
     private final Arena arena = Arena.ofAuto();
-    private final MemorySegment callState = arena.allocate(Linker.Option.captureStateLayout());
+    private final MemorySegment callState = Errno.allocate(arena);
     private final MemorySegment headers = arena.allocate(SIZE * HEADER_BYTES, Long.BYTES);
     private final MemorySegment vectors = arena.allocate(SIZE * VECTOR_BYTES, Long.BYTES);
     private final MemorySegment names = arena.allocate(SIZE * NAME_BYTES, Long.BYTES);
@@ -102,16 +99,6 @@ final class MessageBatch {
             headers.set(JAVA_LONG, header + MSG_IOVLEN, 1);
             headers.set(JAVA_LONG, header + MSG_CONTROL, controls.address() + i * CONTROL_BYTES);
         }
-    }
-
-    @SuppressWarnings("restricted")
-    private static MethodHandle function(String name, MemoryLayout... more) {
-        Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(
-                linker.defaultLookup().findOrThrow(name),
-                FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_INT, JAVA_INT)
-                        .appendArgumentLayouts(more),
-                Linker.Option.captureCallState("errno"));
     }
 
     /** Makes the kernel report the {@link #localAddress} of each datagram that {@code socket} receives. */
@@ -149,7 +136,7 @@ final class MessageBatch {
     }
 
     private int result(int returned) {
-        return returned >= 0 ? returned : -callState.get(JAVA_INT, ERRNO);
+        return returned >= 0 ? returned : -Errno.read(callState);
     }
 
     /** Returns the length of a received datagram. */

@@ -1,5 +1,6 @@
 package io.headgate.proxy;
 
+import io.headgate.libc.Errno;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.IoEvent;
 import io.netty.channel.IoRegistration;
@@ -177,12 +178,12 @@ final class UdpListenSocket implements EpollIoHandle {
         isBlocked = false;
         while (!replies.isEmpty() && !isBlocked) {
             int sent = sendBatch();
-            if (sent == -MessageBatch.EAGAIN) {
+            if (sent == -Errno.EAGAIN) {
                 isBlocked = true;
             } else if (sent < 0) {
                 // Only the first reply has failed; the other clients are not affected.
                 removeFirstReply();
-                dropped(sent == -MessageBatch.EMSGSIZE ? DropReason.TOO_LARGE : DropReason.SEND_ERROR, 1);
+                dropped(sent == -Errno.EMSGSIZE ? DropReason.TOO_LARGE : DropReason.SEND_ERROR, 1);
             }
             for (int i = 0; i < sent; i++) {
                 removeFirstReply();

@@ -3,6 +3,7 @@ package io.headgate.proxy;
 import io.headgate.balance.EndpointState;
 import io.headgate.balance.Health;
 import io.headgate.balance.Outcome;
+import io.headgate.libc.Errno;
 import io.headgate.proxy.AddressChoice.Place;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.IoEvent;
@@ -329,8 +330,8 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
     private static DropReason reasonOf(IOException error) {
         int errno = error instanceof Errors.NativeIoException known ? -known.expectedErr() : 0;
         return switch (errno) {
-            case MessageBatch.EMSGSIZE -> DropReason.TOO_LARGE;
-            case MessageBatch.ENOBUFS -> DropReason.SEND_BUFFER;
+            case Errno.EMSGSIZE -> DropReason.TOO_LARGE;
+            case Errno.ENOBUFS -> DropReason.SEND_BUFFER;
             default -> DropReason.UNREACHABLE;
         };
     }
