@@ -1,6 +1,5 @@
 package io.headgate.datastore;
 
-import io.headgate.store.Store;
 import io.headgate.view.Finding;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -36,16 +35,6 @@ import java.util.function.Consumer;
  * }
  */
 public interface DataStore extends AutoCloseable {
-    /**
-     * The data store that a specification describes. Connects to nothing yet.
-     *
-     * @param name as people call it: {@code orders}; part of keys and of files' names
-     * @param epochs where it is kept who writes, since which epoch; not closed with this
-     */
-    static DataStore open(String name, StoreSpec spec, Store epochs) {
-        return DataStores.open(name, spec, epochs);
-    }
-
     /** As people call it. */
     String name();
 

@@ -3,13 +3,19 @@ package io.headgate.datastore;
 import io.headgate.store.Store;
 import java.util.regex.Pattern;
 
-/** Which class is for which specification. Stateless. */
-final class DataStores {
+/** Creates the {@link DataStore} implementation for a {@link StoreSpec}. Stateless. */
+public final class DataStores {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
     private DataStores() {}
 
-    static DataStore open(String name, StoreSpec spec, Store store) {
+    /**
+     * Returns the data store that {@code spec} describes, without connecting to it.
+     *
+     * @param name the data store's name, such as {@code orders}; becomes part of keys and file names
+     * @param store records which site accepts writes, and since which epoch; not closed with the result
+     */
+    public static DataStore open(String name, StoreSpec spec, Store store) {
         checkName(name);
         spec.sites().forEach(DataStores::checkName);
         var epochs = new Epochs(store, name);
@@ -23,7 +29,7 @@ final class DataStores {
         };
     }
 
-    /** Names of data stores and sites are part of keys and of files' names. */
+    /** Validates the name of a data store or site, which becomes part of keys and file names. */
     static void checkName(String name) {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException("name: '" + name

@@ -5,7 +5,7 @@
  * {@snippet lang=java :
  * var west = PostgresServer.of("db-west", 5432, data, programs, new Machine(List.of("ssh", "postgres@db-west")));
  * var spec = new StoreSpec.Postgres(servers, login, login, PostgresCopies.of(programs, Machine.as("postgres")), null);
- * try (DataStore orders = DataStore.open("orders", spec, store)) {
+ * try (DataStore orders = DataStores.open("orders", spec, store)) {
  *     orders.findings("east", "west").forEach(finding -> System.out.println(finding.message()));
  *     try (Fork copy = orders.fork("west", ForkPlace.onLoopback(folder), progress -> {})) {
  *         test(copy.environment()); // writes as it likes

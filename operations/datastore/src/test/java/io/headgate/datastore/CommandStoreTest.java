@@ -61,7 +61,7 @@ class CommandStoreTest {
         commands.putAll(more);
         var spec = new StoreSpec.Commands(
                 List.of("east", "west"), commands, Map.of(Action.REJOIN, Duration.ofMillis(200)), false);
-        return DataStore.open("files", spec, new MemberStore(member, PATIENCE));
+        return DataStores.open("files", spec, new MemberStore(member, PATIENCE));
     }
 
     @Test

@@ -41,7 +41,7 @@ class HeadgateStoreTest {
         var endpoints = new LinkedHashMap<String, List<URI>>();
         endpoints.put("east", List.of(cluster.endpoint(1)));
         endpoints.put("west", List.of(cluster.endpoint(2)));
-        return (HeadgateStore) DataStore.open("state", new StoreSpec.Headgate(endpoints, null), own);
+        return (HeadgateStore) DataStores.open("state", new StoreSpec.Headgate(endpoints, null), own);
     }
 
     @Test
@@ -99,7 +99,7 @@ class HeadgateStoreTest {
                     "east",
                     List.of(URI.create("http://127.0.0.1:" + server.address().getPort())));
             endpoints.put("west", List.of(URI.create("http://127.0.0.1:" + portOfOneThatHasEnded(anywhere))));
-            DataStore store = DataStore.open("state", new StoreSpec.Headgate(endpoints, null), own);
+            DataStore store = DataStores.open("state", new StoreSpec.Headgate(endpoints, null), own);
             assertThat(store.standing("east").role()).isEqualTo(Role.PRIMARY);
             assertThat(store.standing("west").role()).isEqualTo(Role.UNREACHABLE);
             assertThat(store.findings("east", "west")).extracting(Finding::id).contains("member-unreachable");

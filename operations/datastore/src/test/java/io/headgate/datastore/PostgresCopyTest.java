@@ -39,7 +39,7 @@ class PostgresCopyTest {
         try (PostgresPair pair = PostgresPair.start();
                 var member = new EphemeralMember();
                 var epochs = new MemberStore(member, PATIENCE);
-                DataStore store = DataStore.open("orders", pair.spec(), epochs)) {
+                DataStore store = DataStores.open("orders", pair.spec(), epochs)) {
             pair.run(
                     "east",
                     WritingClient.TABLE,
@@ -138,7 +138,7 @@ class PostgresCopyTest {
         Path wrong = Files.writeString(pair.archive().resolve("wrong"), "guess");
         var login = new PostgresLogin(PostgresPair.USER, "postgres", wrong, null);
         var stranger = new StoreSpec.Postgres(spec.servers(), login, login, spec.copies(), null);
-        assertThatThrownBy(() -> DataStore.open("orders", stranger, epochs)
+        assertThatThrownBy(() -> DataStores.open("orders", stranger, epochs)
                         .fork("west", ForkPlace.onLoopback(pair.copies()), _ -> {}))
                 .hasMessageContaining("password authentication failed for user \"keeper\"");
 
@@ -157,13 +157,13 @@ class PostgresCopyTest {
                 spec.replication(),
                 PostgresCopies.of(old, spec.copies().machine()),
                 null);
-        DataStore store = DataStore.open("orders", outdated, epochs);
+        DataStore store = DataStores.open("orders", outdated, epochs);
         assertThatThrownBy(() -> store.fork("west", ForkPlace.onLoopback(pair.copies()), _ -> {}))
                 .hasMessageContaining("has PostgreSQL 9 (expected: ");
         assertThatThrownBy(() -> store.fence("east", 1)).hasMessageContaining("of 9.6.24 (expected: the same version)");
         assertThat(store.standing("east").role()).isEqualTo(Role.PRIMARY);
         assertThat(store.epoch()).as("nothing was decided").isZero();
-        var unguarded = DataStore.open("orders", pair.spec(Duration.ofSeconds(10)), epochs);
+        var unguarded = DataStores.open("orders", pair.spec(Duration.ofSeconds(10)), epochs);
         assertThatThrownBy(() -> unguarded.promote("west", 1))
                 .hasMessageContaining("no guard was ever started beside west");
 

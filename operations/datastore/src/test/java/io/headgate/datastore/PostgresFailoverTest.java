@@ -81,7 +81,7 @@ class PostgresFailoverTest {
         try (PostgresPair pair = PostgresPair.start();
                 var member = new EphemeralMember();
                 var epochs = new MemberStore(member, PATIENCE);
-                DataStore store = DataStore.open("orders", pair.spec(), epochs)) {
+                DataStore store = DataStores.open("orders", pair.spec(), epochs)) {
             pair.run("east", WritingClient.TABLE);
             var service = new Service(pair, store, new ArrayList<>());
             assertThat(store.standing("east").role()).isEqualTo(Role.PRIMARY);
@@ -130,7 +130,7 @@ class PostgresFailoverTest {
         try (PostgresPair pair = PostgresPair.start();
                 var member = new EphemeralMember();
                 var epochs = new MemberStore(member, PATIENCE);
-                DataStore store = DataStore.open("orders", pair.spec(), epochs)) {
+                DataStore store = DataStores.open("orders", pair.spec(), epochs)) {
             PostgresServer west = pair.server("west");
             pair.crash("west");
             Files.delete(west.data().resolve("PG_VERSION"));

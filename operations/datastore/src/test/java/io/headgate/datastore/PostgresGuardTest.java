@@ -74,7 +74,7 @@ class PostgresGuardTest {
             String started = started(pair);
             Thread east = guard(pair, "east", new MemberStore(wire, Duration.ofSeconds(1)));
             Thread west = guard(pair, "west", everybody);
-            DataStore store = DataStore.open("orders", pair.spec(LEASE), everybody);
+            DataStore store = DataStores.open("orders", pair.spec(LEASE), everybody);
             Patience.require(
                     PATIENCE,
                     () -> store.isGuarded() && said.contains("east: east has the right to write, in epoch 0"),
@@ -119,7 +119,7 @@ class PostgresGuardTest {
             var everybody = new MemberStore(member, PATIENCE);
             List<Thread> guards = List.of(guard(pair, "east", everybody), guard(pair, "west", everybody));
             try {
-                DataStore store = DataStore.open("orders", pair.spec(LEASE), everybody);
+                DataStore store = DataStores.open("orders", pair.spec(LEASE), everybody);
                 Patience.require(
                         PATIENCE,
                         () -> store.isGuarded() && said.contains("east: east has the right to write, in epoch 0"),
@@ -151,7 +151,7 @@ class PostgresGuardTest {
             var everybody = new MemberStore(member, PATIENCE);
             Thread east = guard(pair, "east", everybody);
             Thread west = guard(pair, "west", everybody);
-            DataStore store = DataStore.open("orders", pair.spec(LEASE), everybody);
+            DataStore store = DataStores.open("orders", pair.spec(LEASE), everybody);
             Patience.require(
                     PATIENCE,
                     () -> said.contains("east: east has the right to write, in epoch 0"),

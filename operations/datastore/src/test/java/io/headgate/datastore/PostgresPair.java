@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * {@snippet lang=java :
  * try (PostgresPair pair = PostgresPair.start()) {
  *     pair.run("east", "CREATE TABLE orders (id int)");
- *     DataStore store = DataStore.open("orders", pair.spec(), epochs);
+ *     DataStore store = DataStores.open("orders", pair.spec(), epochs);
  * }
  * }
  */

@@ -37,7 +37,7 @@ class PostgresReadinessTest {
     static void start() throws IOException {
         pair = PostgresPair.start();
         member = new EphemeralMember();
-        store = DataStore.open("orders", pair.spec(), new MemberStore(member, PATIENCE));
+        store = DataStores.open("orders", pair.spec(), new MemberStore(member, PATIENCE));
     }
 
     @AfterAll

@@ -39,7 +39,7 @@ class PostgresSafetyTest {
     }
 
     private DataStore open(StoreSpec spec) {
-        return DataStore.open("orders", spec, epochs);
+        return DataStores.open("orders", spec, epochs);
     }
 
     private static Position failOver(DataStore store, long epoch) {

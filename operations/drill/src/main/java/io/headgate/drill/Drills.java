@@ -5,6 +5,7 @@ import io.headgate.configuration.ConfigRefused;
 import io.headgate.configuration.Problem;
 import io.headgate.datastore.DataStore;
 import io.headgate.datastore.DataStoreException;
+import io.headgate.datastore.DataStores;
 import io.headgate.datastore.Standing.Role;
 import io.headgate.datastore.StoreCheck;
 import io.headgate.datastore.StoreSpec;
@@ -50,21 +51,19 @@ public final class Drills {
      * @param folder for copies and logs, on this machine
      * @param user who runs this, as {@code user@machine}
      * @param headgate the words that run this program
-     * @param asked brings questions before people
+     * @param prompt shows the questions of {@code confirm} steps to an operator
      * @param told what happens, a line each; called by several threads; must not wait
      */
     public record Surroundings(
-            Store store, Path folder, String user, List<String> headgate, Asked asked, Consumer<String> told) {
+            Store store,
+            Path folder,
+            String user,
+            List<String> headgate,
+            OperatorPrompt prompt,
+            Consumer<String> told) {
         public Surroundings {
             headgate = List.copyOf(headgate);
         }
-    }
-
-    /** Whoever brings a question before people. */
-    @FunctionalInterface
-    public interface Asked {
-        /** Returns at once; the answer is said to the run, by {@link DrillStore#say}. */
-        void ask(long run, String step, String question);
     }
 
     public Drills(Surroundings around) {
@@ -182,7 +181,7 @@ public final class Drills {
 
     private Role role(DrillPlan plan, String name, String site) {
         try (DataStore store =
-                DataStore.open(name, Objects.requireNonNull(plan.stores().get(name)), around.store())) {
+                DataStores.open(name, Objects.requireNonNull(plan.stores().get(name)), around.store())) {
             return store.standing(site).role();
         } catch (DataStoreException _) {
             return Role.UNREACHABLE;
@@ -264,7 +263,7 @@ public final class Drills {
         RunRecord over;
         try (Canaries canaries = Canaries.start(plan, around.folder());
                 PlanExecutor executor = new PlanExecutor(
-                        plan, folder(file), around.store(), around.asked(), Boolean.TRUE.equals(record.forced()))) {
+                        plan, folder(file), around.store(), around.prompt(), Boolean.TRUE.equals(record.forced()))) {
             // A site that is gone serves nobody, and one who goes on with a run has no time to lose.
             if (run.kind() != RunKind.DISASTER
                     && run.kind() != RunKind.REJOIN
@@ -411,7 +410,7 @@ public final class Drills {
         try (var member = new EphemeralMember();
                 var nowhere = new MemberStore(member, Duration.ofSeconds(1))) {
             for (Map.Entry<String, StoreSpec> each : plan.stores().entrySet()) {
-                try (DataStore data = DataStore.open(each.getKey(), each.getValue(), nowhere)) {
+                try (DataStore data = DataStores.open(each.getKey(), each.getValue(), nowhere)) {
                     removed.addAll(data.sweep(Rehearsal.copies(folder)));
                 }
             }

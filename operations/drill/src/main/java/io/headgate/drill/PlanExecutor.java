@@ -10,6 +10,7 @@ import io.headgate.configuration.SiteConfig;
 import io.headgate.configuration.SiteDrain;
 import io.headgate.datastore.DataStore;
 import io.headgate.datastore.DataStoreException;
+import io.headgate.datastore.DataStores;
 import io.headgate.fleet.ConfigChange;
 import io.headgate.store.Store;
 import java.io.IOException;
@@ -45,7 +46,7 @@ final class PlanExecutor implements Executor, AutoCloseable {
     private final Path folder;
     private final Store store;
     private final DrillStore drills;
-    private final Drills.Asked asked;
+    private final OperatorPrompt prompt;
     private final boolean isForced;
     private final Map<String, DataStore> stores = new TreeMap<>();
 
@@ -53,14 +54,14 @@ final class PlanExecutor implements Executor, AutoCloseable {
      * @param folder of the plan's file
      * @param isForced whether steps run even if their rollback might fail
      */
-    PlanExecutor(DrillPlan plan, Path folder, Store store, Drills.Asked asked, boolean isForced) {
+    PlanExecutor(DrillPlan plan, Path folder, Store store, OperatorPrompt prompt, boolean isForced) {
         this.isForced = isForced;
         this.plan = plan;
         this.folder = folder;
         this.store = store;
         this.drills = new DrillStore(store);
-        this.asked = asked;
-        plan.stores().forEach((name, spec) -> stores.put(name, DataStore.open(name, spec, store)));
+        this.prompt = prompt;
+        plan.stores().forEach((name, spec) -> stores.put(name, DataStores.open(name, spec, store)));
     }
 
     private StoreMoves moves(Run run, String name) {
@@ -260,7 +261,7 @@ final class PlanExecutor implements Executor, AutoCloseable {
     private Outcome confirm(Order order, String question) throws InterruptedException {
         long run = order.run().id();
         String step = order.step().name();
-        asked.ask(run, step, question);
+        prompt.ask(run, step, question);
         while (true) {
             for (Said said : drills.said(run).values()) {
                 if (said.step().equals(step) && said.what().equals(Said.YES)) {

@@ -4,6 +4,7 @@ import io.headgate.configuration.Attempt;
 import io.headgate.configuration.ConfigRefused;
 import io.headgate.datastore.DataStore;
 import io.headgate.datastore.DataStoreException;
+import io.headgate.datastore.DataStores;
 import io.headgate.datastore.Machine;
 import io.headgate.datastore.StoreSpec;
 import io.headgate.fleet.NodeReport;
@@ -45,7 +46,7 @@ public final class Readiness {
         door(plan, from, to, store, folder, found);
         for (Map.Entry<String, StoreSpec> each : plan.stores().entrySet()) {
             Attempt<List<Finding>> seen = Attempt.at(() -> {
-                try (DataStore data = DataStore.open(each.getKey(), each.getValue(), store)) {
+                try (DataStore data = DataStores.open(each.getKey(), each.getValue(), store)) {
                     return data.findings(from, to);
                 } catch (DataStoreException e) {
                     throw new IllegalStateException(e.getMessage(), e); // whose words are for people

@@ -11,6 +11,7 @@ import io.headgate.configuration.DurationRange;
 import io.headgate.datastore.CopyEstimate;
 import io.headgate.datastore.DataStore;
 import io.headgate.datastore.DataStoreException;
+import io.headgate.datastore.DataStores;
 import io.headgate.datastore.Fork;
 import io.headgate.datastore.ForkPlace;
 import io.headgate.datastore.StoreCheck;
@@ -166,7 +167,7 @@ final class Rehearsal {
                                     plan.to(),
                                     FIRST_SOURCE_PORT + pairs.size(),
                                     inside -> entrance(bubble, inside))
-                            .ifPresent(spec -> pairs.put(name, DataStore.open(name, spec, epochs)));
+                            .ifPresent(spec -> pairs.put(name, DataStores.open(name, spec, epochs)));
                 } catch (DataStoreException e) {
                     found.add(notCopied(name, e));
                 }
@@ -260,7 +261,7 @@ final class Rehearsal {
     private boolean hasRoom() {
         boolean hasRoom = true;
         for (Map.Entry<String, StoreSpec> each : plan.stores().entrySet()) {
-            try (DataStore data = DataStore.open(each.getKey(), each.getValue(), store)) {
+            try (DataStore data = DataStores.open(each.getKey(), each.getValue(), store)) {
                 CopyEstimate estimate = data.estimate(plan.to(), folder);
                 told.accept("a copy of " + each.getKey() + " takes " + (estimate.bytes() >> 20) + " MiB of "
                         + (estimate.freeBytes() >> 20) + " that are free, and about "
@@ -301,7 +302,7 @@ final class Rehearsal {
     private void fork(Bubble bubble, Map<String, Fork> forks) throws IOException {
         for (Map.Entry<String, StoreSpec> each : plan.stores().entrySet()) {
             InetSocketAddress place = network.place(each.getKey());
-            try (DataStore data = DataStore.open(each.getKey(), each.getValue(), store)) {
+            try (DataStore data = DataStores.open(each.getKey(), each.getValue(), store)) {
                 Fork fork = data.fork(
                         plan.to(),
                         new ForkPlace(

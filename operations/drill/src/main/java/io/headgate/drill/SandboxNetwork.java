@@ -7,6 +7,7 @@ import io.headgate.configuration.EndpointConfig;
 import io.headgate.configuration.ListenerConfig;
 import io.headgate.configuration.PoolConfig;
 import io.headgate.datastore.DataStore;
+import io.headgate.datastore.DataStores;
 import io.headgate.datastore.StoreSpec;
 import io.headgate.store.Store;
 import java.net.InetAddress;
@@ -95,7 +96,7 @@ record SandboxNetwork(DrillPlan plan, FrontDoors doors, Store store) {
         StoreSpec spec = Objects.requireNonNull(plan.stores().get(name));
         return switch (spec) {
             case StoreSpec.Postgres _, StoreSpec.Patroni _ -> {
-                try (DataStore data = DataStore.open(name, spec, store)) {
+                try (DataStore data = DataStores.open(name, spec, store)) {
                     yield data.clientAddress(plan.to())
                             .map(address -> numeric(address.getHostString(), address.getPort()))
                             .orElse(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
