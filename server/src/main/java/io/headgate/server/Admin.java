@@ -1,18 +1,11 @@
 package io.headgate.server;
 
-import io.headgate.admission.ConcurrencyRow;
-import io.headgate.admission.LimitRow;
-import io.headgate.capacity.Capacity;
-import io.headgate.capacity.ScalingRow;
 import io.headgate.configuration.AdminConfig;
 import io.headgate.configuration.AdminRole;
 import io.headgate.configuration.FrontDoor;
-import io.headgate.drill.ReadyRow;
-import io.headgate.envoy.InquiriesRow;
-import io.headgate.fleet.SharedRow;
-import io.headgate.fleet.SharesRow;
-import io.headgate.handover.BoundSockets;
+import io.headgate.handover.Predecessor;
 import io.headgate.proxy.Proxy;
+import io.headgate.proxy.Snapshot;
 import io.headgate.server.AdminRoute.Form;
 import io.headgate.server.AdminRoute.Parameter;
 import io.headgate.server.AdminServer.Answer;
@@ -37,17 +30,14 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node says of itself, and where. The thread of the command tells it what happens and is the only one to call
- * methods that change something; the admin server's threads read {@link #state}, the log and the data plane's counters.
- *
- * <p>The order of a change: {@link #prepare}, then whatever else may fail, then {@link Change#commit}.
+ * A node's admin endpoint: health, readiness, status, metrics and events, and the routes of all other components. One
+ * thread at a time changes its state; the admin server's threads read it.
  */
-final class Admin implements AutoCloseable, OwnFile.Endpoint {
+final class Admin implements NodeComponent, OwnFile.Endpoint {
     private static final Type EVENTS = OpenApi.listOf(OpenApi.rowOf(() -> EventRow.RELATION));
 
     /** A balancer asks {@code /ready} more often than this. */
@@ -55,11 +45,8 @@ final class Admin implements AutoCloseable, OwnFile.Endpoint {
 
     private final Path file;
     private final Proxy proxy;
-    private final DnsNode dns;
-    private final KernelListeners kernel;
-    private final Supplier<@Nullable SharedRow> shared;
     private final @Nullable OwnMember member;
-    private final ConfigApi configuration;
+    private final Iterable<NodeComponent> components;
     private final int workers;
     private final EventLog log;
     private final InstantSource clock;
@@ -74,52 +61,25 @@ final class Admin implements AutoCloseable, OwnFile.Endpoint {
 
     private final CertificateWatch certificates;
 
-    // Written before it answers.
-    private volatile Supplier<List<LimitRow>> limits = List::of;
-    private volatile Supplier<List<ConcurrencyRow>> concurrencyLimits = List::of;
-    private volatile Supplier<@Nullable SharesRow> shares = () -> null;
-    private volatile Supplier<List<ReadyRow>> drills = List::of;
-    private volatile Supplier<List<InquiriesRow>> inquiries = List::of;
-    private volatile Supplier<@Nullable SqlRow> sql = () -> null;
-    private volatile Supplier<List<ScalingRow>> scaling = List::of;
-
-    /** Null: nobody can change how large pools are. */
-    private volatile @Nullable Capacity capacity;
-
     /** Confined to the command's thread. */
     private final AdminPlace place;
 
-    /**
-     * @param file the configuration file, for people
-     * @param shared gives null if the configuration is a file
-     * @param member null: the node keeps no store
-     * @param configuration what may be asked about that which nodes share, and changed
-     * @param workers of {@code proxy}
-     */
-    Admin(
-            Path file,
-            Proxy proxy,
-            DnsNode dns,
-            KernelListeners kernel,
-            Supplier<@Nullable SharedRow> shared,
-            @Nullable OwnMember member,
-            ConfigApi configuration,
-            int workers,
-            EventLog log,
-            InstantSource clock) {
-        this.file = file;
-        this.proxy = proxy;
-        this.dns = dns;
-        this.kernel = kernel;
-        this.shared = shared;
-        this.member = member;
-        this.configuration = configuration;
-        this.workers = workers;
-        this.log = log;
+    /** @param components supply status rows and routes; the list may still grow until an address is bound */
+    Admin(NodeContext context, Iterable<NodeComponent> components, InstantSource clock) {
+        file = context.file();
+        proxy = context.proxy();
+        member = context.member();
+        workers = context.workers();
+        log = context.events();
+        this.components = components;
         this.clock = clock;
         started = clock.instant();
         certificates = new CertificateWatch(log, clock);
-        place = new AdminPlace(routes(), "/status", log);
+        place = new AdminPlace(this::routes, "/status", log);
+        NodeFile node = context.node();
+        if (node != null) {
+            certificates.read(node::certificates);
+        }
     }
 
     // -----------------------------------------------------------------------------------------------------------------
@@ -134,82 +94,43 @@ final class Admin implements AutoCloseable, OwnFile.Endpoint {
         place.become(wanted);
     }
 
-    /**
-     * Takes the address that {@code next} wants, without answering there and without leaving the one before.
-     *
-     * @throws IOException if the address cannot be had; nothing has changed
-     */
-    Change prepare(FrontDoor next) throws IOException {
-        return new Change(next, place.prepare(next.admin()));
+    /** Binds the configured address without answering there. The previous address stays open until the commit. */
+    @Override
+    public Change prepare(FrontDoor next, Snapshot snapshot) throws IOException {
+        AdminPlace.Move move = place.prepare(next.admin());
+        boolean isFirst = state.inForce() == null;
+        return new Change() {
+            // A starting node answers operators while its first health checks are in flight.
+            @Override
+            public void afterSwap() {
+                if (isFirst) {
+                    activate();
+                }
+            }
+
+            @Override
+            public void commit() {
+                if (!isFirst) {
+                    activate();
+                }
+            }
+
+            private void activate() {
+                state = state.with(new NodeState.InForce(next, snapshot.revision(), clock.instant()));
+                certificates.serve(CertificateEnd.of(next));
+                move.commit();
+            }
+
+            @Override
+            public void abort() {
+                move.close();
+            }
+        };
     }
 
-    /** A configuration on its way. Closing it without {@link #commit} gives a new address back. */
-    final class Change implements AutoCloseable {
-        private final FrontDoor frontDoor;
-        private final AdminPlace.Move move;
-
-        private Change(FrontDoor frontDoor, AdminPlace.Move move) {
-            this.frontDoor = frontDoor;
-            this.move = move;
-        }
-
-        /** The configuration is in force: answers on its address, and no longer on the one before. */
-        void commit(long revision) {
-            state = state.with(new NodeState.InForce(frontDoor, revision, clock.instant()));
-            certificates.serve(CertificateEnd.of(frontDoor));
-            move.commit();
-        }
-
-        @Override
-        public void close() {
-            move.close();
-        }
-    }
-
-    /** Requests are subject to these limits. */
-    void limit(Supplier<List<LimitRow>> byRate, Supplier<List<ConcurrencyRow>> byConcurrency) {
-        limits = byRate;
-        concurrencyLimits = byConcurrency;
-    }
-
-    /** Some limits are kept together with other nodes. */
-    void share(Supplier<@Nullable SharesRow> row) {
-        shares = row;
-    }
-
-    /** From now on it shows which plans of drills would fail. */
-    void drill(Supplier<List<ReadyRow>> rows) {
-        drills = rows;
-    }
-
-    /** Envoys ask about limits. */
-    void inquire(Supplier<List<InquiriesRow>> rows) {
-        inquiries = rows;
-    }
-
-    /** Clients of PostgreSQL ask the node. */
-    void query(Supplier<@Nullable SqlRow> row) {
-        sql = row;
-    }
-
-    /**
-     * Pools have as many replicas as they need.
-     *
-     * @param by who is told what people want of them; null: nobody
-     */
-    void scale(Supplier<List<ScalingRow>> rows, @Nullable Capacity by) {
-        scaling = rows;
-        capacity = by;
-    }
-
-    /** The pools of the configuration in force have other endpoints. */
-    void refill(FrontDoor frontDoor) {
-        state = state.with(frontDoor);
-    }
-
-    /** The node shows others these certificates, too, and knows others by them. */
-    void identify(Supplier<List<CertificateEnd>> own) {
-        certificates.read(own);
+    @Override
+    public Change prepareEndpoints(FrontDoor next, Snapshot snapshot) {
+        return () -> state = state.with(next);
     }
 
     /** A configuration did not come into force; {@code problems} say why. */
@@ -232,20 +153,16 @@ final class Admin implements AutoCloseable, OwnFile.Endpoint {
         return readyAsked.isAfter(clock.instant().minus(WATCHED_FOR));
     }
 
-    /**
-     * Goes on where another process has answered until now.
-     *
-     * @param process the other one
-     */
-    void succeed(BoundSockets sockets, long process) {
-        place.succeed(sockets);
-        // The other process serves: whoever asks one of the two whether the node is ready must not be told no.
+    @Override
+    public void inherit(Predecessor previous) {
+        place.succeed(previous.sockets());
+        // The previous process serves, and either of the two may answer a readiness check.
         state = state.in(Phase.SERVING);
-        predecessor = new Status.Predecessor(process, clock.instant(), /* isEnding= */ true);
+        predecessor = new Status.Predecessor(previous.process(), clock.instant(), /* isEnding= */ true);
     }
 
-    /** Leaves the address to the process that has taken over. */
-    void leave() {
+    @Override
+    public void release() {
         place.leave();
     }
 
@@ -289,24 +206,8 @@ final class Admin implements AutoCloseable, OwnFile.Endpoint {
                                 log.since(Objects.requireNonNullElse(request.number("since"), 0L)).stream()
                                         .map(EventRow.RELATION::json)
                                         .toList()),
-                        Parameter.optional("since", Form.NUMBER, "Only events after this id.")),
-                AdminRoute.get(
-                        "/dns/explain",
-                        AdminRole.READ,
-                        "What DNS answers a client, and why",
-                        DnsAnswers.Explanation.class,
-                        request -> DnsPages.explain(answers(), request),
-                        Parameter.required("host", Form.TEXT, "The name asked for."),
-                        Parameter.required("client", Form.TEXT, "The address of who asks.")),
-                AdminRoute.get(
-                        "/dns/map",
-                        AdminRole.READ,
-                        "What DNS answers each network",
-                        DnsPages.Networks.class,
-                        request -> DnsPages.map(answers(), request),
-                        Parameter.optional("host", Form.TEXT, "A name; all hosts unless given."))));
-        routes.addAll(configuration.routes());
-        routes.addAll(ScalingApi.routes(() -> capacity));
+                        Parameter.optional("since", Form.NUMBER, "Only events after this id."))));
+        components.forEach(component -> routes.addAll(component.adminRoutes()));
         routes.add(AdminRoute.get(
                 "/openapi.json",
                 AdminRole.READ,
@@ -314,15 +215,6 @@ final class Admin implements AutoCloseable, OwnFile.Endpoint {
                 null,
                 _ -> Answer.json(200, OpenApi.document(VersionCommand.version(), routes))));
         return routes;
-    }
-
-    /** By the configuration in force. */
-    private DnsAnswers answers() {
-        NodeState.InForce inForce = state.inForce();
-        if (inForce == null) {
-            throw new AdminServer.Refused(503, "no configuration is in force yet", List.of());
-        }
-        return dns.report().answers(inForce.frontDoor());
     }
 
     private record Alive(String status) {}
@@ -396,27 +288,22 @@ final class Admin implements AutoCloseable, OwnFile.Endpoint {
     /** The node at this moment. Asks the event loops, so any thread but theirs. */
     Status status() {
         List<Event> events = log.since(0);
+        NodeState now = state;
+        NodeState.InForce active = now.inForce();
+        var reported = new StatusRows(active == null ? null : active.frontDoor());
+        components.forEach(component -> component.report(reported));
         return new Status(
                 file.toString(),
                 started,
                 Duration.between(started, clock.instant()).toSeconds(),
-                state,
-                shared.get(),
+                now,
                 member == null ? null : member.status(),
                 predecessor == null ? null : predecessor.now(),
                 certificates.ends(),
                 proxy.transport().name().toLowerCase(Locale.ROOT),
                 workers,
                 proxy.stats(),
-                limits.get(),
-                shares.get(),
-                inquiries.get(),
-                sql.get(),
-                concurrencyLimits.get(),
-                scaling.get(),
-                drills.get(),
-                kernel.forwarded(),
-                dns.report(),
+                reported,
                 events.subList(Math.max(0, events.size() - Status.EVENTS), events.size()));
     }
 }

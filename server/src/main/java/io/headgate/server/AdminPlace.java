@@ -10,6 +10,7 @@ import io.headgate.view.Event;
 import io.headgate.view.EventLog;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The order of a change: {@link #prepare}, then whatever else may fail, then {@link Move#commit}.
  */
 final class AdminPlace implements AutoCloseable, OwnFile.Endpoint {
-    private final List<AdminRoute> routes;
+    private final Supplier<List<AdminRoute>> routes;
     private final String first;
     private final EventLog events;
 
@@ -29,9 +30,12 @@ final class AdminPlace implements AutoCloseable, OwnFile.Endpoint {
     /** Null while it answers nowhere. */
     private @Nullable AdminServer server;
 
-    /** @param first the path that an operator is told */
-    AdminPlace(List<AdminRoute> routes, String first, EventLog events) {
-        this.routes = AdminIndex.before(routes);
+    /**
+     * @param routes called whenever an address is bound
+     * @param first the path to log with the address
+     */
+    AdminPlace(Supplier<List<AdminRoute>> routes, String first, EventLog events) {
+        this.routes = routes;
         this.first = first;
         this.events = events;
     }
@@ -61,7 +65,8 @@ final class AdminPlace implements AutoCloseable, OwnFile.Endpoint {
         if (current != null && current.fits(wanted)) {
             return new Move(current, () -> current.configure(wanted));
         }
-        return new Move(AdminServer.bind(wanted, handedOver, routes, events), AdminPlace::stay);
+        return new Move(
+                AdminServer.bind(wanted, handedOver, AdminIndex.before(routes.get()), events), AdminPlace::stay);
     }
 
     /** There is nothing to configure. */

@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * The commands that look at the shared configuration and change it, over HTTP: {@code /v1/apply} is {@code headgate
  * apply}. Each request asks the store by a connection of its own. Any thread.
  */
-final class ConfigApi {
+final class ConfigApi implements NodeComponent {
     /** How long the store may take for one answer. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
@@ -156,7 +156,8 @@ final class ConfigApi {
                         rows("absent", "Those that are lost or stopped.", NodeRow.ABSENT, Nodes::absent));
     }
 
-    List<AdminRoute> routes() {
+    @Override
+    public List<AdminRoute> adminRoutes() {
         return List.of(
                 AdminRoute.get(
                         "/v1/get",

@@ -74,7 +74,7 @@ final class DemoNodes implements AutoCloseable {
         return dns != null
                 && dns.parent().text("state").equals(NodeState.Phase.SERVING.code())
                 && dns.rows("hosts").stream()
-                        .allMatch(host -> host.text("state").equals(Status.DnsSite.UP));
+                        .allMatch(host -> host.text("state").equals(DnsSiteRow.UP));
     }
 
     /** Waits until it is so of all nodes that have a status. */

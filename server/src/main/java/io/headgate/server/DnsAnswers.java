@@ -140,21 +140,21 @@ record DnsAnswers(FrontDoor frontDoor, SiteStates states, Map<DnsName, Map<Strin
     }
 
     /** How a host stands at its sites, in the policy's order. */
-    List<Status.DnsSite> sites(SiteHost host) {
+    List<DnsSiteRow> sites(SiteHost host) {
         Map<String, SiteWatch.View> known = views.getOrDefault(host.name(), Map.of());
         return host.policy().sites().stream()
                 .map(site -> {
                     SiteWatch.View view = known.getOrDefault(site, SiteWatch.View.UNKNOWN);
                     int gone = states.drained().getOrDefault(site, 0);
                     if (!view.up() || gone == 0) {
-                        String state = view.up() ? Status.DnsSite.UP : Status.DnsSite.DOWN;
-                        return new Status.DnsSite(host.name().withoutDot(), site, state, view.why());
+                        String state = view.up() ? DnsSiteRow.UP : DnsSiteRow.DOWN;
+                        return new DnsSiteRow(host.name().withoutDot(), site, state, view.why());
                     }
                     boolean isWhole = gone == SiteStates.ALL_CLIENTS;
-                    return new Status.DnsSite(
+                    return new DnsSiteRow(
                             host.name().withoutDot(),
                             site,
-                            isWhole ? Status.DnsSite.DRAINED : Status.DnsSite.DRAINING,
+                            isWhole ? DnsSiteRow.DRAINED : DnsSiteRow.DRAINING,
                             (isWhole ? DRAINED : gone / 10 + "% of the clients have left; ") + view.why());
                 })
                 .toList();
@@ -163,12 +163,12 @@ record DnsAnswers(FrontDoor frontDoor, SiteStates states, Map<DnsName, Map<Strin
     Explanation explain(SiteHost host, IpAddress client) {
         SiteChoice likeliest = SiteChoice.of(host, states, client);
         SequencedMap<RecordType, SiteChoice> choices = choices(host, states, client);
-        List<Status.DnsSite> standing = sites(host).stream()
+        List<DnsSiteRow> standing = sites(host).stream()
                 .sorted(Comparator.comparingInt(site -> likeliest.order().indexOf(site.site())))
                 .toList();
         List<Site> sites = new ArrayList<>();
         List<String> answer = new ArrayList<>();
-        for (Status.DnsSite site : standing) {
+        for (DnsSiteRow site : standing) {
             SequencedMap<String, Integer> percentByType = new LinkedHashMap<>();
             choices.forEach((type, choice) -> percentByType.put(type.name(), percent(choice, site.site())));
             List<IpAddress> addresses = host.addresses().getOrDefault(site.site(), List.of());
@@ -212,10 +212,10 @@ record DnsAnswers(FrontDoor frontDoor, SiteStates states, Map<DnsName, Map<Strin
         return 100 * choice.shares().getOrDefault(site, 0) / choice.total();
     }
 
-    private static String outcome(SiteHost host, Collection<RecordType> types, List<Status.DnsSite> standing) {
+    private static String outcome(SiteHost host, Collection<RecordType> types, List<DnsSiteRow> standing) {
         List<RecordType> down = types.stream()
                 .filter(type -> standing.stream()
-                        .filter(site -> site.state().equals(Status.DnsSite.UP))
+                        .filter(site -> site.state().equals(DnsSiteRow.UP))
                         .allMatch(site -> host.addresses(site.site(), type).isEmpty()))
                 .toList();
         if (down.isEmpty()) {

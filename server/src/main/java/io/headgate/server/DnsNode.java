@@ -23,9 +23,11 @@ import io.headgate.dns.ResponderSettings;
 import io.headgate.dns.SiteStates;
 import io.headgate.dns.ZoneSet;
 import io.headgate.handover.BoundSockets;
+import io.headgate.handover.Predecessor;
 import io.headgate.proxy.HealthFeed;
 import io.headgate.proxy.HealthPeers;
 import io.headgate.proxy.Pool;
+import io.headgate.proxy.Snapshot;
 import io.headgate.proxy.Verdict;
 import io.headgate.server.SiteWatch.Effect;
 import io.headgate.server.SiteWatch.Input;
@@ -60,7 +62,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Nothing runs before the first configuration with {@code dns} in it.
  */
-final class DnsNode implements AutoCloseable {
+final class DnsNode implements NodeComponent {
     private static final Logger LOG = LoggerFactory.getLogger(DnsNode.class);
 
     /** A site that dies may take ten thousand hosts with it; the first ones say what happened. */
@@ -81,6 +83,9 @@ final class DnsNode implements AutoCloseable {
 
     /** For the server, when there is one. Confined to the configuring thread. */
     private BoundSockets handedOver = BoundSockets.NONE;
+
+    /** The configuration that the admin routes explain; null before the first one. Read by any thread. */
+    private volatile @Nullable FrontDoor active;
 
     /** What was heard before there was somebody to tell. */
     private volatile Set<String> deserted = Set.of();
@@ -190,34 +195,31 @@ final class DnsNode implements AutoCloseable {
         }
     }
 
-    /** Goes on where another process has answered until now, whose sockets these are. */
-    void succeed(BoundSockets sockets) {
-        handedOver = sockets;
+    @Override
+    public void inherit(Predecessor predecessor) {
+        handedOver = predecessor.sockets();
     }
 
-    /** Leaves every address to the process that has taken over; connections go on. */
-    void leave() {
+    @Override
+    public void release() {
         Running serving = running;
         if (serving != null) {
             serving.server.leave();
         }
     }
 
-    /**
-     * Takes the addresses that {@code next} wants, without answering there.
-     *
-     * @throws IOException if one cannot be had; nothing has changed
-     */
-    Change prepare(FrontDoor next) throws IOException {
+    /** Binds the configured addresses without answering there. */
+    @Override
+    public Change prepare(FrontDoor next, Snapshot snapshot) throws IOException {
         DnsConfig dns = next.dns();
         Running current = running;
         if (dns == null) {
-            return new Change(next, null, null);
+            return new ServerChange(next, snapshot.pools(), null, null);
         }
         Running serving = current == null ? new Running() : current;
         serving.server.succeed(handedOver);
         try {
-            return new Change(next, serving, serving.server.prepare(service(dns)));
+            return new ServerChange(next, snapshot.pools(), serving, serving.server.prepare(service(dns)));
         } catch (IOException e) {
             if (current == null) {
                 serving.close();
@@ -240,42 +242,45 @@ final class DnsNode implements AutoCloseable {
                         ZoneSet.of(dns.zones().stream().map(ZoneConfig::zone).toList()), SiteStates.ALL_UP));
     }
 
-    /**
-     * The pools have other endpoints; all else is as it was.
-     *
-     * @param pools of the data plane
-     */
-    void refill(FrontDoor frontDoor, List<Pool> pools) {
-        Running serving = running;
-        DnsConfig dns = frontDoor.dns();
-        if (serving != null && dns != null) {
-            ask(serving, () -> {
-                serving.step(configured(frontDoor, dns, pools), serving.server::publish);
-                return true;
-            });
-        }
+    @Override
+    public Change prepareEndpoints(FrontDoor next, Snapshot snapshot) {
+        return () -> {
+            Running serving = running;
+            DnsConfig dns = next.dns();
+            if (serving != null && dns != null) {
+                ask(serving, () -> {
+                    serving.step(configured(next, dns, snapshot.pools()), serving.server::publish);
+                    return true;
+                });
+            }
+            active = next;
+        };
     }
 
-    /** A configuration on its way. Closing it without {@link #commit} gives new addresses back. */
-    final class Change implements AutoCloseable {
+    /** Starts, reconfigures or stops the server. {@code next} and {@code change} are null if it is to stop. */
+    private final class ServerChange implements Change {
         private final FrontDoor frontDoor;
+        private final List<Pool> pools;
         private final @Nullable Running next;
         private final DnsServer.@Nullable Change change;
-        private boolean committed;
 
-        private Change(FrontDoor frontDoor, @Nullable Running next, DnsServer.@Nullable Change change) {
+        ServerChange(FrontDoor frontDoor, List<Pool> pools, @Nullable Running next, DnsServer.@Nullable Change change) {
             this.frontDoor = frontDoor;
+            this.pools = pools;
             this.next = next;
             this.change = change;
         }
 
-        /**
-         * The configuration is in force: answers by it.
-         *
-         * @param pools of the data plane that serves it
-         */
-        void commit(List<Pool> pools) {
-            committed = true;
+        /** The admin endpoint of a starting node answers from here on. */
+        @Override
+        public void afterSwap() {
+            if (active == null) {
+                active = frontDoor;
+            }
+        }
+
+        @Override
+        public void commit() {
             Running before = running;
             Running serving = next;
             DnsServer.Change prepared = change;
@@ -293,14 +298,15 @@ final class DnsNode implements AutoCloseable {
             } else if (before != null) {
                 before.close();
             }
+            active = frontDoor;
         }
 
         @Override
-        public void close() {
+        public void abort() {
             if (change != null) {
                 change.close();
             }
-            if (!committed && next != null && next != running) {
+            if (next != null && next != running) {
                 next.close();
             }
         }
@@ -373,7 +379,26 @@ final class DnsNode implements AutoCloseable {
         }
     }
 
-    Report report() {
+    @Override
+    public void report(StatusRows status) {
+        FrontDoor configuration = status.configuration();
+        status.put(DnsRow.RELATION, configuration == null ? null : DnsRow.of(configuration, currentReport()));
+    }
+
+    @Override
+    public List<AdminRoute> adminRoutes() {
+        return DnsPages.routes(this::answers);
+    }
+
+    private DnsAnswers answers() {
+        FrontDoor configuration = active;
+        if (configuration == null) {
+            throw new AdminServer.Refused(503, "no configuration is in force yet", List.of());
+        }
+        return currentReport().answers(configuration);
+    }
+
+    private Report currentReport() {
         Running serving = running;
         try {
             return serving == null
@@ -408,14 +433,11 @@ final class DnsNode implements AutoCloseable {
         }
     }
 
-    /**
-     * Ends what is under way over TCP. Datagrams are answered until {@link #close}.
-     *
-     * @return whether all connections ended by themselves
-     */
-    boolean drain(Duration patience) throws InterruptedException {
+    /** Waits for TCP connections. Datagrams are answered until {@link #close}. */
+    @Override
+    public boolean drain(Duration timeout) throws InterruptedException {
         Running serving = running;
-        return serving == null || serving.server.drain(patience);
+        return serving == null || serving.server.drain(timeout);
     }
 
     /** Closes everything at once. */

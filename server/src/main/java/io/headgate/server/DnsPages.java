@@ -1,9 +1,12 @@
 package io.headgate.server;
 
+import io.headgate.configuration.AdminRole;
 import io.headgate.configuration.Problems;
 import io.headgate.dns.DnsName;
 import io.headgate.dns.IpAddress;
 import io.headgate.dns.SiteHost;
+import io.headgate.server.AdminRoute.Form;
+import io.headgate.server.AdminRoute.Parameter;
 import io.headgate.server.AdminServer.Answer;
 import io.headgate.server.AdminServer.Request;
 import java.util.ArrayList;
@@ -20,11 +23,31 @@ final class DnsPages {
     /** Networks of hosts; {@code more} of them were left out. */
     record Networks(List<DnsAnswers.Network> networks, long more) {}
 
-    static Answer explain(DnsAnswers answers, Request request) {
+    /** @param answers supplies the node's current state for each request */
+    static List<AdminRoute> routes(Supplier<DnsAnswers> answers) {
+        return List.of(
+                AdminRoute.get(
+                        "/dns/explain",
+                        AdminRole.READ,
+                        "What DNS answers a client, and why",
+                        DnsAnswers.Explanation.class,
+                        request -> explain(answers.get(), request),
+                        Parameter.required("host", Form.TEXT, "The name asked for."),
+                        Parameter.required("client", Form.TEXT, "The address of who asks.")),
+                AdminRoute.get(
+                        "/dns/map",
+                        AdminRole.READ,
+                        "What DNS answers each network",
+                        Networks.class,
+                        request -> map(answers.get(), request),
+                        Parameter.optional("host", Form.TEXT, "A name; all hosts unless given.")));
+    }
+
+    private static Answer explain(DnsAnswers answers, Request request) {
         return answer(() -> explain(answers, request.parameter("host"), request.parameter("client")));
     }
 
-    static Answer map(DnsAnswers answers, Request request) {
+    private static Answer map(DnsAnswers answers, Request request) {
         return answer(() -> networks(answers, request.parameter("host"), MAX_NETWORKS));
     }
 

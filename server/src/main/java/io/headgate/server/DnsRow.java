@@ -139,24 +139,24 @@ record DnsRow(FrontDoor frontDoor, DnsConfig config, DnsNode.Report report) {
                             gauge("headgate_dns_map_networks"),
                             shown("NETWORKS")));
 
-    private static final Relation<Status.DnsSite> HOSTS = Relation.<Status.DnsSite>of("dnsSite")
-            .labelled("host", Status.DnsSite::host)
-            .labelled("site", Status.DnsSite::site)
+    private static final Relation<DnsSiteRow> HOSTS = Relation.<DnsSiteRow>of("dnsSite")
+            .labelled("host", DnsSiteRow::host)
+            .labelled("site", DnsSiteRow::site)
             .with(
-                    text("host", "The name that is answered by site.", Status.DnsSite::host, shown("HOST")),
-                    text("site", "One of its sites.", Status.DnsSite::site, shown("SITE")),
-                    text("state", "up, down, draining or drained.", Status.DnsSite::state, shown("STATE")),
-                    text("reason", "What its endpoints there say.", Status.DnsSite::reason, shown("REASON")),
+                    text("host", "The name that is answered by site.", DnsSiteRow::host, shown("HOST")),
+                    text("site", "One of its sites.", DnsSiteRow::site, shown("SITE")),
+                    text("state", "up, down, draining or drained.", DnsSiteRow::state, shown("STATE")),
+                    text("reason", "What its endpoints there say.", DnsSiteRow::reason, shown("REASON")),
                     flag(
                             "isUp",
                             "1 while DNS sends clients of a host to a site, 0 while it is down or drained.",
-                            row -> row.state().equals(Status.DnsSite.UP),
+                            row -> row.state().equals(DnsSiteRow.UP),
                             gauge("headgate_dns_site_up"),
                             notInJson()),
                     flag(
                             "isDrained",
                             "1 while somebody has a site drained or draining, 0 while not: it may be up or down then.",
-                            Status.DnsSite::isDrained,
+                            DnsSiteRow::isDrained,
                             gauge("headgate_dns_site_drained"),
                             notInJson()));
 
@@ -180,7 +180,7 @@ record DnsRow(FrontDoor frontDoor, DnsConfig config, DnsNode.Report report) {
         return addresses;
     }
 
-    private List<Status.DnsSite> hosts() {
+    private List<DnsSiteRow> hosts() {
         DnsAnswers answers = report.answers(frontDoor);
         return answers.hosts().stream()
                 .flatMap(host -> answers.sites(host).stream())

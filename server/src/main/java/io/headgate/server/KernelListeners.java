@@ -5,6 +5,7 @@ import io.headgate.balance.Health;
 import io.headgate.configuration.FrontDoor;
 import io.headgate.configuration.ListenerConfig;
 import io.headgate.configuration.TakenAddresses;
+import io.headgate.handover.Predecessor;
 import io.headgate.kernel.Forwarding;
 import io.headgate.kernel.KernelListener;
 import io.headgate.kernel.KernelPlane;
@@ -12,6 +13,8 @@ import io.headgate.proxy.HealthFeed;
 import io.headgate.proxy.HealthPeers;
 import io.headgate.proxy.Pool;
 import io.headgate.proxy.Snapshot;
+import io.headgate.view.Event;
+import io.headgate.view.EventLog;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -28,13 +31,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The listeners that the kernel forwards, kept equal to the configuration and to how endpoints stand. Confined to one
- * thread at a time, but for {@link #forwarded}.
+ * thread at a time, but for {@link #report}.
  */
 @SuppressWarnings("ReferenceEquality") // a configuration that has changed is another one
-final class KernelListeners implements AutoCloseable {
+final class KernelListeners implements NodeComponent {
     private static final Logger log = LoggerFactory.getLogger(KernelListeners.class);
 
     private final HealthFeed feed;
+    private final EventLog events;
     private final KernelPlane plane;
     /** Read by those who ask for the status, too. */
     private volatile Configured configured = new Configured(List.of(), Map.of(), List.of());
@@ -76,8 +80,9 @@ final class KernelListeners implements AutoCloseable {
     }
 
     /** @param feed says how the endpoints of all pools stand */
-    KernelListeners(Path file, HealthFeed feed) {
+    KernelListeners(Path file, HealthFeed feed, EventLog events) {
         this.feed = feed;
+        this.events = events;
         plane = new KernelPlane(table(file));
     }
 
@@ -110,13 +115,58 @@ final class KernelListeners implements AutoCloseable {
         return new Configured(listeners, poolOf, sources);
     }
 
-    /** Leaves the kernel's rules to the process that is there, which has the same file, until {@link #takeOver}. */
-    void await() {
+    @Override
+    public Change prepare(FrontDoor next, Snapshot snapshot) throws IOException {
+        Configured compiled = compile(next, snapshot);
+        Configured previous = configured;
+        return new Change() {
+            private boolean isInstalled;
+
+            // The kernel may reject the rules, and installing them is the only way to find out.
+            @Override
+            public void beforeSwap() throws IOException {
+                serve(compiled);
+                isInstalled = true;
+            }
+
+            @Override
+            public void commit() {
+                maintain();
+            }
+
+            @Override
+            public void abort() throws IOException {
+                if (isInstalled) {
+                    serve(previous);
+                }
+            }
+        };
+    }
+
+    @Override
+    public Change prepareEndpoints(FrontDoor next, Snapshot snapshot) throws IOException {
+        return prepare(next, snapshot);
+    }
+
+    /** Updates the rules to the current health and addresses of endpoints. The next call retries a failure. */
+    @Override
+    public void maintain() {
+        try {
+            follow();
+        } catch (IOException failed) {
+            events.publish(Event.Kind.PROBLEM, "the kernel is not told of health: " + failed.getMessage());
+        }
+    }
+
+    /** Leaves the rules to the previous process, which uses the same tables, until {@link #takeOver}. */
+    @Override
+    public void inherit(Predecessor predecessor) {
         waits = true;
     }
 
     /** Replaces the rules of the other process, which has left them, in one step. */
-    void takeOver() {
+    @Override
+    public void takeOver() {
         waits = false;
         mayHaveLeftovers = false;
         // The rules are made from the health that is known; none is, so that a failure is tried again.
@@ -129,14 +179,10 @@ final class KernelListeners implements AutoCloseable {
     }
 
     /** Leaves the rules in force to the process that has taken over. */
-    void leave() {
+    @Override
+    public void release() {
         configured = new Configured(List.of(), Map.of(), List.of());
         plane.leave();
-    }
-
-    /** What is served now. */
-    Configured configured() {
-        return configured;
     }
 
     /**
@@ -144,7 +190,7 @@ final class KernelListeners implements AutoCloseable {
      *
      * @throws IOException naming what is missing; then nothing has changed
      */
-    void serve(Configured next) throws IOException {
+    private void serve(Configured next) throws IOException {
         if (waits || (mayHaveLeftovers && next.listeners().isEmpty())) {
             configured = next;
             return;
@@ -170,7 +216,7 @@ final class KernelListeners implements AutoCloseable {
      *
      * @throws IOException if it cannot be told
      */
-    void follow() throws IOException {
+    private void follow() throws IOException {
         Configured before = configured;
         if (mayHaveLeftovers && !waits) {
             mayHaveLeftovers = false;
@@ -210,8 +256,13 @@ final class KernelListeners implements AutoCloseable {
         return nothingKnown ? Collections.nCopies(found.size(), Health.HEALTHY) : found;
     }
 
-    /** What each endpoint got, zeros where the kernel does not say. For any thread. */
-    List<Status.Forwarded> forwarded() {
+    @Override
+    public void report(StatusRows status) {
+        status.putAll(KernelEndpointRow.RELATION, forwarded());
+    }
+
+    /** Returns each endpoint's counters, or zeros if the kernel does not report them. */
+    private List<KernelEndpointRow> forwarded() {
         List<KernelListener> listeners = configured.listeners();
         if (listeners.isEmpty()) {
             return List.of();
@@ -222,13 +273,13 @@ final class KernelListeners implements AutoCloseable {
         } catch (IOException _) {
             // The rest of the status is worth having.
         }
-        List<Status.Forwarded> forwarded = new ArrayList<>();
+        List<KernelEndpointRow> forwarded = new ArrayList<>();
         for (KernelListener listener : listeners) {
             boolean tracked = listener.forwarding() instanceof Forwarding.Translated;
             for (InetSocketAddress endpoint : new LinkedHashSet<>(listener.endpoints())) {
                 KernelPlane.Forwarded its = counted.get(listener.name() + " " + endpoint);
                 long packets = its == null ? 0 : its.packets();
-                forwarded.add(new Status.Forwarded(
+                forwarded.add(new KernelEndpointRow(
                         listener.name(),
                         TakenAddresses.shown(listener.bind()),
                         listener.protocol().word(),
@@ -241,14 +292,20 @@ final class KernelListeners implements AutoCloseable {
         return forwarded;
     }
 
-    /**
-     * Has the kernel forward no new connections, and waits for translated ones.
-     *
-     * @return whether all have ended in time
-     */
-    boolean drain(Duration patience) throws IOException, InterruptedException {
-        boolean any = !configured.listeners().isEmpty();
-        return !any || plane.drain(patience);
+    @Override
+    public void beginDrain() throws InterruptedException {
+        drain(Duration.ZERO);
+    }
+
+    /** Stops forwarding new connections, and waits for those that the kernel translates. */
+    @Override
+    public boolean drain(Duration timeout) throws InterruptedException {
+        try {
+            return configured.listeners().isEmpty() || plane.drain(timeout);
+        } catch (IOException failed) {
+            events.publish(Event.Kind.PROBLEM, "the kernel goes on until the end: " + failed.getMessage());
+            return true;
+        }
     }
 
     /** Removes all rules. */

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A listener of the data plane, and what was counted there. Those that the kernel forwards are {@link
- * Status.Forwarded}, those that answer proxies elsewhere {@code InquiriesRow}.
+ * KernelEndpointRow}, those that answer proxies elsewhere {@code InquiriesRow}.
  *
  * @param config null: it is no longer configured, and its last connections end
  */

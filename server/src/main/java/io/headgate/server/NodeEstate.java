@@ -1,6 +1,6 @@
 package io.headgate.server;
 
-import io.headgate.fleet.SharedSource;
+import io.headgate.proxy.Proxy;
 import io.headgate.proxy.Transport;
 import io.headgate.proxy.UdpClient;
 import java.io.IOException;
@@ -11,20 +11,15 @@ import org.jspecify.annotations.Nullable;
  * What a node has that a new process takes over. Used by the thread that hands over, while the node's configuration is
  * held: nobody else changes it.
  *
- * @param shared null: the configuration is a file
  * @param member null: the node keeps no store
  * @param left told when another process serves; must not wait
  */
-record NodeEstate(
-        ServingNode node,
-        @Nullable SharedSource shared,
-        @Nullable OwnMember member,
-        Upkeep upkeep,
-        Runnable left) implements Succession.Node {
+record NodeEstate(ServingNode node, Proxy proxy, @Nullable OwnMember member, Upkeep upkeep, Runnable left)
+        implements Succession.Node {
 
     @Override
     public @Nullable String obstacle() {
-        Transport transport = node.transport();
+        Transport transport = proxy.transport();
         if (transport != Transport.EPOLL) {
             return "the transport is " + transport + " (expected: epoll, whose sockets can be taken over; or stop this"
                     + " process and start another one)";
@@ -46,12 +41,12 @@ record NodeEstate(
 
     @Override
     public List<String> verdicts() {
-        return node.verdicts();
+        return FoundHealth.lines(proxy.foundHealth());
     }
 
     @Override
-    public void saveLimits() {
-        node.saveLimits();
+    public void saveState() {
+        node.saveForHandover();
     }
 
     @Override
@@ -75,21 +70,18 @@ record NodeEstate(
 
     @Override
     public List<UdpClient> pauseDatagrams() {
-        return node.pauseDatagrams();
+        return proxy.pauseDatagrams();
     }
 
     @Override
     public void resumeDatagrams() {
-        node.resumeDatagrams();
+        proxy.resumeDatagrams(List.of());
     }
 
     @Override
     public void leave(long process) {
         try {
-            node.leave();
-            if (shared != null) {
-                shared.leave();
-            }
+            node.release();
         } finally {
             left.run();
         }

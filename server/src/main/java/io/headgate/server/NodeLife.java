@@ -7,8 +7,6 @@ import io.headgate.configuration.LiveConfiguration;
 import io.headgate.drill.PracticeLoop;
 import io.headgate.drill.RunStanding;
 import io.headgate.fleet.NodeSecrets;
-import io.headgate.fleet.ShareFollower;
-import io.headgate.fleet.ShareLimits;
 import io.headgate.fleet.SharedSource;
 import io.headgate.fleet.SiteKeeper;
 import io.headgate.handover.Predecessor;
@@ -22,12 +20,9 @@ import io.headgate.view.EventLog;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -56,9 +51,6 @@ final class NodeLife {
 
     /** Whether pools have other endpoints than those that are served. */
     private final AtomicBoolean isRefillDue = new AtomicBoolean();
-
-    /** How long the store may take for an answer about limits. */
-    private static final Duration STORE_PATIENCE = Duration.ofSeconds(5);
 
     /**
      * What the command line says.
@@ -133,50 +125,31 @@ final class NodeLife {
                                 events,
                                 () -> orders.give(Order.FOLLOW));
                 Proxy proxy = new Proxy(workers, settings.transport(), new ProxyEvents(events));
-                DnsNode dns =
-                        new DnsNode(workers, own == null ? "" : own.atStart().name(), proxy.health(), events);
-                KernelListeners kernel = new KernelListeners(file, proxy.health());
-                Admin admin = new Admin(
+                ServingNode serving = new ServingNode(new NodeContext(
                         file,
-                        proxy,
-                        dns,
-                        kernel,
-                        shared == null ? () -> null : shared::status,
-                        member,
-                        ConfigApi.of(own == null ? null : own.atStart(), file),
                         workers,
-                        events,
-                        InstantSource.system());
-                ServingNode serving = new ServingNode(file, workers, proxy, dns, kernel, admin, events);
-                NodeTables tables =
-                        new NodeTables(file, own == null ? null : own.atStart(), shared, member, admin, proxy, events);
-                SqlPlace sql =
-                        new SqlPlace(own == null ? "" : own.atStart().name(), tables::cancel, tables::engine, events);
-                ShareFollower shares =
-                        own == null ? null : follow(serving.shareLimits(), own.atStart(), before != null)) {
-            serving.scaleBy(capacity);
-            serving.answerBy(sql);
-            serving.keepLimitsIn(settings.data(), this::stateName);
-            if (shares != null) {
-                admin.share(shares::row);
-            }
-            admin.drill(practice::ready);
+                        settings.data(),
+                        own == null ? null : own.atStart(),
+                        shared,
+                        member,
+                        /* isSuccessor= */ before != null,
+                        proxy,
+                        capacity,
+                        practice,
+                        events))) {
             if (shared != null) {
                 capacity.lookBy(shared::lookAround);
             }
             proxy.measureHandshakes(times);
-            if (own != null) {
-                admin.identify(own.atStart()::certificates);
-            }
             if (before != null) {
-                serving.succeed(before);
+                serving.inherit(before);
             }
             LiveConfiguration configuration = shared == null || own == null
                     ? new LiveConfiguration(source, site, new SecretFile(settings.data(), this::tell), serving)
                     : new LiveConfiguration(shared, site == null ? own.atStart().site() : site, shared, serving);
             boolean hasBegun = (shared == null || own == null)
                     ? configuration.load()
-                    : begin(configuration, own, shared, serving, proxy, dns);
+                    : begin(configuration, own, shared, serving, proxy);
             if (!hasBegun) {
                 if (before != null) {
                     before.refuse(problems());
@@ -192,25 +165,17 @@ final class NodeLife {
                 openMemberLate();
             }
             if (before != null && shared != null) {
-                shared.takeOver(proxy, dns::deserted);
+                shared.takeOver(proxy, serving.dns()::deserted);
             }
-            tables.answer(sql::cancel);
+            serving.answerOtherNodes();
             String summary = configuration.inForce().summary() + "; " + workers + " workers on " + proxy.transport();
-            boolean isReplaced = serve(configuration, shared, serving, admin, tables, summary);
+            boolean isReplaced = serve(configuration, shared, serving, proxy, summary);
             if (!isReplaced) {
-                admin.draining();
+                serving.admin().draining();
             }
             drain(configuration.inForce(), serving, isReplaced);
         }
         return CommandLine.ExitCode.OK;
-    }
-
-    /** Returns a file name for this node's state. Several nodes may share the default data directory. */
-    private String stateName() {
-        String identity = own == null
-                ? settings.file().toAbsolutePath().normalize().toString()
-                : own.atStart().name();
-        return UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8)).toString();
     }
 
     private static Path folderOf(Path file) {
@@ -224,7 +189,7 @@ final class NodeLife {
         InetSocketAddress gossip = node == null ? null : node.identity().gossip();
         return new Capacity.Surroundings(
                 node == null ? null : node.name(),
-                own == null ? null : () -> own.now().store().connect(STORE_PATIENCE),
+                own == null ? null : () -> own.now().store().connect(FleetComponent.STORE_TIMEOUT),
                 gossip == null ? InetAddress.getLoopbackAddress() : gossip.getAddress(),
                 folderOf(settings.file()),
                 settings.data(),
@@ -245,19 +210,6 @@ final class NodeLife {
         } catch (IOException e) {
             events.publish(Event.Kind.PROBLEM, "pools keep the endpoints that they had: " + e.getMessage());
         }
-    }
-
-    /** A process that takes over from another one shares limits with it, as long as both have clients. */
-    private ShareFollower follow(ShareLimits shares, NodeFile node, boolean isSuccessor) {
-        String name = node.name() + (isSuccessor ? "@" + ProcessHandle.current().pid() : "");
-        return new ShareFollower(
-                name,
-                () -> node.store().connect(STORE_PATIENCE),
-                shares,
-                other -> events.publish(
-                        Event.Kind.PROBLEM,
-                        "the clock of " + other + " or of this node is wrong (expected: clocks that drift apart by a"
-                                + " thousandth at most; limits may let through more)"));
     }
 
     private void tell(NodeSecrets secrets) {
@@ -292,12 +244,7 @@ final class NodeLife {
 
     /** Waits for a configuration that can be served. Others may put it right, or somebody this node's own file. */
     private boolean begin(
-            LiveConfiguration configuration,
-            OwnFile own,
-            SharedSource shared,
-            ServingNode node,
-            Proxy proxy,
-            DnsNode dns)
+            LiveConfiguration configuration, OwnFile own, SharedSource shared, ServingNode node, Proxy proxy)
             throws InterruptedException {
         // Who waits is told to read its file again like who serves.
         Signals.on("HUP", () -> orders.give(Order.RELOAD));
@@ -312,7 +259,7 @@ final class NodeLife {
                 boolean isDue = shared.awaitNext(LOOK_AGAIN);
                 isDue |= own.hasChanged() && node.take(own) && shared.hasAny();
                 if (isDue || configuration.hasChanged()) {
-                    shared.join(proxy, dns::deserted);
+                    shared.join(proxy, node.dns()::deserted);
                     if (configuration.load()) {
                         return true;
                     }
@@ -338,8 +285,7 @@ final class NodeLife {
         } else {
             configuration.loadIfChanged();
         }
-        node.tellKernel();
-        node.reportLimits();
+        node.maintain();
     }
 
     /**
@@ -353,19 +299,15 @@ final class NodeLife {
             LiveConfiguration configuration,
             @Nullable SharedSource shared,
             ServingNode node,
-            Admin admin,
-            NodeTables tables,
+            Proxy proxy,
             String summary)
             throws InterruptedException {
         var upkeep = new Upkeep(() -> lookAround(configuration, node));
-        var estate = new NodeEstate(node, shared, member, upkeep, () -> {
-            tables.leave();
-            orders.give(Order.LEAVE);
-        });
+        var estate = new NodeEstate(node, proxy, member, upkeep, () -> orders.give(Order.LEAVE));
         try (upkeep;
                 HealthFeed.Subscription _ = node.followHealth(upkeep::add);
                 var _ = HandoverDesk.open(new Succession(estate, settings.arguments(), events, manager))) {
-            admin.serving();
+            node.admin().serving();
             events.publish(Event.Kind.READY, summary);
             manager.ready(summary);
             ThreadOrder.keep();
@@ -373,7 +315,7 @@ final class NodeLife {
                 switch (orders.take()) {
                     case STOP -> {
                         FrontDoor inForce = configuration.inForce();
-                        announce(inForce.announce(), inForce.tunnelDrain(), admin);
+                        announce(inForce.announce(), inForce.tunnelDrain(), node.admin());
                         node.end();
                         return false;
                     }

@@ -10,7 +10,6 @@ import io.headgate.identity.CertifiedKey;
 import io.headgate.identity.ClientTls;
 import io.headgate.postgres.CancelKey;
 import io.headgate.postgres.PostgresCatalog;
-import io.headgate.proxy.Proxy;
 import io.headgate.sql.SqlEngine;
 import io.headgate.sql.SqlEnvironment;
 import io.headgate.sql.SqlRefused;
@@ -39,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,11 +51,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Whoever has something new to show adds its relation to {@link Status}, and it is here; what is of the whole fleet,
  * as drills are, goes into {@link #ofStore}.
  */
-final class NodeTables implements AutoCloseable {
+final class NodeTables implements NodeComponent {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private final Path file;
-    private final Admin admin;
+    private final Supplier<Admin> admin;
     private final EventLog events;
     /** Null: the configuration is a file, and there are no other nodes. */
     private final @Nullable NodeFile node;
@@ -78,26 +78,19 @@ final class NodeTables implements AutoCloseable {
     private @Nullable SqlEngine engine;
 
     /**
-     * Begins to count, and to write down.
+     * Starts counting requests and recording the history of metrics.
      *
-     * @param member null: others keep the store
+     * @param admin supplies the node's status; first called when a table is read or the history begins
      */
-    NodeTables(
-            Path file,
-            @Nullable NodeFile node,
-            @Nullable SharedSource shared,
-            @Nullable OwnMember member,
-            Admin admin,
-            Proxy proxy,
-            EventLog events) {
-        this.file = file;
-        this.node = node;
-        this.shared = shared;
-        store = node == null ? null : store(node, member);
+    NodeTables(NodeContext context, Supplier<Admin> admin) {
+        file = context.file();
+        node = context.node();
+        shared = context.shared();
+        store = node == null ? null : store(node, context.member());
         this.admin = admin;
-        this.events = events;
-        proxy.watchExchanges(requests::part);
-        history = HistoryKeeper.begin(admin::tell);
+        events = context.events();
+        context.proxy().watchExchanges(requests::part);
+        history = HistoryKeeper.begin(listener -> admin.get().tell(listener));
     }
 
     /** Runs what clients ask, with tables of their own if the node has a store. */
@@ -129,7 +122,10 @@ final class NodeTables implements AutoCloseable {
         if (known == null) {
             known = new ArrayList<>();
             known.addAll(RelationTables.of(
-                    "nodes", "Nodes, and what runs there.", Status.RELATION, _ -> List.of(admin.status())));
+                    "nodes",
+                    "Nodes, and what runs there.",
+                    Status.RELATION,
+                    _ -> List.of(admin.get().status())));
             known.removeIf(table -> table.name().equals("events"));
             known.addAll(known.stream()
                     .filter(table -> table.name().equals("endpoints"))
@@ -253,8 +249,8 @@ final class NodeTables implements AutoCloseable {
         }
     }
 
-    /** Leaves it to another process of this node to answer. */
-    synchronized void leave() {
+    @Override
+    public synchronized void release() {
         TableServer open = server;
         server = null;
         if (open != null) {
@@ -264,7 +260,7 @@ final class NodeTables implements AutoCloseable {
 
     @Override
     public void close() {
-        leave();
+        release();
         history.close();
         synchronized (this) {
             if (engine != null) {

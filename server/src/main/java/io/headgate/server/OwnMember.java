@@ -99,14 +99,14 @@ final class OwnMember implements AutoCloseable {
         return hasEnded() ? null : member;
     }
 
-    Status.Member status() {
+    EmbeddedMemberRow status() {
         StoreMember running = running();
         if (running == null) {
-            return new Status.Member(name, "", false, false, 0, end);
+            return new EmbeddedMemberRow(name, "", false, false, 0, end);
         }
         MemberStatus status = running.member().status();
         List<String> problems = running.problems();
-        return new Status.Member(
+        return new EmbeddedMemberRow(
                 name,
                 StoreText.id(status.memberId()),
                 status.leader() == status.memberId(),

@@ -15,8 +15,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Sizes of pools that people want for a while, over HTTP. Any thread. */
 final class ScalingApi {
@@ -31,15 +29,14 @@ final class ScalingApi {
 
     private ScalingApi() {}
 
-    /** @param capacity gives null before the node scales anything */
-    static List<AdminRoute> routes(Supplier<@Nullable Capacity> capacity) {
+    static List<AdminRoute> routes(Capacity capacity) {
         return List.of(
                 AdminRoute.post(
                         SET,
                         AdminRole.OPERATE,
                         "Have a pool have so many replicas for a while, whatever its load is",
                         Capacity.Wanted.class,
-                        request -> answer(capacity, its -> set(its, request)),
+                        request -> answer(() -> set(capacity, request)),
                         POOL,
                         Parameter.required("size", Form.NUMBER, "Replicas, or how large they are."),
                         Parameter.required("for", Form.DURATION, "How long, " + TIME + ".")),
@@ -48,7 +45,7 @@ final class ScalingApi {
                         AdminRole.OPERATE,
                         "Have the load decide again how many replicas a pool has",
                         Capacity.Wanted.class,
-                        request -> answer(capacity, its -> its.release(request.parameter("pool"))),
+                        request -> answer(() -> capacity.release(request.parameter("pool"))),
                         POOL));
     }
 
@@ -64,16 +61,12 @@ final class ScalingApi {
 
     @FunctionalInterface
     private interface Work {
-        Capacity.Wanted with(Capacity capacity) throws IOException;
+        Capacity.Wanted run() throws IOException;
     }
 
-    private static Answer answer(Supplier<@Nullable Capacity> capacity, Work work) {
-        Capacity its = capacity.get();
-        if (its == null) {
-            throw new Refused(503, "no configuration is in force yet", List.of());
-        }
+    private static Answer answer(Work work) {
         try {
-            return Answer.json(200, work.with(its));
+            return Answer.json(200, work.run());
         } catch (IllegalArgumentException wrong) {
             throw new Refused(409, String.valueOf(wrong.getMessage()), List.of());
         } catch (Unavailable | AbortedException | RefusedException | IOException failed) {

@@ -8,12 +8,14 @@ import io.headgate.configuration.ListenerConfig.Certificate;
 import io.headgate.configuration.SqlConfig;
 import io.headgate.configuration.TakenAddresses;
 import io.headgate.handover.BoundSockets;
+import io.headgate.handover.Predecessor;
 import io.headgate.identity.Authorities;
 import io.headgate.identity.ClientTls;
 import io.headgate.postgres.CancelKey;
 import io.headgate.postgres.PostgresServer;
 import io.headgate.postgres.PostgresServer.Figures;
 import io.headgate.postgres.PostgresServer.Settings;
+import io.headgate.proxy.Snapshot;
 import io.headgate.sql.SqlEngine;
 import io.headgate.view.Event;
 import io.headgate.view.EventLog;
@@ -31,11 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where a node answers clients of PostgreSQL, which may be another place from one configuration to the next. Confined
- * to one thread at a time, but for {@link #row}.
- *
- * <p>The order of a change: {@link #prepare}, then whatever else may fail, then {@link Change#commit}.
+ * to one thread at a time, except for {@link #report} and {@link #cancel}.
  */
-final class SqlPlace implements AutoCloseable {
+final class SqlPlace implements NodeComponent {
     private static final int BACKLOG = 100;
 
     /** Cancellations that are passed on at a time: whoever sends one has proved nothing. */
@@ -70,12 +70,17 @@ final class SqlPlace implements AutoCloseable {
         gate = new SqlGate(engine, events);
     }
 
-    /** Goes on where another process has answered, whose sockets these are. */
-    void succeed(BoundSockets sockets) {
-        handedOver = sockets;
+    @Override
+    public void inherit(Predecessor predecessor) {
+        handedOver = predecessor.sockets();
     }
 
-    /** What operators see; null while it answers nowhere. */
+    @Override
+    public void report(StatusRows status) {
+        status.put(SqlRow.RELATION, row());
+    }
+
+    /** Returns the listener's address and counters; null if it is not configured. */
     @Nullable
     SqlRow row() {
         Served now = served;
@@ -92,21 +97,30 @@ final class SqlPlace implements AutoCloseable {
                 figures.rows());
     }
 
-    /**
-     * Takes the address that is wanted, without answering there and without leaving the one before.
-     *
-     * @throws IOException if the address cannot be had, or a file not be read; nothing has changed
-     */
-    Change prepare(FrontDoor next) throws IOException {
+    /** Binds the configured address without answering there. The previous address stays open until the commit. */
+    @Override
+    public Change prepare(FrontDoor next, Snapshot snapshot) throws IOException {
         SqlConfig wanted = next.sql();
         if (wanted == null) {
-            return new Change(next, null, null, null);
+            return () -> move(null);
         }
         Settings settings = settings(wanted);
         Served now = served;
-        return now != null && now.config.bind().equals(wanted.bind())
-                ? new Change(next, wanted, settings, null)
-                : new Change(next, wanted, settings, bind(wanted.bind()));
+        ServerSocket socket = now != null && now.config.bind().equals(wanted.bind()) ? null : bind(wanted.bind());
+        return new Change() {
+            @Override
+            public void commit() {
+                gate.know(next.admin(), wanted.clientAuthority() != null);
+                serve(wanted, settings, socket);
+            }
+
+            @Override
+            public void abort() throws IOException {
+                if (socket != null) {
+                    socket.close();
+                }
+            }
+        };
     }
 
     private static Settings settings(SqlConfig wanted) throws IOException {
@@ -138,57 +152,16 @@ final class SqlPlace implements AutoCloseable {
         }
     }
 
-    /** A change on its way. Closing it without {@link #commit} gives a new address back. */
-    final class Change implements AutoCloseable {
-        private final FrontDoor frontDoor;
-        private final @Nullable SqlConfig wanted;
-        private final @Nullable Settings settings;
-        /** Null: the address stays. */
-        private final @Nullable ServerSocket socket;
-
-        private boolean committed;
-
-        private Change(
-                FrontDoor frontDoor,
-                @Nullable SqlConfig wanted,
-                @Nullable Settings settings,
-                @Nullable ServerSocket socket) {
-            this.frontDoor = frontDoor;
-            this.wanted = wanted;
-            this.settings = settings;
-            this.socket = socket;
-        }
-
-        /** Answers there, and no longer where it did before. */
-        void commit() {
-            committed = true;
-            Served before = served;
-            if (wanted == null || settings == null) {
-                move(null);
-                return;
-            }
-            gate.know(frontDoor.admin(), wanted.clientAuthority() != null);
-            if (socket != null) {
-                InetSocketAddress address = wanted.bind().getPort() == 0
-                        ? (InetSocketAddress) socket.getLocalSocketAddress()
-                        : wanted.bind();
-                move(new Served(
-                        wanted, address, new PostgresServer(socket, settings, gate, node, SqlPlace.this::passOn)));
-            } else if (before != null) {
-                before.server.configure(settings);
-                served = new Served(wanted, before.address, before.server);
-            }
-        }
-
-        @Override
-        public void close() {
-            if (!committed && socket != null) {
-                try {
-                    socket.close();
-                } catch (IOException _) {
-                    // It is closed all the same.
-                }
-            }
+    /** @param socket null if the address stays the same */
+    private void serve(SqlConfig wanted, Settings settings, @Nullable ServerSocket socket) {
+        Served before = served;
+        if (socket != null) {
+            InetSocketAddress address =
+                    wanted.bind().getPort() == 0 ? (InetSocketAddress) socket.getLocalSocketAddress() : wanted.bind();
+            move(new Served(wanted, address, new PostgresServer(socket, settings, gate, node, this::passOn)));
+        } else if (before != null) {
+            before.server.configure(settings);
+            served = new Served(wanted, before.address, before.server);
         }
     }
 
@@ -233,8 +206,8 @@ final class SqlPlace implements AutoCloseable {
         }
     }
 
-    /** Leaves the address to another process; who is there is answered to the end. */
-    void leave() {
+    @Override
+    public void release() {
         Served now = served;
         if (now != null) {
             now.server.leave();

@@ -4,14 +4,10 @@ import static io.headgate.view.Appearance.counter;
 import static io.headgate.view.Appearance.gauge;
 import static io.headgate.view.Appearance.metric;
 import static io.headgate.view.Appearance.notInJson;
-import static io.headgate.view.Appearance.shown;
 import static io.headgate.view.Column.count;
 import static io.headgate.view.Column.counts;
 import static io.headgate.view.Column.flag;
 import static io.headgate.view.Column.items;
-import static io.headgate.view.Column.optionalBytes;
-import static io.headgate.view.Column.optionalCount;
-import static io.headgate.view.Column.optionalText;
 import static io.headgate.view.Column.part;
 import static io.headgate.view.Column.rows;
 import static io.headgate.view.Column.text;
@@ -46,18 +42,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param started when the process began to serve
  * @param file the configuration file
- * @param shared null: the configuration is a file
  * @param member null: the node keeps no store
  * @param predecessor null: the process has not taken over from another one
  * @param certificates that the node shows, and by which it knows others; the one that ends first in front
- * @param shares null: the node keeps no limit together with others
- * @param inquiries listeners that answer Envoys
- * @param sql null: no clients of PostgreSQL are answered
- * @param limits on requests by rate, in the order of the file
- * @param concurrencyLimits on requests at a time, in the same order
- * @param scaling of pools, in the order of the file
- * @param drills plans, and whether they could be carried out
- * @param forwarded endpoints of listeners whose packets the kernel forwards
+ * @param reported the rows of the components; each of their relations needs a column in {@link #RELATION}
  * @param events the newest {@link #EVENTS}, oldest first
  */
 record Status(
@@ -65,22 +53,13 @@ record Status(
         Instant started,
         long uptimeSeconds,
         NodeState state,
-        @Nullable SharedRow shared,
-        @Nullable Member member,
+        @Nullable EmbeddedMemberRow member,
         @Nullable Predecessor predecessor,
         List<CertificateEnd> certificates,
         String transport,
         int workers,
         ProxyStats stats,
-        List<LimitRow> limits,
-        @Nullable SharesRow shares,
-        List<InquiriesRow> inquiries,
-        @Nullable SqlRow sql,
-        List<ConcurrencyRow> concurrencyLimits,
-        List<ScalingRow> scaling,
-        List<ReadyRow> drills,
-        List<Forwarded> forwarded,
-        DnsNode.Report dnsReport,
+        StatusRows reported,
         List<Event> events) {
 
     static final int EVENTS = 20;
@@ -150,8 +129,8 @@ record Status(
                             Status::reloads,
                             counter("headgate_config_reloads_total").by("result"),
                             notInJson()),
-                    part("shared", "Null: the configuration is a file.", SharedRow.RELATION, Status::shared),
-                    part("member", "Null: the node keeps no store.", Member.RELATION, Status::member),
+                    reportedPart("shared", "Null: the configuration is a file.", SharedRow.RELATION),
+                    part("member", "Null: the node keeps no store.", EmbeddedMemberRow.RELATION, Status::member),
                     part(
                             "rejected",
                             "The last refusal since the configuration came into force; null: there was none.",
@@ -194,46 +173,44 @@ record Status(
                                     + " have connections.",
                             ListenerRow.RELATION,
                             Status::listeners),
-                    rows(
+                    reportedRows(
                             "forwarded",
                             "Endpoints of listeners whose packets the kernel forwards.",
-                            Forwarded.RELATION,
-                            Status::forwarded),
+                            KernelEndpointRow.RELATION),
                     rows("pools", "Pools, in the order of the file.", PoolRow.RELATION, Status::pools),
                     rows(
                             "routes",
                             "Routes of every host, in the order of the file.",
                             RouteRow.RELATION,
                             Status::routes),
-                    rows("limits", "Limits on requests, in the order of the file.", LimitRow.RELATION, Status::limits),
-                    part(
+                    reportedRows("limits", "Limits on requests, in the order of the file.", LimitRow.RELATION),
+                    reportedPart(
                             "shares",
                             "How the node stands with limits that all nodes keep together; null: there are none.",
-                            SharesRow.RELATION,
-                            Status::shares),
-                    rows(
-                            "inquiries",
-                            "Listeners that answer Envoys which ask about limits.",
-                            InquiriesRow.RELATION,
-                            Status::inquiries),
-                    rows(
+                            SharesRow.RELATION),
+                    reportedRows(
+                            "inquiries", "Listeners that answer Envoys which ask about limits.", InquiriesRow.RELATION),
+                    reportedRows(
                             "concurrencyLimits",
                             "Limits on requests at a time, in the same order.",
-                            ConcurrencyRow.RELATION,
-                            Status::concurrencyLimits),
-                    rows(
-                            "scaling",
-                            "How many replicas pools have, in the order of the file.",
-                            ScalingRow.RELATION,
-                            Status::scaling),
-                    rows(
-                            "drills",
-                            "Plans of failovers whose readiness somebody has looked at.",
-                            ReadyRow.RELATION,
-                            Status::drills),
-                    part("dns", "Null: none is served.", DnsRow.RELATION, Status::dns),
-                    part("sql", "Null: no clients of PostgreSQL are answered.", SqlRow.RELATION, Status::sql),
+                            ConcurrencyRow.RELATION),
+                    reportedRows(
+                            "scaling", "How many replicas pools have, in the order of the file.", ScalingRow.RELATION),
+                    reportedRows(
+                            "drills", "Plans of failovers whose readiness somebody has looked at.", ReadyRow.RELATION),
+                    reportedPart("dns", "Null: none is served.", DnsRow.RELATION),
+                    reportedPart("sql", "Null: no clients of PostgreSQL are answered.", SqlRow.RELATION),
                     rows("events", "The newest, oldest first.", EventRow.RELATION, Status::events));
+
+    /** A list whose rows a component reports with {@link StatusRows#putAll}. */
+    private static <R> Column<Status> reportedRows(String name, String help, Relation<R> relation) {
+        return rows(name, help, relation, status -> status.reported.all(relation));
+    }
+
+    /** An object that a component reports with {@link StatusRows#put}. */
+    private static <R> Column<Status> reportedPart(String name, String help, Relation<R> relation) {
+        return part(name, help, relation, status -> status.reported.one(relation));
+    }
 
     private Map<String, Long> reloads() {
         Map<String, Long> reloads = new LinkedHashMap<>();
@@ -257,36 +234,6 @@ record Status(
         return inForce == null ? List.of() : RouteRow.of(inForce.frontDoor(), stats);
     }
 
-    private @Nullable DnsRow dns() {
-        NodeState.InForce inForce = state.inForce();
-        return inForce == null ? null : DnsRow.of(inForce.frontDoor(), dnsReport);
-    }
-
-    /**
-     * The member of the store that the node is.
-     *
-     * @param id empty once it has ended
-     * @param hasLeader whether it knows one; it can serve then
-     * @param problem null: nothing is wrong
-     */
-    record Member(
-            String name,
-            String id,
-            boolean isLeader,
-            boolean hasLeader,
-            long revision,
-            @Nullable String problem) {
-
-        static final Relation<Member> RELATION = Relation.<Member>of("member")
-                .with(
-                        text("name", "The name of the member.", Member::name),
-                        text("id", "Empty once it has ended.", Member::id),
-                        flag("isLeader", "Whether it leads.", Member::isLeader),
-                        flag("hasLeader", "Whether it knows a leader; it can serve then.", Member::hasLeader),
-                        count("revision", "The newest revision that it has.", Member::revision),
-                        optionalText("problem", "What is wrong with it.", Member::problem));
-    }
-
     /**
      * The process that this one has taken over from.
      *
@@ -303,69 +250,6 @@ record Status(
         Predecessor now() {
             return new Predecessor(
                     process, time, isEnding && ProcessHandle.of(process).isPresent());
-        }
-    }
-
-    /**
-     * What the kernel sent to an endpoint of a listener since it came into use.
-     *
-     * @param connections and UDP clients; null where it tracks none, with data-plane direct
-     * @param packets null where it counts only the first of each connection
-     * @param bytes as packets
-     */
-    record Forwarded(
-            String listener,
-            String bind,
-            String protocol,
-            String endpoint,
-            @Nullable Long connections,
-            @Nullable Long packets,
-            @Nullable Long bytes) {
-
-        static final Relation<Forwarded> RELATION = Relation.<Forwarded>of("forwarded")
-                .labelled("listener", Forwarded::listener)
-                .labelled("endpoint", Forwarded::endpoint)
-                .with(
-                        text("listener", "The name of the listener.", Forwarded::listener, shown("NAME")),
-                        text("bind", "Where it listens.", Forwarded::bind, shown("BIND")),
-                        text("protocol", "tcp or udp.", Forwarded::protocol, shown("PROTOCOL")),
-                        text("endpoint", "The address that it is forwarded to.", Forwarded::endpoint, shown("TO")),
-                        optionalCount(
-                                "connections",
-                                "Connections and UDP clients that the kernel sent to an endpoint, with data-plane nat"
-                                        + " and transparent-nat.",
-                                Forwarded::connections,
-                                counter("headgate_kernel_connections_total"),
-                                shown("CONNECTIONS")),
-                        optionalCount(
-                                "packets",
-                                "Packets that the kernel sent to an endpoint, with data-plane direct.",
-                                Forwarded::packets,
-                                counter("headgate_kernel_packets_total"),
-                                shown("PACKETS")),
-                        optionalBytes(
-                                "bytes",
-                                "Bytes of these packets.",
-                                Forwarded::bytes,
-                                counter("headgate_kernel_bytes_total"),
-                                shown("")));
-    }
-
-    /**
-     * A host at one of its sites.
-     *
-     * @param state {@code up}, {@code down}, {@code draining} or {@code drained}
-     * @param reason what its endpoints there say
-     */
-    record DnsSite(String host, String site, String state, String reason) {
-        static final String UP = "up";
-        static final String DOWN = "down";
-        static final String DRAINING = "draining";
-        static final String DRAINED = "drained";
-
-        /** Whether somebody wants it to be without clients. */
-        boolean isDrained() {
-            return state.equals(DRAINING) || state.equals(DRAINED);
         }
     }
 }

@@ -31,7 +31,7 @@ final class StoreAdmin implements AutoCloseable, OwnFile.Endpoint {
         var certificates = new CertificateWatch(events, InstantSource.system());
         certificates.read(member::certificates);
         var place = new AdminPlace(
-                List.of(
+                () -> List.of(
                         AdminRoute.get(
                                 "/metrics",
                                 AdminRole.READ,

@@ -47,8 +47,8 @@ final class Succession {
         /** What health checks have found, a line each. */
         List<String> verdicts();
 
-        /** Writes the snapshot of rate limits that the new process starts from. */
-        default void saveLimits() {}
+        /** Saves the state that the new process starts from, such as that of rate limits. */
+        default void saveState() {}
 
         /** Whether it keeps a member of the store. */
         boolean hasMember();
@@ -204,7 +204,7 @@ final class Succession {
                 case Effect.Start() -> start();
                 case Effect.HoldConfiguration() -> hold = node.holdConfiguration();
                 case Effect.GiveSockets() -> {
-                    node.saveLimits();
+                    node.saveState();
                     List<Integer> sockets = BoundSockets.ofThisProcess();
                     say.accept("process " + link().process() + " takes " + sockets.size() + " sockets over");
                     link().send(Word.SOCKETS, List.of(), sockets);

@@ -2,8 +2,6 @@ package io.headgate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.capacity.Plan;
-import io.headgate.capacity.ScalingRow;
 import io.headgate.drill.ReadyRow;
 import io.headgate.fleet.NodeSecrets;
 import io.headgate.fleet.SharedRow;
@@ -104,7 +102,7 @@ final class MetricsTest {
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "resident memory is read from /proc")
     void aScrapeGivesEveryListedMetricAndNoOther() throws Exception {
-        node.shared = new SharedRow(
+        var shared = new SharedRow(
                 "edge-1",
                 "east",
                 "127.0.0.1:2379",
@@ -114,14 +112,18 @@ final class MetricsTest {
                 1,
                 List.of(),
                 NodeSecrets.first("00").known(List.of()));
-        node.shareLimits(new SharesRow("edge-1", 9.5, 2L, 0L));
-        List<ScalingRow> scaling = Plan.of(RunningNode.read(TWO_POOLS)).stream()
-                .map(plan -> new ScalingRow(plan, /* order= */ null, /* serving= */ 0, /* use= */ null))
-                .toList();
-        node.admin.scale(() -> scaling, /* by= */ null);
-        node.admin.drill(
-                () -> List.of(new ReadyRow("shop", "2030-01-31T08:00:00Z", 1, 0, "sites.west: it is drained")));
-        node.admin.query(() -> new SqlRow("127.0.0.1:5432", /* isTls= */ false, 1, 2, 0, 3));
+        node.shareLimits();
+        node.add(new NodeComponent() {
+            @Override
+            public void report(StatusRows status) {
+                status.put(SharedRow.RELATION, shared);
+                status.put(SharesRow.RELATION, new SharesRow("edge-1", 9.5, 2L, 0L));
+                status.putAll(
+                        ReadyRow.RELATION,
+                        List.of(new ReadyRow("shop", "2030-01-31T08:00:00Z", 1, 0, "sites.west: it is drained")));
+                status.put(SqlRow.RELATION, new SqlRow("127.0.0.1:5432", /* isTls= */ false, 1, 2, 0, 3));
+            }
+        });
         node.apply(TWO_POOLS, RunningNode.ANY_PORT);
         sendAMalformedRequest();
         String text = scrape();

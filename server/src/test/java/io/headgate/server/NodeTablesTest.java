@@ -73,7 +73,7 @@ final class NodeTablesTest {
     /** @param own the node's own file; null: its configuration is a file */
     private List<SystemTable> tables(@Nullable NodeFile own) throws IOException {
         Path file = Files.writeString(folder.resolve("front.yaml"), FRONT);
-        tables = new NodeTables(file, own, /* shared= */ null, /* member= */ null, node.admin, node.proxy, node.log);
+        tables = new NodeTables(node.context(file, own), () -> node.admin);
         return tables.all();
     }
 
@@ -154,11 +154,11 @@ final class NodeTablesTest {
             }
         }
         try (SqlSession client = new SqlEngine(null, () -> all).open(new SqlUser("ada", false, false))) {
-            assertThat(
-                            run(
-                                    client,
-                                    "select client, reason, sum(requests) from refused_requests"
-                                            + " where minute > now() - interval '5 minutes' group by client, reason order by 2"))
+            assertThat(run(
+                            client,
+                            "select client, reason, sum(requests) from refused_requests"
+                                    + " where minute > now() - interval '5 minutes'"
+                                    + " group by client, reason order by 2"))
                     .containsExactly(
                             "127.0.0.1|connect-failure|1",
                             "127.0.0.1|limited|19",

@@ -30,10 +30,14 @@ final class RunningFront implements AutoCloseable {
     private record Front(Path file, Proxy proxy, DnsNode dns, Consumer<String> say) implements LiveConfiguration.Owner {
         @Override
         public void apply(FrontDoor frontDoor, Snapshot snapshot) throws IOException {
-            try (DnsNode.Change answers = dns.prepare(frontDoor)) {
+            NodeComponent.Change answers = dns.prepare(frontDoor, snapshot);
+            try {
                 proxy.swap(snapshot);
-                answers.commit(snapshot.pools());
+            } catch (IOException e) {
+                answers.abort();
+                throw e;
             }
+            answers.commit();
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.headgate.server;
 
+import io.headgate.capacity.Capacity;
 import io.headgate.configuration.AdminConfig;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
@@ -9,14 +10,14 @@ import io.headgate.configuration.Json;
 import io.headgate.configuration.ListenerConfig;
 import io.headgate.configuration.PersistenceSecret;
 import io.headgate.configuration.SnapshotCompiler;
-import io.headgate.fleet.SharedRow;
-import io.headgate.fleet.SharesRow;
+import io.headgate.drill.PracticeLoop;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.Transport;
 import io.headgate.testkit.FreePorts;
 import io.headgate.view.Cells;
 import io.headgate.view.EventLog;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -32,36 +33,56 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A data plane and its admin side in this process, on loopback ports that nobody else has. */
+/** A node with all its components in this process, on free loopback ports. */
 final class RunningNode implements AutoCloseable {
     static final int WORKERS = 2;
     /** In a configuration, ports below {@link FreePorts#FIRST} stand for it. */
     static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
-    /** What the node says of its store; null: it has a file. */
-    volatile @Nullable SharedRow shared;
-
     final EventLog log = new EventLog(InstantSource.system());
     final Proxy proxy = new Proxy(WORKERS, Transport.AUTO, new ProxyEvents(log));
-    final DnsNode dns = new DnsNode(WORKERS, "node", proxy.health(), log);
-    private final KernelListeners kernel = new KernelListeners(Path.of("front.yaml"), proxy.health());
-    final Admin admin = new Admin(
-            Path.of("front.yaml"),
-            proxy,
-            dns,
-            kernel,
-            () -> shared,
-            null,
-            ConfigApi.of(null, Path.of("front.yaml")),
-            WORKERS,
-            log,
-            InstantSource.system());
     final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final ServingNode node = new ServingNode(Path.of("front.yaml"), WORKERS, proxy, dns, kernel, admin, log);
+    private final ScratchFolder data = newDataDirectory();
+    private final Capacity capacity = new Capacity(new Capacity.Surroundings(
+            /* node= */ null,
+            /* store= */ null,
+            InetAddress.getLoopbackAddress(),
+            data.path(),
+            data.path(),
+            /* waits= */ false,
+            log,
+            _ -> Map.of(),
+            () -> {}));
+    private final ServingNode node = new ServingNode(context(Path.of("front.yaml"), /* own= */ null));
+    final Admin admin = node.admin();
     private final SnapshotCompiler compiler =
             new SnapshotCompiler("", PersistenceSecret.lasting(new byte[32]), node.admissions());
     private long revision;
+
+    private static ScratchFolder newDataDirectory() {
+        try {
+            return ScratchFolder.create("headgate-node-");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns a context with this node's proxy and event log, and no store. */
+    NodeContext context(Path file, @Nullable NodeFile own) {
+        return new NodeContext(
+                file,
+                WORKERS,
+                data.path(),
+                own,
+                /* shared= */ null,
+                /* member= */ null,
+                /* isSuccessor= */ false,
+                proxy,
+                capacity,
+                new PracticeLoop("", data.path(), _ -> {}),
+                log);
+    }
 
     /** What a text says, which has to be valid. */
     static FrontDoor read(String yaml) {
@@ -151,10 +172,18 @@ final class RunningNode implements AutoCloseable {
         };
     }
 
-    /** There are other nodes, with which limits stand like this. To be said before the first configuration. */
-    void shareLimits(SharesRow row) {
-        var _ = node.shareLimits();
-        admin.share(() -> row);
+    /** Appends a component to the node's list. */
+    void add(NodeComponent component) {
+        node.components().add(component);
+    }
+
+    /** Makes the node keep global limits as a member of a fleet does. Call it before the first configuration. */
+    void shareLimits() {
+        for (NodeComponent component : node.components()) {
+            if (component instanceof RateLimitComponent rateLimits) {
+                var _ = rateLimits.limits().share();
+            }
+        }
     }
 
     InetSocketAddress adminAddress() {
@@ -210,10 +239,13 @@ final class RunningNode implements AutoCloseable {
 
     @Override
     public void close() {
-        client.close();
-        node.close();
-        admin.close();
-        proxy.close();
-        dns.close();
+        try (data;
+                capacity;
+                proxy;
+                node) {
+            client.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.AdminConfig.Token;
 import io.headgate.postgres.PostgresCatalog;
+import io.headgate.proxy.Snapshot;
 import io.headgate.server.RunningStore.Run;
 import io.headgate.sql.SqlEngine;
 import io.headgate.store.EphemeralMember;
@@ -48,9 +49,8 @@ final class SqlPlaceTest {
     private String answer(String more) throws IOException {
         String address = "127.0.0.1:" + FreePorts.next();
         String yaml = "sql: { bind: \"" + address + "\"" + more + REST;
-        try (SqlPlace.Change change = place.prepare(RunningNode.read(yaml))) {
-            change.commit();
-        }
+        place.prepare(RunningNode.read(yaml), new Snapshot(1, List.of(), List.of()))
+                .commit();
         return address;
     }
 
