@@ -32,7 +32,8 @@ final class PlanSchemaTest {
             .getSchema(source);
 
     private static JsonNode source() {
-        try (InputStream in = Objects.requireNonNull(PlanReader.class.getResourceAsStream("drill.schema.json"))) {
+        try (InputStream in =
+                Objects.requireNonNull(PlanReader.class.getResourceAsStream("/io/headgate/drill/drill.schema.json"))) {
             return new JsonMapper().readTree(in);
         } catch (IOException e) {
             throw new AssertionError(e);
