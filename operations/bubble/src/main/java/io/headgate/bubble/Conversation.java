@@ -2,10 +2,8 @@ package io.headgate.bubble;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.headgate.bubble.HttpTalk.Request;
 import io.headgate.bubble.OutsideCall.Kind;
 import io.headgate.greeting.ClientHello;
-import io.headgate.http.HeadLimits;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -120,7 +118,7 @@ final class Conversation {
         // An HTTPS client is never waiting for a greeting, however slowly it starts its handshake.
         boolean isHttps = (proxiedPort == 0 ? caller.meant().getPort() : proxiedPort) == HTTPS_PORT;
         socket.setSoTimeout(before.length == 0 && !isHttps ? SILENCE_MILLIS : PATIENCE_MILLIS);
-        byte[] all = Arrays.copyOf(before, HeadLimits.DEFAULT.headBytes());
+        byte[] all = Arrays.copyOf(before, StubRequest.MAX_HEAD_BYTES);
         int received = socket.getInputStream().read(all, before.length, all.length - before.length);
         return Arrays.copyOf(all, before.length + Math.max(received, 0));
     }
@@ -139,10 +137,10 @@ final class Conversation {
             if (secure != null) {
                 listen(secure, NOTHING);
             }
-        } else if (HttpTalk.begins(first)) {
+        } else if (Http1StubServer.begins(first)) {
             http(socket, first);
-        } else if (Http2Talk.begins(first)) {
-            http2(socket, first);
+        } else if (Http2StubServer.begins(first)) {
+            Http2StubServer.serve(socket.getInputStream(), socket.getOutputStream(), first, this::respond);
         } else if (first.length > 0) {
             note(isSecure ? Kind.TLS : Kind.TCP, "", Said.text(first, Math.min(first.length, Said.MAX_OCTETS)));
         }
@@ -187,7 +185,7 @@ final class Conversation {
         return (isRejected ? OutsideCall.CERTIFICATE_REJECTED : OutsideCall.HANDSHAKE_FAILED) + message;
     }
 
-    private void readDestination(Request request) {
+    private void readDestination(StubRequest request) {
         if (!request.host().isEmpty()) {
             host = Hosts.normalize(request.host());
         }
@@ -201,38 +199,24 @@ final class Conversation {
         return Stream.of("http/1.1", "h2").filter(offered::contains).findFirst().orElse("");
     }
 
-    private void http2(Socket socket, byte[] first) throws IOException {
-        var talk = new Http2Talk(socket.getInputStream(), socket.getOutputStream(), first);
-        for (Http2Talk.Asked asked = talk.next(); asked != null; asked = talk.next()) {
-            Request request = asked.request();
-            readDestination(request);
-            note(isSecure ? Kind.HTTPS : Kind.HTTP, request.method() + " " + request.target(), request.content());
-            talk.answer(asked, settings.answer(host, request.target()));
-        }
+    private SinkAnswer respond(StubRequest request) {
+        readDestination(request);
+        note(isSecure ? Kind.HTTPS : Kind.HTTP, request.method() + " " + request.target(), request.content());
+        return settings.answer(host, request.target());
     }
 
     private void http(Socket socket, byte[] first) throws IOException, GeneralSecurityException {
-        var talk = new HttpTalk(socket.getInputStream(), socket.getOutputStream(), first);
-        Kind kind = isSecure ? Kind.HTTPS : Kind.HTTP;
-        for (Request request = talk.next(); request != null; request = talk.next()) {
-            readDestination(request);
-            if (request.method().equals("CONNECT")) {
-                // Record the destination now: the client may send nothing through the tunnel.
-                if (opening != null) {
-                    opening.become(call(Kind.TCP, "", ""));
-                }
-                talk.write("HTTP/1.1 200 Rehearsed\r\n\r\n");
-                listen(socket, talk.rest());
-                return;
+        var tunnel = Http1StubServer.serve(socket.getInputStream(), socket.getOutputStream(), first, this::respond);
+        if (tunnel != null) {
+            readDestination(tunnel.request());
+            // Record the destination now: the client may send nothing through the tunnel.
+            if (opening != null) {
+                opening.become(call(Kind.TCP, "", ""));
             }
-            note(kind, request.method() + " " + request.target(), request.content());
-            talk.answer(request, settings.answer(host, request.target()));
-            if (!request.keepAlive()) {
-                return;
-            }
-        }
-        if (opening != null) {
-            note(kind, "", Said.text(first, Math.min(first.length, Said.MAX_OCTETS)));
+            say(socket, "HTTP/1.1 200 Rehearsed\r\n\r\n");
+            listen(socket, tunnel.rest());
+        } else if (opening != null) {
+            note(isSecure ? Kind.HTTPS : Kind.HTTP, "", Said.text(first, Math.min(first.length, Said.MAX_OCTETS)));
         }
     }
 

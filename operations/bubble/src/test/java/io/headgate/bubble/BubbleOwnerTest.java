@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.headgate.greeting.ClientHello;
-import io.headgate.http.RequestHead;
 import io.headgate.identity.Issuer;
 import io.headgate.view.Finding;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.util.AsciiString;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.file.Files;
@@ -110,7 +115,12 @@ class BubbleOwnerTest {
                 BubbleOwner.class,
                 Issuer.class,
                 Finding.class,
-                RequestHead.class,
+                AsciiString.class,
+                ByteBuf.class,
+                Channel.class,
+                ByteToMessageDecoder.class,
+                HttpRequest.class,
+                Http2Headers.class,
                 ClientHello.class,
                 Logger.class)) {
             Path source = Path.of(

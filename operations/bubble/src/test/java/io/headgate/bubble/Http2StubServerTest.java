@@ -8,17 +8,16 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class Http2TalkTest {
+class Http2StubServerTest {
     /** More than either side lets the other send at once. */
     private static final String LONG = "0123456789".repeat(20_000);
 
-    private final Queue<HttpTalk.Request> asked = new ConcurrentLinkedQueue<>();
+    private final Queue<String> asked = new ConcurrentLinkedQueue<>();
 
     @TempDir
     private Path folder;
@@ -31,18 +30,17 @@ class Http2TalkTest {
 
     private void serveNext(ServerSocket server) {
         try (Socket client = server.accept()) {
-            var talk = new Http2Talk(client.getInputStream(), client.getOutputStream(), new byte[0]);
-            for (Http2Talk.Asked next = talk.next(); next != null; next = talk.next()) {
-                asked.add(next.request());
-                talk.answer(next, new SinkAnswer("*", "/", 201, "text/plain", LONG));
-            }
+            Http2StubServer.serve(client.getInputStream(), client.getOutputStream(), new byte[0], request -> {
+                asked.add(Http1StubServerTest.describe(request));
+                return new SinkAnswer("*", "/", 201, "text/plain", LONG);
+            });
         } catch (IOException _) {
             // The client has what it wants.
         }
     }
 
     @Test
-    void aClientThatSpeaksNothingElseIsAnswered() throws Exception {
+    void servesBodiesLargerThanTheFlowControlWindows() throws Exception {
         Outside.requirePrograms();
         Path order = Files.writeString(folder.resolve("order"), LONG);
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -65,9 +63,9 @@ class Http2TalkTest {
         }
         String content = LONG.substring(0, Said.MAX_OCTETS);
         assertThat(asked)
-                .containsExactlyElementsOf(List.of(
-                        new HttpTalk.Request("POST", "127.0.0.1", 0, "/orders?x=1", content, true),
-                        new HttpTalk.Request("POST", "127.0.0.1", 0, "/orders/2", content, true),
-                        new HttpTalk.Request("POST", "127.0.0.1", 0, "/orders/2", content, true)));
+                .containsExactly(
+                        "POST 127.0.0.1 0 /orders?x=1 " + content,
+                        "POST 127.0.0.1 0 /orders/2 " + content,
+                        "POST 127.0.0.1 0 /orders/2 " + content);
     }
 }
