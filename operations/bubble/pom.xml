@@ -16,6 +16,7 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-view</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-identity</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-greeting</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-dns</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><scope>test</scope></dependency>

@@ -1,12 +1,10 @@
 package io.headgate.bubble;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
+import io.headgate.dns.DnsName;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** A question as resolvers ask it, and its answer (RFC 1035, section 4): octets in, octets out. Immutable. */
@@ -15,8 +13,7 @@ final class DnsQuestion {
     static final int AAAA = 28;
 
     private static final int HEADER_OCTETS = 12;
-    private static final int MAX_LABEL = 63;
-    private static final int MAX_NAME = 255;
+    private static final int TYPE_AND_CLASS_OCTETS = 4;
     /** So that an answer fits into 512 octets, behind the longest name. */
     private static final int MAX_ADDRESSES = 8;
 
@@ -39,29 +36,16 @@ final class DnsQuestion {
         if (length < HEADER_OCTETS || message[2] < 0 || message[4] != 0 || message[5] != 1) {
             return null;
         }
-        var name = new StringBuilder();
-        int at = HEADER_OCTETS;
-        while (at < length && message[at] != 0) {
-            int label = message[at];
-            if (label < 0 || label > MAX_LABEL || at + 1 + label >= length || name.length() + label >= MAX_NAME) {
-                return null;
-            }
-            name.append(name.isEmpty() ? "" : ".").append(new String(message, at + 1, label, ISO_8859_1));
-            at += 1 + label;
-        }
-        if (at + 5 > length) {
+        DnsName name = DnsName.decode(message, HEADER_OCTETS, length - TYPE_AND_CLASS_OCTETS);
+        if (name == null) {
             return null;
         }
-        int type = (message[at + 1] & 0xff) << 8 | (message[at + 2] & 0xff);
-        return new DnsQuestion(Arrays.copyOf(message, at + 5), printable(name), type);
+        int at = HEADER_OCTETS + name.length();
+        int type = Short.toUnsignedInt(ByteBuffer.wrap(message).getShort(at));
+        return new DnsQuestion(Arrays.copyOf(message, at + TYPE_AND_CLASS_OCTETS), name.withoutDot(), type);
     }
 
-    /** A label may have any octets; people see it, and may see it in a terminal. */
-    private static String printable(CharSequence name) {
-        return name.toString().toLowerCase(Locale.ROOT).replaceAll("[^!-~]", "?");
-    }
-
-    /** In lower case, without the last dot. */
+    /** Returns the name in lower case, without the trailing dot, and with unprintable octets escaped. */
     String name() {
         return name;
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.headgate.dns.DnsName;
 import io.headgate.greeting.ClientHello;
 import io.headgate.identity.Issuer;
 import io.headgate.view.Finding;
@@ -122,6 +123,7 @@ class BubbleOwnerTest {
                 HttpRequest.class,
                 Http2Headers.class,
                 ClientHello.class,
+                DnsName.class,
                 Logger.class)) {
             Path source = Path.of(
                     type.getProtectionDomain().getCodeSource().getLocation().toURI());

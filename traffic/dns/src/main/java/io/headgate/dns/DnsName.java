@@ -2,6 +2,7 @@ package io.headgate.dns;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An absolute domain name of at most 255 octets, in labels of at most 63 (RFC 1035, section 3.1). It keeps the case it
@@ -146,6 +147,17 @@ public final class DnsName implements Comparable<DnsName> {
 
     private static IllegalArgumentException wrong(String text, String expected) {
         return new IllegalArgumentException("name: " + text + " (expected: " + expected + ")");
+    }
+
+    /**
+     * Reads an uncompressed name from the start of {@code message[from..to)}, in lower case.
+     *
+     * @return null if the octets are not a valid name
+     */
+    public static @Nullable DnsName decode(byte[] message, int from, int to) {
+        var name = new LookupName();
+        int end = name.read(message, from, to);
+        return end < 0 ? null : ofWire(name.octets, 0, end - from);
     }
 
     /** A name that is known to be one, with the root's empty label at its end. */

@@ -2,6 +2,7 @@ package io.headgate.proxy;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.headgate.dns.AddressQuery;
 import io.headgate.proxy.Pool.HealthCheck;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufUtil;
@@ -53,20 +54,20 @@ final class DatagramProbe extends SimpleChannelInboundHandler<DatagramPacket> {
     }
 
     static DatagramProbe of(HealthCheck.Probe.Dns dns) {
-        var query = new AddressQuestion(
-                (short) ThreadLocalRandom.current().nextInt(), dns.name(), AddressQuestion.Family.IPV4);
+        var query =
+                new AddressQuery((short) ThreadLocalRandom.current().nextInt(), dns.name(), AddressQuery.Family.IPV4);
         return new DatagramProbe(query.octets(), /* needsReply= */ true, reply -> dnsFailure(query, reply));
     }
 
-    private static @Nullable String dnsFailure(AddressQuestion query, byte[] reply) {
+    private static @Nullable String dnsFailure(AddressQuery query, byte[] reply) {
         if (!query.isAnsweredBy(reply, reply.length)) {
             return "the reply is not a DNS response to the query";
         }
         try {
             return switch (query.read(reply, reply.length)) {
-                case AddressQuestion.Answer.Addresses _, AddressQuestion.Answer.Truncated _ -> null;
-                case AddressQuestion.Answer.NoName _ -> "NXDOMAIN for " + query.name() + " (expected: NOERROR)";
-                case AddressQuestion.Answer.Failed(var code) ->
+                case AddressQuery.Answer.Addresses _, AddressQuery.Answer.Truncated _ -> null;
+                case AddressQuery.Answer.NoName _ -> "NXDOMAIN for " + query.name() + " (expected: NOERROR)";
+                case AddressQuery.Answer.Failed(var code) ->
                     codeName(code) + " for " + query.name() + " (expected: NOERROR)";
             };
         } catch (IOException e) {

@@ -1,6 +1,6 @@
 package io.headgate.proxy;
 
-import io.headgate.proxy.AddressQuestion.Family;
+import io.headgate.dns.AddressQuery.Family;
 import java.lang.ref.WeakReference;
 import java.net.Inet4Address;
 import java.net.InetAddress;

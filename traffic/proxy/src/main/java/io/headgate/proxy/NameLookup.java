@@ -1,8 +1,9 @@
 package io.headgate.proxy;
 
+import io.headgate.dns.AddressQuery;
+import io.headgate.dns.AddressQuery.Answer;
+import io.headgate.dns.AddressQuery.Family;
 import io.headgate.identity.AddressText;
-import io.headgate.proxy.AddressQuestion.Answer;
-import io.headgate.proxy.AddressQuestion.Family;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -74,7 +75,7 @@ final class NameLookup {
 
     /** Asks one server, once. */
     static NameFinding ask(String name, InetSocketAddress server, Duration timeout) {
-        if (!AddressQuestion.isAskable(name)) {
+        if (!AddressQuery.isValidName(name)) {
             return NameFinding.nothing(name + " is no name that a server can be asked for");
         }
         ResolverFile only = new ResolverFile(List.of(server.getAddress()), List.of(), 0, timeout, /* attempts= */ 1);
@@ -123,13 +124,13 @@ final class NameLookup {
 
     /** Asks one server for what is still to be found. */
     private void ask(String name, InetSocketAddress server) throws IOException {
-        Map<Family, AddressQuestion> open = new EnumMap<>(Family.class);
+        Map<Family, AddressQuery> open = new EnumMap<>(Family.class);
         try (DatagramSocket socket = new DatagramSocket()) {
             // From nobody else, and a port where nobody listens says so.
             socket.connect(server);
             for (Family family : Family.values()) {
                 if (!found.containsKey(family)) {
-                    AddressQuestion question = new AddressQuestion((short) IDS.nextInt(), name, family);
+                    AddressQuery question = new AddressQuery((short) IDS.nextInt(), name, family);
                     byte[] octets = question.octets();
                     socket.send(new DatagramPacket(octets, octets.length));
                     open.put(family, question);
@@ -145,7 +146,7 @@ final class NameLookup {
                 socket.setSoTimeout((int) leftMillis);
                 DatagramPacket packet = new DatagramPacket(message, message.length);
                 socket.receive(packet);
-                for (AddressQuestion question : List.copyOf(open.values())) {
+                for (AddressQuery question : List.copyOf(open.values())) {
                     if (question.isAnsweredBy(message, packet.getLength())) {
                         open.remove(question.family());
                         take(question, question.read(message, packet.getLength()), server);
@@ -159,7 +160,7 @@ final class NameLookup {
         }
     }
 
-    private void take(AddressQuestion question, Answer answer, InetSocketAddress server) throws IOException {
+    private void take(AddressQuery question, Answer answer, InetSocketAddress server) throws IOException {
         isAnswered = true;
         switch (answer) {
             case Answer.Addresses addresses -> found.put(question.family(), addresses);
@@ -171,7 +172,7 @@ final class NameLookup {
     }
 
     /** Over TCP, where answers may be long. */
-    private Answer askWhole(AddressQuestion question, InetSocketAddress server) throws IOException {
+    private Answer askWhole(AddressQuery question, InetSocketAddress server) throws IOException {
         int timeoutMillis = (int) settings.timeout().toMillis();
         try (Socket socket = new Socket()) {
             socket.connect(server, timeoutMillis);
@@ -185,9 +186,6 @@ final class NameLookup {
             DataInputStream in = new DataInputStream(socket.getInputStream());
             byte[] message = new byte[in.readUnsignedShort()];
             in.readFully(message);
-            if (!question.isAnsweredBy(message, message.length)) {
-                throw new IOException("an answer to another question");
-            }
             Answer answer = question.read(message, message.length);
             if (answer instanceof Answer.Truncated) {
                 throw new IOException("an answer that is cut off");

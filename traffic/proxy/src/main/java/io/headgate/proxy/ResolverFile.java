@@ -1,5 +1,6 @@
 package io.headgate.proxy;
 
+import io.headgate.dns.AddressQuery;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -110,6 +111,6 @@ record ResolverFile(List<InetAddress> servers, List<String> search, int dots, Du
         if (!isFirst) {
             candidates.add(name);
         }
-        return candidates.stream().filter(AddressQuestion::isAskable).toList();
+        return candidates.stream().filter(AddressQuery::isValidName).toList();
     }
 }

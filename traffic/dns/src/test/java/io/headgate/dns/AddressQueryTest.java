@@ -1,29 +1,32 @@
-package io.headgate.proxy;
+package io.headgate.dns;
 
 import static io.headgate.property.Generators.integers;
 import static io.headgate.property.Generators.lists;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.headgate.dns.AddressQuery.Answer;
+import io.headgate.dns.AddressQuery.Family;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
-import io.headgate.proxy.AddressQuestion.Answer;
-import io.headgate.proxy.AddressQuestion.Family;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.xbill.DNS.ARecord;
 import org.xbill.DNS.CNAMERecord;
+import org.xbill.DNS.ClientSubnetOption;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Section;
 
-/** dnsjava reads what we ask, and writes what we read. */
-class AddressQuestionTest {
-    private static final AddressQuestion QUESTION = new AddressQuestion((short) 4711, "api.example.com", Family.IPV4);
+/** Uses dnsjava as the reference: it decodes our queries and encodes the responses. */
+class AddressQueryTest {
+    private static final AddressQuery QUESTION = new AddressQuery((short) 4711, "api.example.com", Family.IPV4);
 
     private static byte[] answer(List<Integer> aliases, List<Integer> hosts, int ttl) throws IOException {
         Message asked = new Message(QUESTION.octets());
@@ -79,6 +82,21 @@ class AddressQuestionTest {
         if (where < 2 || where >= 12) {
             message[where] ^= (byte) 0x80;
             assertThat(QUESTION.isAnsweredBy(message, message.length)).isFalse();
+            assertThatThrownBy(() -> QUESTION.read(message, message.length)).isInstanceOf(IOException.class);
         }
+    }
+
+    @Test
+    void theClientSubnetIsTheClientsSlash24() throws IOException {
+        var query = new Message(QUESTION.octets((IpAddress.V4) IpAddress.parse("198.51.100.7")));
+        assertThat(query.getOPT().getOptions())
+                .containsExactly(new ClientSubnetOption(24, InetAddress.ofLiteral("198.51.100.0")));
+    }
+
+    @Test
+    void onlyPlainDomainNamesAreValid() {
+        assertThat(List.of("a", "_b.example", "c".repeat(63))).allMatch(AddressQuery::isValidName);
+        assertThat(List.of("", ".", "a.", "a..b", "a b", "a\\.b", "c".repeat(64), "d.".repeat(127) + "d"))
+                .noneMatch(AddressQuery::isValidName);
     }
 }
