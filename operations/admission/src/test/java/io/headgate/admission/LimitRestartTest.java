@@ -114,6 +114,47 @@ class LimitRestartTest {
     }
 
     @Test
+    void aSuccessorSavesItsStateAsSoonAsItServes() throws Exception {
+        try (LimitedFront successor = start(RateLimits.Role.SUCCESSOR, LIMIT)) {
+            use(successor);
+            assertThat(directory.resolve("node.state")).doesNotExist();
+
+            successor.limits().become(RateLimits.Role.SERVING);
+
+            try (LimitedFront afterCrash = start()) {
+                assertResumed(afterCrash);
+            }
+        }
+    }
+
+    @Test
+    void renamingALimitLiftsItsBans() throws Exception {
+        try (LimitedFront front = start()) {
+            use(front);
+
+            front.serve(LIMIT.replace("a: {", "b: {"), "limits: [b]", "");
+
+            assertThat(front.statuses(3, "/", "x-key", "banned")).isEqualTo(Map.of(200, 3));
+        }
+    }
+
+    @Test
+    void aSnapshotThatCannotBeWrittenIsReportedOnce() throws Exception {
+        try (LimitedFront front = start()) {
+            front.limits().save();
+            Path file = directory.resolve("node.state");
+            Files.delete(file);
+            Files.createDirectories(file.resolve("obstacle"));
+
+            front.limits().save();
+            front.limits().save();
+
+            assertThat(problems).singleElement().asString().contains("Could not write " + file);
+            assertThat(front.get("/").statusCode()).isEqualTo(200);
+        }
+    }
+
+    @Test
     void aDamagedSnapshotIsReportedAndIgnored() throws Exception {
         try (LimitedFront first = start()) {
             use(first);
