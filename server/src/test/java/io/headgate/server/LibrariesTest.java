@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,9 +40,7 @@ class LibrariesTest {
     void theirCommentsMakePages(@TempDir Path classes) throws IOException {
         List<String> sources = new ArrayList<>();
         for (String module : MODULES) {
-            try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
-                files.map(Path::toString).filter(name -> name.endsWith(".java")).forEach(sources::add);
-            }
+            Modules.sources(module, "src/main/java").forEach(file -> sources.add(file.toString()));
         }
         assertThat(sources).hasSizeGreaterThan(250);
         compile(classes, sources, "-Xdoclint:all,-missing", "-Werror");

@@ -5,11 +5,11 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * A class with one change in its text: would the tests notice? It is compiled anew, and its package loaded once more
- * with it, so that what stands on the class can be run. Immutable; any thread.
+ * A class compiled with one change in its source, to check that tests notice the change. Immutable; thread-safe.
  *
  * <pre>{@code
  * Mutant mutant = Mutant.of(Path.of("src/main/java/demo/Door.java"), "isOpen && ", "");
@@ -41,20 +41,35 @@ public final class Mutant {
         return new Mutant(CompiledText.classes(file.substring(0, file.lastIndexOf('.')), text.replace(from, to)));
     }
 
-    /** The same class as {@code user}, of the mutant's package, with the mutant in place of what it was made of. */
+    /**
+     * Reloads {@code user} with the mutant in place of the original class. All classes in and below the innermost
+     * package that contains both are reloaded with it.
+     */
     public Class<?> load(Class<?> user) throws ClassNotFoundException {
         return new Loader(user, classes).loadClass(user.getName());
     }
 
-    /** The package once more, with some classes changed. */
+    /** Loads a package tree again, with some classes replaced. */
     private static final class Loader extends ClassLoader {
         private final String packagePrefix;
         private final Map<String, byte[]> changed;
 
         Loader(Class<?> user, Map<String, byte[]> changed) {
             super(user.getClassLoader());
-            packagePrefix = user.getPackageName() + ".";
+            packagePrefix = commonPrefix(user.getPackageName() + ".", changed.keySet());
             this.changed = changed;
+        }
+
+        private static String commonPrefix(String prefix, Set<String> classNames) {
+            if (classNames.stream().allMatch(name -> name.startsWith(prefix))) {
+                return prefix;
+            }
+            int dot = prefix.lastIndexOf('.', prefix.length() - 2);
+            if (dot < 0) {
+                throw new IllegalArgumentException(
+                        "mutant of " + classNames + " (expected: a class in or below the package " + prefix + "*)");
+            }
+            return commonPrefix(prefix.substring(0, dot + 1), classNames);
         }
 
         @Override
