@@ -1,5 +1,6 @@
 package io.headgate.proxy;
 
+import io.headgate.http.HeadLimits;
 import io.headgate.http.Trailers;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * its event loop.
  */
 interface Back {
+    /** Endpoints are trusted, so their heads may be larger than a client's, but they are still bounded. */
+    HeadLimits RESPONSE_HEAD_LIMITS = new HeadLimits(16 * 1024, 64 * 1024, 256);
+
     /** Whether chunked request bodies pass as they came, framing included but trailer fields apart. */
     boolean takesRawChunks();
 

@@ -25,7 +25,7 @@ final class BackInitializer extends ChannelInitializer<Channel> {
 
     @Override
     protected void initChannel(Channel channel) {
-        Worker.configure(channel);
+        HttpChannelOptions.apply(channel);
         ClientTls tls = pool.tls();
         if (tls != null) {
             SslHandler ssl = tls.newHandler(channel.alloc(), address.getHostString(), address.getPort());

@@ -20,7 +20,7 @@ final class Dialer {
         void failed();
     }
 
-    private final Worker worker;
+    private final WorkerPools pools;
     private final Pool pool;
     private final AddressChoice addresses;
     private final ChannelHandler handler;
@@ -30,8 +30,8 @@ final class Dialer {
     /** Places of {@link #order} that have been tried. */
     private int tried;
 
-    private Dialer(Worker worker, Pool pool, AddressChoice addresses, ChannelHandler handler, Outcome outcome) {
-        this.worker = worker;
+    private Dialer(WorkerPools pools, Pool pool, AddressChoice addresses, ChannelHandler handler, Outcome outcome) {
+        this.pools = pools;
         this.pool = pool;
         this.addresses = addresses;
         this.handler = handler;
@@ -42,8 +42,9 @@ final class Dialer {
     }
 
     /** @param handler gets the connection; added when there is one */
-    static void connect(Worker worker, Pool pool, AddressChoice addresses, ChannelHandler handler, Outcome outcome) {
-        new Dialer(worker, pool, addresses, handler, outcome).next();
+    static void connect(
+            WorkerPools pools, Pool pool, AddressChoice addresses, ChannelHandler handler, Outcome outcome) {
+        new Dialer(pools, pool, addresses, handler, outcome).next();
     }
 
     private void next() {
@@ -55,7 +56,7 @@ final class Dialer {
         Place place = order.get(tried++);
         addresses.opened(place);
         ChannelFuture connected =
-                worker.connect(place.address(), AddressChoice.patienceNanos(leftNanos, tried == order.size()));
+                pools.connect(place.address(), AddressChoice.patienceNanos(leftNanos, tried == order.size()));
         connected.addListener(_ -> {
             if (connected.isSuccess()) {
                 addresses.accepted(place);
@@ -70,7 +71,7 @@ final class Dialer {
 
     private void accepted(ChannelFuture connected, Place place) {
         Channel channel = connected.channel();
-        worker.lostHosts().watch(channel);
+        pools.lostHosts().watch(channel);
         channel.pipeline().addLast(new BackInitializer(handler, pool, place.address()));
         ChannelFuture ready = pool.tls() == null ? connected : BackInitializer.afterHandshake(connected);
         ready.addListener(_ -> {

@@ -41,7 +41,7 @@ final class FrontInitializer extends ChannelInitializer<Channel> {
         stats.accepted++;
         stats.open++;
         channel.closeFuture().addListener(_ -> stats.open--);
-        Worker.configure(channel);
+        HttpChannelOptions.apply(channel);
         InetSocketAddress peer = (InetSocketAddress) channel.remoteAddress();
         HttpListener configured = listener.listener();
         if (configured.proxyProtocol() && configured.trusted().contains(peer.getAddress())) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Bytes that come without a request, or after a response, poison a connection: it is closed, not reused, so that no
  * client ever gets another's response.
  */
-final class Http1Back extends ChannelInboundHandlerAdapter implements Back, Chunks.Receiver {
+final class Http1Back extends ChannelInboundHandlerAdapter implements ExclusiveConnection, Chunks.Receiver {
     private static final int FIRST_LOOK_BYTES = 2048;
 
     private enum State {
@@ -76,9 +76,9 @@ final class Http1Back extends ChannelInboundHandlerAdapter implements Back, Chun
     /** Reading has failed: an end that is told from then on is none. */
     private boolean broken;
 
-    Http1Back(Upstream upstream) {
+    Http1Back(Worker worker, Upstream upstream) {
         this.upstream = upstream;
-        worker = upstream.worker();
+        this.worker = worker;
     }
 
     @Override
@@ -89,12 +89,13 @@ final class Http1Back extends ChannelInboundHandlerAdapter implements Back, Chun
     // -----------------------------------------------------------------------------------------------------------------
     // Life.
 
-    /** The caller that this connection is being made for. */
-    void reserve(Caller caller) {
+    @Override
+    public void reserve(Caller caller) {
         this.caller = caller;
     }
 
-    void connected(Channel channel) {
+    @Override
+    public void connected(Channel channel) {
         Caller waiting = caller;
         if (!channel.isActive()) {
             connectFailed();
@@ -106,7 +107,8 @@ final class Http1Back extends ChannelInboundHandlerAdapter implements Back, Chun
         }
     }
 
-    void connectFailed() {
+    @Override
+    public void connectFailed() {
         Caller waiting = caller;
         caller = null;
         closeNow(false);
@@ -116,8 +118,8 @@ final class Http1Back extends ChannelInboundHandlerAdapter implements Back, Chun
         }
     }
 
-    /** Takes the next caller. */
-    void begin(Caller next) {
+    @Override
+    public void begin(Caller next) {
         caller = next;
         state = State.HEAD;
         requestEnded = false;
@@ -127,15 +129,16 @@ final class Http1Back extends ChannelInboundHandlerAdapter implements Back, Chun
         next.attach(this);
     }
 
-    /** The upstream keeps this connection for later. */
-    void becameIdle() {
+    @Override
+    public void becameIdle() {
         worker.wheel()
                 .arm(
                         timer,
                         System.nanoTime() + upstream.pool().timeouts().idle().toNanos());
     }
 
-    void close() {
+    @Override
+    public void close() {
         ChannelHandlerContext here = context;
         if (here != null) {
             here.close();
@@ -334,7 +337,7 @@ final class Http1Back extends ChannelInboundHandlerAdapter implements Back, Chun
         int end;
         byte[] begun = partial;
         ResponseHead begunHead = partialHead;
-        int limit = Worker.RESPONSE_HEAD_LIMITS.headBytes() + 4;
+        int limit = Back.RESPONSE_HEAD_LIMITS.headBytes() + 4;
         if (begun == null || begunHead == null) {
             head = worker.responseHead();
             head.reset();
@@ -351,7 +354,7 @@ final class Http1Back extends ChannelInboundHandlerAdapter implements Back, Chun
             }
             from = 0;
             if (end == ResponseHead.INCOMPLETE) {
-                ResponseHead own = new ResponseHead(Worker.RESPONSE_HEAD_LIMITS);
+                ResponseHead own = new ResponseHead(Back.RESPONSE_HEAD_LIMITS);
                 partial = Arrays.copyOf(bytes, looked);
                 partialLength = looked;
                 partialHead = own;

@@ -6,12 +6,7 @@ import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** An HTTP/2 connection to an endpoint, shared by many requests. Confined to one event loop. */
-final class Http2Back implements Http2Connection.Role {
-    /**
-     * Streams in use before an endpoint has ever said how many it takes: what RFC 9113, section 6.5.2 recommends as its
-     * least.
-     */
-    static final int ASSUMED_STREAMS = 100;
+final class Http2Back implements MultiplexedConnection, Http2Connection.Role {
     /** More streams than this share one connection no better than two connections would. */
     private static final int MAX_STREAMS = 1000;
     /** What a slow client can make us hold of a response, beside what its own connection holds. */
@@ -74,21 +69,22 @@ final class Http2Back implements Http2Connection.Role {
     /** Counted among the idle connections. */
     private boolean idle;
 
-    Http2Back(Upstream upstream) {
+    Http2Back(Worker worker, Upstream upstream) {
         this.upstream = upstream;
-        worker = upstream.worker();
+        this.worker = worker;
         streamsAllowed = upstream.streamsAllowed();
         connection = new Http2Connection(
                 worker,
                 this,
                 /* server= */ false,
-                Worker.RESPONSE_HEAD_LIMITS.headBytes(),
+                Back.RESPONSE_HEAD_LIMITS.headBytes(),
                 STREAM_WINDOW_BYTES,
                 CONNECTION_WINDOW_BYTES);
         keepalive = new Http2Keepalive(upstream.pool().timeouts().response().toNanos(), worker.recentNanos());
     }
 
-    ChannelHandler handler() {
+    @Override
+    public ChannelHandler handler() {
         return connection;
     }
 
@@ -104,8 +100,8 @@ final class Http2Back implements Http2Connection.Role {
         return upstream.pool().tls() != null;
     }
 
-    /** The connection stands, TLS included. */
-    void connected() {
+    @Override
+    public void connected() {
         standing = true;
         keepalive.read(worker.recentNanos());
         connection.start(
@@ -114,15 +110,17 @@ final class Http2Back implements Http2Connection.Role {
                 Http2.INITIAL_WINDOW_SIZE,
                 STREAM_WINDOW_BYTES,
                 Http2.MAX_HEADER_LIST_SIZE,
-                Worker.RESPONSE_HEAD_LIMITS.headBytes());
+                Back.RESPONSE_HEAD_LIMITS.headBytes());
         becomeIdle();
     }
 
-    boolean hasRoom() {
+    @Override
+    public boolean hasRoom() {
         return !goingAway && !connection.gone() && connection.streamCount() < streamsAllowed && !avoided();
     }
 
-    boolean isIdle() {
+    @Override
+    public boolean isIdle() {
         return idle;
     }
 
@@ -131,13 +129,13 @@ final class Http2Back implements Http2Connection.Role {
         return keepalive.doubtful(worker.recentNanos()) && (upstream.hasRoom() || upstream.connecting());
     }
 
-    /** False while {@code caller} has to wait for the endpoint's settings, which allow WebSockets or do not. */
-    boolean isReadyFor(Caller caller) {
+    @Override
+    public boolean isReadyFor(Caller caller) {
         return connection.settingsSeen() || caller.webSocket() == null;
     }
 
-    /** Opens a stream for {@code caller}, or fails its attempt if the endpoint does not support it. */
-    void begin(Caller caller) {
+    @Override
+    public void begin(Caller caller) {
         if (caller.webSocket() != null && !connection.peerAllowsExtendedConnect()) {
             caller.tryFailed(TryFailure.WEBSOCKET_NOT_SUPPORTED);
             return;
@@ -163,8 +161,8 @@ final class Http2Back implements Http2Connection.Role {
         }
     }
 
-    /** No longer configured: ends with its last stream. */
-    void retire() {
+    @Override
+    public void retire() {
         goingAway = true;
         if (connection.streamCount() == 0) {
             connection.goAway(0, Http2.NO_ERROR);
@@ -249,9 +247,9 @@ final class Http2Back implements Http2Connection.Role {
         Http2Fields fields = worker.http2Fields();
         Http2BackStream open = stream instanceof Http2BackStream back ? back : null;
         if (open != null && open.responded()) {
-            fields.startTrailers(Worker.RESPONSE_HEAD_LIMITS.headBytes());
+            fields.startTrailers(Back.RESPONSE_HEAD_LIMITS.headBytes());
         } else {
-            fields.startResponse(Worker.RESPONSE_HEAD_LIMITS.headBytes());
+            fields.startResponse(Back.RESPONSE_HEAD_LIMITS.headBytes());
         }
         if (!connection.decoder().decode(block, from, to, fields)) {
             connection.fail(Http2.COMPRESSION_ERROR);

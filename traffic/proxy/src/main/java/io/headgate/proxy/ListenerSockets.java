@@ -32,6 +32,9 @@ final class ListenerSockets {
     private static final int ACCEPT_BACKLOG = 4096;
 
     private final List<Worker> workers;
+    /** By worker index. */
+    private final List<Layer4Listeners> layer4;
+
     private final Transport transport;
     private final EventLoopGroup group;
 
@@ -39,8 +42,9 @@ final class ListenerSockets {
     private BoundSockets handedOver = BoundSockets.NONE;
 
     /** @param workers all there will be */
-    ListenerSockets(List<Worker> workers, Transport transport, EventLoopGroup group) {
+    ListenerSockets(List<Worker> workers, List<Layer4Listeners> layer4, Transport transport, EventLoopGroup group) {
         this.workers = List.copyOf(workers);
+        this.layer4 = List.copyOf(layer4);
         this.transport = transport;
         this.group = group;
     }
@@ -185,8 +189,8 @@ final class ListenerSockets {
                 new HttpEntrance(opened(
                         worker,
                         bootstrap(worker, http, transport.serverChannels()).bind(address)));
-            case TcpListener tcp -> TcpAcceptor.bind(worker, tcp.name(), address, ACCEPT_BACKLOG);
-            case UdpListener udp -> UdpEntrance.bind(worker, udp.name(), address);
+            case TcpListener tcp -> TcpAcceptor.bind(layer4(worker), tcp.name(), address, ACCEPT_BACKLOG);
+            case UdpListener udp -> UdpEntrance.bind(layer4(worker), udp.name(), address);
         };
     }
 
@@ -203,8 +207,9 @@ final class ListenerSockets {
                 }
             }
             case TcpListener tcp ->
-                descriptors.forEach(descriptor -> entrances.add(TcpAcceptor.adopt(worker, tcp.name(), descriptor)));
-            case UdpListener udp -> entrances.add(UdpEntrance.adopt(worker, udp.name(), descriptors));
+                descriptors.forEach(
+                        descriptor -> entrances.add(TcpAcceptor.adopt(layer4(worker), tcp.name(), descriptor)));
+            case UdpListener udp -> entrances.add(UdpEntrance.adopt(layer4(worker), udp.name(), descriptors));
         }
         return new Entrances(List.copyOf(entrances));
     }
@@ -232,6 +237,10 @@ final class ListenerSockets {
         }
         future.channel().pipeline().addLast(new AcceptFailures(worker));
         return future.channel();
+    }
+
+    private Layer4Listeners layer4(Worker worker) {
+        return layer4.get(worker.index());
     }
 
     private Worker workerOf(EventLoop loop) {

@@ -189,9 +189,15 @@ public record Pool(
                 new Timeouts(Duration.ofSeconds(2), Duration.ofSeconds(60), Duration.ofSeconds(60));
 
         public Timeouts {
-            Listener.requirePositive("connect", connect);
-            Listener.requirePositive("idle", idle);
-            Listener.requirePositive("response", response);
+            requirePositive("connect", connect);
+            requirePositive("idle", idle);
+            requirePositive("response", response);
+        }
+
+        private static void requirePositive(String name, Duration timeout) {
+            if (!timeout.isPositive()) {
+                throw new IllegalArgumentException(name + ": " + timeout + " (expected: more than 0)");
+            }
         }
     }
 

@@ -191,8 +191,8 @@ final class Probe {
                 .set(HttpHeaderNames.USER_AGENT, USER_AGENT)
                 .set(HttpHeaderNames.CONNECTION, "close");
         HttpDecoderConfig limits = new HttpDecoderConfig()
-                .setMaxInitialLineLength(Worker.RESPONSE_HEAD_LIMITS.requestLineBytes())
-                .setMaxHeaderSize(Worker.RESPONSE_HEAD_LIMITS.headBytes());
+                .setMaxInitialLineLength(Back.RESPONSE_HEAD_LIMITS.requestLineBytes())
+                .setMaxHeaderSize(Back.RESPONSE_HEAD_LIMITS.headBytes());
         speak(
                 new HttpClientCodec(
                         limits, /* parseHttpAfterConnectRequest= */ false, /* failOnMissingResponse= */ false),
@@ -295,7 +295,7 @@ final class Probe {
         speak(
                 Http2FrameCodecBuilder.forClient()
                         .initialSettings(Http2Settings.defaultSettings()
-                                .maxHeaderListSize(Worker.RESPONSE_HEAD_LIMITS.headBytes()))
+                                .maxHeaderListSize(Back.RESPONSE_HEAD_LIMITS.headBytes()))
                         // A probe that is over waits for nothing.
                         .gracefulShutdownTimeoutMillis(0)
                         .build(),

@@ -40,6 +40,9 @@ public final class Proxy implements AutoCloseable {
     private final Transport transport;
     private final MultiThreadIoEventLoopGroup group;
     private final List<Worker> workers = new ArrayList<>();
+    /** By worker index. */
+    private final List<Layer4Listeners> layer4;
+
     private final ProxyEvent.Sink events;
     private final HealthFeed health = new HealthFeed();
     private final HealthProber prober;
@@ -73,10 +76,18 @@ public final class Proxy implements AutoCloseable {
             Descriptors descriptors = new Descriptors(Descriptors.allowed(), events);
             for (int i = 0; i < workers; i++) {
                 EventLoop loop = group.next();
-                this.workers.add(
-                        new Worker(i, workers, loop, this.transport, this::tell, descriptors, seeds.nextLong()));
+                this.workers.add(new Worker(
+                        i,
+                        workers,
+                        loop,
+                        this.transport,
+                        this::tell,
+                        descriptors,
+                        HttpConnectionFactory::new,
+                        seeds.nextLong()));
             }
-            sockets = new ListenerSockets(this.workers, this.transport, group);
+            layer4 = this.workers.stream().map(Layer4Listeners::new).toList();
+            sockets = new ListenerSockets(this.workers, layer4, this.transport, group);
             health.listen(Runnable::run, this::tellWorkers);
             prober = new HealthProber(health, this::acquitted, this.transport);
         }
@@ -168,7 +179,10 @@ public final class Proxy implements AutoCloseable {
             bound.forEach(socket -> await(socket.worker().loop().submit(socket.entrance()::close)));
             throw e;
         }
-        onEachWorker(worker -> worker.adopt(next));
+        onEachWorker(worker -> {
+            worker.adopt(next);
+            layer4(worker).adopt(next);
+        });
         for (Listener listener : closed) {
             onEachWorker(worker -> worker.stopListening(listener.name()));
         }
@@ -256,7 +270,12 @@ public final class Proxy implements AutoCloseable {
     /** In the order in which they are found: each loop takes its tasks in turn. */
     private void tellWorkers(List<Verdict> verdicts) {
         for (Worker worker : workers) {
-            worker.loop().execute(() -> verdicts.forEach(worker::hear));
+            worker.loop().execute(() -> {
+                for (Verdict verdict : verdicts) {
+                    HealthPeers.Endpoint endpoint = verdict.endpoint();
+                    worker.pools().healthChecked(endpoint.pool(), endpoint.id(), verdict.to());
+                }
+            });
         }
     }
 
@@ -313,7 +332,7 @@ public final class Proxy implements AutoCloseable {
      */
     public synchronized List<UdpClient> pauseDatagrams() {
         List<UdpClient> clients = new ArrayList<>();
-        onEachWorker(worker -> worker.pauseDatagrams(clients));
+        onEachWorker(worker -> layer4(worker).pauseDatagrams(clients));
         return List.copyOf(clients);
     }
 
@@ -327,7 +346,7 @@ public final class Proxy implements AutoCloseable {
         List<UdpClient> left = new ArrayList<>(clients);
         // As they were heard of, whichever worker had them.
         left.sort(Comparator.comparingLong(UdpClient::idleMillis).reversed());
-        onEachWorker(worker -> worker.resumeDatagrams(left));
+        onEachWorker(worker -> layer4(worker).resumeDatagrams(left));
         for (UdpClient client : left) {
             try {
                 new FileDescriptor(client.descriptor()).close();
@@ -342,7 +361,10 @@ public final class Proxy implements AutoCloseable {
      * that clients wait at. What is under way goes on; {@link #drain} is due next.
      */
     public synchronized void leave() {
-        onEachWorker(Worker::leave);
+        onEachWorker(worker -> {
+            layer4(worker).releaseSessions();
+            worker.closeEntrances();
+        });
     }
 
     /**
@@ -412,6 +434,10 @@ public final class Proxy implements AutoCloseable {
             worker.release();
         });
         group.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly(10, TimeUnit.SECONDS);
+    }
+
+    private Layer4Listeners layer4(Worker worker) {
+        return layer4.get(worker.index());
     }
 
     /** Runs on each worker's loop, one after another, and waits. */

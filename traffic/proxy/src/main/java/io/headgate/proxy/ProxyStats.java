@@ -28,24 +28,18 @@ public final class ProxyStats {
         return listeners.computeIfAbsent(name, _ -> new ListenerStats());
     }
 
-    RouteStats route(Worker.RouteKey key) {
-        return routes.computeIfAbsent(key.host(), _ -> new TreeMap<>())
-                .computeIfAbsent(key.route(), _ -> new RouteStats());
+    RouteStats route(String host, String route) {
+        return routes.computeIfAbsent(host, _ -> new TreeMap<>()).computeIfAbsent(route, _ -> new RouteStats());
     }
 
-    EndpointStats endpoint(Worker.EndpointKey key) {
+    EndpointStats endpoint(String pool, String endpoint) {
         return endpoints
-                .computeIfAbsent(key.pool(), _ -> new TreeMap<>())
-                .computeIfAbsent(key.endpoint(), _ -> new EndpointStats());
+                .computeIfAbsent(pool, _ -> new TreeMap<>())
+                .computeIfAbsent(endpoint, _ -> new EndpointStats());
     }
 
-    void pool(String name, int worker, WorkerPool pool) {
-        pools.computeIfAbsent(name, _ -> new ArrayList<>())
-                .add(new PoolView(
-                        worker,
-                        pool.balancer().inPanic(),
-                        pool.balancer().availableCount(),
-                        pool.balancer().views(System.nanoTime())));
+    void addPool(String name, PoolView view) {
+        pools.computeIfAbsent(name, _ -> new ArrayList<>()).add(view);
     }
 
     void addConnectionErrors(long count) {

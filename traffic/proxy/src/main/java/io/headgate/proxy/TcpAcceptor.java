@@ -24,6 +24,7 @@ final class TcpAcceptor extends TimerWheel.Timer implements Entrance, EpollIoHan
     /** Length, address and port as {@link LinuxSocket#accept} writes them. */
     private static final int PEER_BYTES = 26;
 
+    private final Layer4Listeners listeners;
     private final Worker worker;
     private final String listener;
     private final Socket socket;
@@ -38,15 +39,17 @@ final class TcpAcceptor extends TimerWheel.Timer implements Entrance, EpollIoHan
 
     private final Burst burst = new Burst();
 
-    private TcpAcceptor(Worker worker, String listener, Socket socket) {
-        this.worker = worker;
+    private TcpAcceptor(Layer4Listeners listeners, String listener, Socket socket) {
+        this.listeners = listeners;
+        worker = listeners.worker();
         this.listener = listener;
         this.socket = socket;
         local = socket.localAddress();
     }
 
     /** Binds and listens; connections wait until {@link #open}. For any thread. */
-    static TcpAcceptor bind(Worker worker, String listener, InetSocketAddress address, int backlog) throws IOException {
+    static TcpAcceptor bind(Layer4Listeners listeners, String listener, InetSocketAddress address, int backlog)
+            throws IOException {
         LinuxSocket socket = LinuxSocket.newSocketStream(address.getAddress() instanceof Inet6Address);
         try {
             socket.setReuseAddress(true);
@@ -56,7 +59,7 @@ final class TcpAcceptor extends TimerWheel.Timer implements Entrance, EpollIoHan
             socket.setKeepAlive(true);
             socket.bind(address);
             socket.listen(backlog);
-            return new TcpAcceptor(worker, listener, socket);
+            return new TcpAcceptor(listeners, listener, socket);
         } catch (IOException | RuntimeException e) {
             socket.close();
             throw e;
@@ -64,8 +67,8 @@ final class TcpAcceptor extends TimerWheel.Timer implements Entrance, EpollIoHan
     }
 
     /** Takes over a socket that listens; connections wait until {@link #open}. For any thread. */
-    static TcpAcceptor adopt(Worker worker, String listener, int descriptor) {
-        return new TcpAcceptor(worker, listener, new Socket(descriptor));
+    static TcpAcceptor adopt(Layer4Listeners listeners, String listener, int descriptor) {
+        return new TcpAcceptor(listeners, listener, new Socket(descriptor));
     }
 
     @Override
@@ -75,7 +78,7 @@ final class TcpAcceptor extends TimerWheel.Timer implements Entrance, EpollIoHan
 
     @Override
     public void open() {
-        to = worker.tcpListener(listener);
+        to = listeners.tcp(listener);
         IoRegistration registered = worker.ioLoop().register(this).getNow();
         registration = registered;
         registered.submit(EpollIoOps.EPOLLIN);

@@ -99,7 +99,11 @@ final class TcpWorkerListener extends TimerWheel.Timer {
 
     @Override
     void expired(long nowNanos) {
-        worker.relaysOf(this).forEach(relay -> relay.cut(Cut.DRAIN));
+        for (Worker.Drainable connection : worker.connections()) {
+            if (connection instanceof TcpRelay relay && relay.listener() == this) {
+                relay.cut(Cut.DRAIN);
+            }
+        }
     }
 
     TcpListener listener() {

@@ -49,12 +49,15 @@ final class TimerWheel {
     /** Every tick up to this one has been handled. */
     private long handledTick;
 
+    private long recentNanos;
+
     private int linked;
     /** The timers of the slot being visited; empty between visits. */
     private final ArrayList<Timer> passed = new ArrayList<>();
 
     TimerWheel(long nowNanos) {
         startNanos = nowNanos;
+        recentNanos = nowNanos;
         for (int i = 0; i < SLOTS; i++) {
             slots[i] = new Slot();
         }
@@ -66,6 +69,11 @@ final class TimerWheel {
      */
     int linked() {
         return linked;
+    }
+
+    /** Returns the time of the last {@link #advance}: a clock that lags by up to one tick and is free to read. */
+    long recentNanos() {
+        return recentNanos;
     }
 
     /** Sets or replaces the deadline of {@code timer}. Constant time. */
@@ -97,6 +105,7 @@ final class TimerWheel {
 
     /** Fires what is due at {@code nowNanos}. Call about once per tick. */
     void advance(long nowNanos) {
+        recentNanos = nowNanos;
         long nowTick = (nowNanos - startNanos) / TICK_NANOS;
         // After a pause longer than one revolution every slot is visited once; no slot needs a second visit.
         long first = Math.max(handledTick + 1, nowTick - SLOTS + 1);

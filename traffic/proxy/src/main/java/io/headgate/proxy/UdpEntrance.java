@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * outside the event loops; then confined to that worker's loop.
  */
 final class UdpEntrance implements Entrance {
-    private final Worker worker;
+    private final Layer4Listeners listeners;
     private final String listener;
     private final List<UdpListenSocket> sockets;
     /** Whether another process may be reading still. */
@@ -19,28 +19,29 @@ final class UdpEntrance implements Entrance {
     /** From {@link #open} on, whatever is configured later. */
     private @Nullable UdpWorkerListener to;
 
-    private UdpEntrance(Worker worker, String listener, List<UdpListenSocket> sockets, boolean waits) {
-        this.worker = worker;
+    private UdpEntrance(Layer4Listeners listeners, String listener, List<UdpListenSocket> sockets, boolean waits) {
+        this.listeners = listeners;
         this.listener = listener;
         this.sockets = List.copyOf(sockets);
         this.waits = waits;
     }
 
     /** Binds; datagrams wait until {@link #open}. */
-    static UdpEntrance bind(Worker worker, String listener, InetSocketAddress address) throws IOException {
-        return new UdpEntrance(worker, listener, List.of(UdpListenSocket.bind(worker, address)), /* waits= */ false);
+    static UdpEntrance bind(Layer4Listeners listeners, String listener, InetSocketAddress address) throws IOException {
+        return new UdpEntrance(
+                listeners, listener, List.of(UdpListenSocket.bind(listeners.worker(), address)), /* waits= */ false);
     }
 
     /**
      * Takes over sockets of another process. Nothing is read from them after {@link #open} either, before the listener
      * is told to: that process may still read, and its clients have to come first.
      */
-    static UdpEntrance adopt(Worker worker, String listener, List<Integer> descriptors) throws IOException {
+    static UdpEntrance adopt(Layer4Listeners listeners, String listener, List<Integer> descriptors) throws IOException {
         List<UdpListenSocket> sockets = new ArrayList<>();
         for (int descriptor : descriptors) {
-            sockets.add(UdpListenSocket.adopt(worker, descriptor));
+            sockets.add(UdpListenSocket.adopt(listeners.worker(), descriptor));
         }
-        return new UdpEntrance(worker, listener, sockets, /* waits= */ true);
+        return new UdpEntrance(listeners, listener, sockets, /* waits= */ true);
     }
 
     @Override
@@ -50,7 +51,7 @@ final class UdpEntrance implements Entrance {
 
     @Override
     public void open() {
-        UdpWorkerListener found = worker.udpListener(listener);
+        UdpWorkerListener found = listeners.udp(listener);
         if (found != null) {
             to = found;
             found.open(sockets);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * the same addresses, counters and limits, and never pass a connection to one another.
  */
 final class Upstream {
-    private final Worker worker;
+    private final WorkerPools pools;
     private final Pool.Endpoint endpoint;
     private final EndpointStats stats;
     private final AddressChoice addresses;
@@ -37,9 +37,9 @@ final class Upstream {
     /** Told by the endpoint's name; one object, by which the name knows it again. */
     private final Runnable follower = this::nameHasMoved;
 
-    private final ArrayDeque<Http1Back> idle = new ArrayDeque<>();
+    private final ArrayDeque<ExclusiveConnection> idle = new ArrayDeque<>();
     /** Connections that take streams, or will again. */
-    private final ArrayList<Http2Back> shared = new ArrayList<>(1);
+    private final ArrayList<MultiplexedConnection> shared = new ArrayList<>(1);
     /** Where connections of either kind lead, from when they are made until they are closed. */
     private final IdentityHashMap<Object, Place> places = new IdentityHashMap<>();
     /** Whether a connection for {@link #shared} is being made: one at a time, for all who wait. */
@@ -47,7 +47,7 @@ final class Upstream {
     /** Whether a connection is being made that nobody waits for: one at a time. */
     private boolean evening;
     /** Streams the endpoint last said it takes: what a new connection may use before it has been told. */
-    private long streamsAllowed = Http2Back.ASSUMED_STREAMS;
+    private long streamsAllowed = MultiplexedConnection.ASSUMED_STREAMS;
     /** Grows with every stream, so that shared connections have their turns. */
     private int turns;
 
@@ -61,8 +61,8 @@ final class Upstream {
     /** Null until the first UDP session. */
     private @Nullable EvictionQueue<UdpSession> evictionQueue;
 
-    Upstream(Worker worker, Pool pool, Pool.Endpoint endpoint, EndpointStats stats) {
-        this.worker = worker;
+    Upstream(WorkerPools pools, Pool pool, Pool.Endpoint endpoint, EndpointStats stats) {
+        this.pools = pools;
         this.endpoint = endpoint;
         this.stats = stats;
         this.pool = pool;
@@ -80,7 +80,7 @@ final class Upstream {
     }
 
     private Upstream(Upstream shared) {
-        worker = shared.worker;
+        pools = shared.pools;
         endpoint = shared.endpoint;
         stats = shared.stats;
         addresses = shared.addresses;
@@ -122,10 +122,6 @@ final class Upstream {
             evictionQueue = new EvictionQueue<>();
         }
         return evictionQueue;
-    }
-
-    Worker worker() {
-        return worker;
     }
 
     boolean retired() {
@@ -184,13 +180,13 @@ final class Upstream {
         if (!pending.isEmpty()) {
             return false;
         }
-        Http1Back oldest = idle.pollFirst();
+        ExclusiveConnection oldest = idle.pollFirst();
         if (oldest != null) {
             stats.idleConnections--;
             oldest.close();
             return true;
         }
-        for (Http2Back back : shared) {
+        for (MultiplexedConnection back : shared) {
             if (back.isIdle()) {
                 shared.remove(back);
                 back.retire();
@@ -210,11 +206,11 @@ final class Upstream {
 
     /** On any thread. */
     private void nameHasMoved() {
-        worker.loop().execute(() -> {
+        pools.loop().execute(() -> {
             if (!retired) {
                 addresses.adopt(endpoint.destination().addresses());
                 closeStrays();
-                worker.moved(this);
+                pools.addressesChanged(this);
             }
         });
     }
@@ -225,12 +221,12 @@ final class Upstream {
             return;
         }
         forEachBound(Upstream::closeStrays);
-        for (Http1Back back : List.copyOf(idle)) {
+        for (ExclusiveConnection back : List.copyOf(idle)) {
             if (isStray(back)) {
                 back.close();
             }
         }
-        for (Http2Back back : List.copyOf(shared)) {
+        for (MultiplexedConnection back : List.copyOf(shared)) {
             if (isStray(back)) {
                 shared.remove(back);
                 back.retire();
@@ -284,7 +280,7 @@ final class Upstream {
         if (pool.protocol() == Pool.Protocol.HTTP2) {
             acquireStream(caller);
         } else if (!idle.isEmpty() && !(caller.wantsNewConnection() && hasRoom())) {
-            Http1Back back = spreads() ? idle.removeFirst() : idle.removeLast();
+            ExclusiveConnection back = spreads() ? idle.removeFirst() : idle.removeLast();
             stats.idleConnections--;
             back.begin(caller);
             evenOut();
@@ -303,7 +299,7 @@ final class Upstream {
 
     /** Gives an address that has too few connections another one. Nobody waits for it. */
     private void evenOut() {
-        if (spreads() && !evening && hasRoom() && addresses.isUneven(worker.recentNanos())) {
+        if (spreads() && !evening && hasRoom() && addresses.isUneven(pools.recentNanos())) {
             evening = true;
             if (pool.protocol() == Pool.Protocol.HTTP2) {
                 connectShared();
@@ -326,7 +322,7 @@ final class Upstream {
     }
 
     private void acquireStream(Caller caller) {
-        Http2Back back = withRoom();
+        MultiplexedConnection back = withRoom();
         if (back != null && back.isReadyFor(caller)) {
             back.begin(caller);
             evenOut();
@@ -335,10 +331,10 @@ final class Upstream {
         }
     }
 
-    private @Nullable Http2Back withRoom() {
+    private @Nullable MultiplexedConnection withRoom() {
         int first = spreads() && !shared.isEmpty() ? Math.floorMod(turns++, shared.size()) : 0;
         for (int i = 0; i < shared.size(); i++) {
-            Http2Back back = shared.get((first + i) % shared.size());
+            MultiplexedConnection back = shared.get((first + i) % shared.size());
             if (back.hasRoom()) {
                 return back;
             }
@@ -353,8 +349,8 @@ final class Upstream {
         connectingShared = true;
         connections++;
         stats.openConnections++;
-        Http2Back back = new Http2Back(this);
-        Dialer.connect(worker, pool, addresses, back.handler(), new Dialer.Outcome() {
+        MultiplexedConnection back = pools.connections().multiplexed(this);
+        Dialer.connect(pools, pool, addresses, back.handler(), new Dialer.Outcome() {
             @Override
             public void connected(Channel channel, Place place) {
                 if (channel.isActive() && speaksHttp2(channel)) {
@@ -410,7 +406,7 @@ final class Upstream {
     /** A shared connection may have room for another stream. */
     void roomAgain() {
         while (!pending.isEmpty()) {
-            Http2Back back = withRoom();
+            MultiplexedConnection back = withRoom();
             if (back == null) {
                 connectShared();
                 break;
@@ -425,12 +421,12 @@ final class Upstream {
     }
 
     /** {@code back} takes no more streams. */
-    void leaving(Http2Back back) {
+    void leaving(MultiplexedConnection back) {
         shared.remove(back);
     }
 
     /** A shared connection is gone. */
-    void closed(Http2Back back) {
+    void closed(MultiplexedConnection back) {
         shared.remove(back);
         if (shared.isEmpty() && !pending.isEmpty() && !back.isReadyFor(pending.getFirst())) {
             // The endpoint closed the connection before its settings, and would do so again.
@@ -454,12 +450,12 @@ final class Upstream {
     private void connect(@Nullable Caller caller) {
         connections++;
         stats.openConnections++;
-        Http1Back back = new Http1Back(this);
+        ExclusiveConnection back = pools.connections().exclusive(this);
         if (caller != null) {
             back.reserve(caller);
             caller.connecting(back);
         }
-        Dialer.connect(worker, pool, addresses, back, new Dialer.Outcome() {
+        Dialer.connect(pools, pool, addresses, back, new Dialer.Outcome() {
             @Override
             public void connected(Channel channel, Place place) {
                 evening &= caller != null;
@@ -486,12 +482,12 @@ final class Upstream {
     }
 
     /** {@code back} has finished a request and can take another. */
-    void release(Http1Back back) {
+    void release(ExclusiveConnection back) {
         boolean mustClose = (addresses.hasStrays() && isStray(back)) || (bound != null && bound.isAnotherWaiting(this));
         Caller next = mustClose ? null : nextPending();
         if (next != null) {
             back.begin(next);
-        } else if (mustClose || retired || worker.draining()) {
+        } else if (mustClose || retired || pools.isDraining()) {
             back.close();
         } else {
             idle.addLast(back);
@@ -501,7 +497,7 @@ final class Upstream {
     }
 
     /** A connection is gone; {@code wasIdle} when it was here to be reused. */
-    void closed(Http1Back back, boolean wasIdle) {
+    void closed(ExclusiveConnection back, boolean wasIdle) {
         if (wasIdle && idle.remove(back)) {
             stats.idleConnections--;
         }
@@ -555,10 +551,10 @@ final class Upstream {
     }
 
     private void closeAll() {
-        for (Http1Back back : List.copyOf(idle)) {
+        for (ExclusiveConnection back : List.copyOf(idle)) {
             back.close();
         }
-        for (Http2Back back : List.copyOf(shared)) {
+        for (MultiplexedConnection back : List.copyOf(shared)) {
             back.retire();
         }
     }

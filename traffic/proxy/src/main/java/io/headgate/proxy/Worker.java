@@ -1,32 +1,22 @@
 package io.headgate.proxy;
 
-import io.headgate.balance.Health;
 import io.headgate.balance.PersistenceCookie;
 import io.headgate.balance.PersistenceCookies;
 import io.headgate.balance.Tried;
-import io.headgate.http.HeadLimits;
 import io.headgate.http.Http2Fields;
 import io.headgate.http.RequestPath;
 import io.headgate.http.ResponseHead;
 import io.headgate.http.Trailers;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.IoEventLoop;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -34,7 +24,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -48,12 +40,6 @@ import org.slf4j.LoggerFactory;
 final class Worker {
     private static final Logger log = LoggerFactory.getLogger(Worker.class);
 
-    /** Endpoints are ours: their heads may be larger than a stranger's, but not without bound. */
-    static final HeadLimits RESPONSE_HEAD_LIMITS = new HeadLimits(16 * 1024, 64 * 1024, 256);
-
-    private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(64 * 1024, 256 * 1024);
-    private static final AdaptiveRecvByteBufAllocator READS = new AdaptiveRecvByteBufAllocator(512, 2048, 128 * 1024);
-
     /**
      * What one system call reads of a relayed connection: large, for bulk, and in the processor's second cache all the
      * same.
@@ -65,34 +51,25 @@ final class Worker {
     /** Linux lets a user without privileges have 256 of that size. */
     private static final int SPLICE_PIPES = 64;
 
-    private static final ChannelHandler NOTHING_YET = new ChannelInitializer<>() {
-        @Override
-        protected void initChannel(Channel channel) {}
-    };
-
     private final int index;
     private final int count;
     private final EventLoop loop;
-    private final Transport transport;
-    private final Map<ChannelOption<?>, Integer> keepAlive;
     private final ProxyEvent.Sink events;
     private final Descriptors descriptors;
     private final TimerWheel wheel;
-    private final LostHosts lostHosts;
     private final HeldRequests held = new HeldRequests(this);
     private boolean isTicking;
-    private long recentNanos;
     private final ByteBufAllocator allocator;
 
     private final ByteSink headSink = new ByteSink(4096);
     private final ByteSink cookieSink = new ByteSink(256);
-    private final ResponseHead responseHead = new ResponseHead(RESPONSE_HEAD_LIMITS);
+    private final ResponseHead responseHead = new ResponseHead(Back.RESPONSE_HEAD_LIMITS);
     private final Http2Fields http2Fields = new Http2Fields();
     private final RequestPath requestPath = new RequestPath();
     private final Trailers trailers = new Trailers();
     private byte[] headBytes = new byte[8192];
     private byte[] pathScratch = new byte[1024];
-    private long randomState;
+    private final SplittableRandom random;
     private final Tried nothingTried = new Tried();
     /** Made when first asked for. */
     private @Nullable ByteBuf relayBuffer;
@@ -102,12 +79,9 @@ final class Worker {
     private final SplicePipe.Pool splicePipes = new SplicePipe.Pool(SPLICE_PIPES);
 
     private final Map<String, WorkerListener> listeners = new HashMap<>();
-    private final Map<String, TcpWorkerListener> tcpListeners = new HashMap<>();
-    private final Map<String, UdpWorkerListener> udpListeners = new HashMap<>();
     private final Map<String, Entrance> entrances = new HashMap<>();
-    private final Map<String, WorkerPool> pools = new HashMap<>();
+    private final WorkerPools pools;
     private final Map<String, ListenerStats> listenerStats = new HashMap<>();
-    private final Map<EndpointKey, EndpointStats> endpointStats = new HashMap<>();
     private final Map<RouteKey, RouteStats> routeStatsByKey = new HashMap<>();
     private final IdentityHashMap<Route, RouteStats> routeStats = new IdentityHashMap<>();
     private final Set<Drainable> connections = new LinkedHashSet<>();
@@ -152,9 +126,7 @@ final class Worker {
         void disconnect();
     }
 
-    record EndpointKey(String pool, String endpoint) {}
-
-    record RouteKey(String host, String route) {}
+    private record RouteKey(String host, String route) {}
 
     Worker(
             int index,
@@ -163,19 +135,17 @@ final class Worker {
             Transport transport,
             ProxyEvent.Sink events,
             Descriptors descriptors,
+            Function<Worker, ConnectionFactory> upstreamConnections,
             long randomSeed) {
         this.index = index;
         this.count = count;
         this.loop = loop;
-        this.transport = transport;
-        keepAlive = transport.keepAlive();
         this.events = events;
         this.descriptors = descriptors;
-        randomState = randomSeed;
+        random = new SplittableRandom(randomSeed);
         allocator = ByteBufAllocator.DEFAULT;
-        recentNanos = System.nanoTime();
-        wheel = new TimerWheel(recentNanos);
-        lostHosts = new LostHosts(wheel);
+        wheel = new TimerWheel(System.nanoTime());
+        pools = new WorkerPools(index, count, loop, transport, wheel, events, random, upstreamConnections.apply(this));
     }
 
     /** From the first listener or pool on: until then nothing has a time, so that the loop can sleep. */
@@ -190,8 +160,7 @@ final class Worker {
     /** What one timer throws must not end the task that serves them all. */
     private void tick() {
         try {
-            recentNanos = System.nanoTime();
-            wheel.advance(recentNanos);
+            wheel.advance(System.nanoTime());
         } catch (RuntimeException e) {
             connectionError(e);
         }
@@ -216,11 +185,15 @@ final class Worker {
 
     /** What time it was up to {@value TimerWheel#TICK_MILLIS} ms ago, without asking for it. */
     long recentNanos() {
-        return recentNanos;
+        return wheel.recentNanos();
     }
 
     TimerWheel wheel() {
         return wheel;
+    }
+
+    WorkerPools pools() {
+        return pools;
     }
 
     HeldRequests held() {
@@ -238,106 +211,42 @@ final class Worker {
     // -----------------------------------------------------------------------------------------------------------------
     // Configuration.
 
-    /** Swaps to {@code next}: routes and pools at once. Listeners' sockets are {@link Proxy}'s concern. */
+    /** Swaps to {@code next}: routes and pools at once. {@link Proxy} handles sockets and layer 4. */
     void adopt(Snapshot next) {
         if (!next.listeners().isEmpty() || !next.pools().isEmpty()) {
             beginToTick();
         }
         long nowNanos = System.nanoTime();
-        Map<String, WorkerPool> old = new HashMap<>(pools);
-        pools.clear();
-        Set<String> changed = new HashSet<>();
-        for (Pool pool : next.pools()) {
-            WorkerPool workerPool = old.remove(pool.name());
-            if (workerPool == null) {
-                workerPool = new WorkerPool(this, pool, nowNanos);
-                changed.add(pool.name());
-            } else if (workerPool.adopt(pool, nowNanos)) {
-                changed.add(pool.name());
-            }
-            pools.put(pool.name(), workerPool);
-        }
-        for (String name : changed) {
-            WorkerPool workerPool = pools.get(name);
-            for (int i = 0; workerPool != null && i < workerPool.size(); i++) {
-                judge(workerPool, i);
-            }
-        }
-        changed.addAll(old.keySet());
-        old.values().forEach(WorkerPool::retire);
+        Set<String> removedPools = pools.adopt(next.pools(), nowNanos);
         adoptListeners(next);
         routeStats.clear();
-        markStats(next, changed);
-        dropStatsOfTheGone();
+        dropUnconfiguredStats(next);
         // Last, as a client that is answered may have its next request begin here.
-        held.poolsAreGone(old.keySet(), nowNanos);
+        held.poolsAreGone(removedPools, nowNanos);
     }
 
-    /** What listened on other sockets is left to its entrance, which ends it. */
     private void adoptListeners(Snapshot next) {
-        Map<String, WorkerListener> oldHttp = new HashMap<>(listeners);
-        Map<String, TcpWorkerListener> oldTcp = new HashMap<>(tcpListeners);
-        Map<String, UdpWorkerListener> oldUdp = new HashMap<>(udpListeners);
+        Map<String, WorkerListener> old = new HashMap<>(listeners);
         listeners.clear();
-        tcpListeners.clear();
-        udpListeners.clear();
         for (Listener listener : next.listeners()) {
-            String name = listener.name();
-            ListenerStats stats = listenerStats.computeIfAbsent(name, _ -> new ListenerStats());
-            switch (listener) {
-                case HttpListener http -> {
-                    WorkerListener same = oldHttp.get(name);
-                    if (same == null) {
-                        same = new WorkerListener(http, stats, count);
-                    } else {
-                        same.adopt(http);
-                    }
-                    listeners.put(name, same);
+            if (listener instanceof HttpListener http) {
+                WorkerListener same = old.get(http.name());
+                if (same == null) {
+                    same = new WorkerListener(http, listenerStats(http.name()), count);
+                } else {
+                    same.adopt(http);
                 }
-                case TcpListener tcp -> {
-                    TcpWorkerListener same = oldTcp.get(name);
-                    if (same == null || !same.listener().sharesSocketsWith(tcp)) {
-                        same = new TcpWorkerListener(this, tcp, stats);
-                    } else {
-                        same.adopt(tcp);
-                    }
-                    tcpListeners.put(name, same);
-                }
-                case UdpListener udp -> {
-                    UdpWorkerListener same = oldUdp.get(name);
-                    if (same == null || !same.listener().sharesSocketsWith(udp)) {
-                        same = new UdpWorkerListener(this, udp, stats);
-                    } else {
-                        same.adopt(udp);
-                    }
-                    udpListeners.put(name, same);
-                }
+                listeners.put(http.name(), same);
             }
         }
     }
 
-    /**
-     * Says of each counter whether {@code next} names what it counts, so that a year of reloads does not pile counters
-     * up.
-     *
-     * @param changed pools that are not as they were, gone ones included
-     */
-    private void markStats(Snapshot next, Set<String> changed) {
+    /** Keeps counters from piling up over reloads. A removed listener's stay until its last connection has closed. */
+    private void dropUnconfiguredStats(Snapshot next) {
         Set<String> names = next.listeners().stream().map(Listener::name).collect(Collectors.toSet());
+        names.forEach(this::listenerStats);
         listenerStats.forEach((name, stats) -> stats.configured = names.contains(name));
-        Map<String, Set<String>> endpoints = new HashMap<>();
-        for (Pool pool : next.pools()) {
-            if (changed.contains(pool.name())) {
-                endpoints.put(
-                        pool.name(),
-                        pool.endpoints().stream().map(Pool.Endpoint::id).collect(Collectors.toSet()));
-            }
-        }
-        endpointStats.forEach((key, stats) -> {
-            if (changed.contains(key.pool())) {
-                stats.configured = endpoints.getOrDefault(key.pool(), Set.of()).contains(key.endpoint());
-            }
-        });
+        listenerStats.values().removeIf(ListenerStats::gone);
         Set<RouteKey> routes = new HashSet<>();
         for (Listener listener : next.listeners()) {
             if (listener instanceof HttpListener http) {
@@ -349,9 +258,8 @@ final class Worker {
         routeStatsByKey.keySet().retainAll(routes);
     }
 
-    private void dropStatsOfTheGone() {
-        listenerStats.values().removeIf(ListenerStats::gone);
-        endpointStats.values().removeIf(EndpointStats::gone);
+    ListenerStats listenerStats(String name) {
+        return listenerStats.computeIfAbsent(name, _ -> new ListenerStats());
     }
 
     /** Null when a swap has just taken it away: its socket may still accept a connection. */
@@ -360,63 +268,18 @@ final class Worker {
         return listeners.get(name);
     }
 
-    @Nullable
-    TcpWorkerListener tcpListener(String name) {
-        return tcpListeners.get(name);
-    }
-
-    @Nullable
-    UdpWorkerListener udpListener(String name) {
-        return udpListeners.get(name);
-    }
-
     /** Null when the configuration has moved on. */
     @Nullable
     WorkerPool findPool(String name) {
-        return pools.get(name);
+        return pools.find(name);
     }
 
     WorkerPool pool(Pool pool) {
-        WorkerPool workerPool = pools.get(pool.name());
+        WorkerPool workerPool = pools.find(pool.name());
         if (workerPool == null) {
             throw new IllegalStateException("no pool " + pool.name());
         }
         return workerPool;
-    }
-
-    /** How an endpoint stands. Unknown names are ignored: the configuration has moved on. */
-    void hear(Verdict verdict) {
-        WorkerPool workerPool = pools.get(verdict.endpoint().pool());
-        int endpointIndex = workerPool == null
-                ? -1
-                : workerPool.balancer().indexOf(verdict.endpoint().id());
-        if (workerPool != null && endpointIndex >= 0) {
-            workerPool.upstream(endpointIndex).checked(verdict.to());
-            judge(workerPool, endpointIndex);
-        }
-    }
-
-    /**
-     * The name of an endpoint stands for other addresses than before, or has been looked for the first time. A worker
-     * does not wait for the verdict that follows from it.
-     */
-    void moved(Upstream upstream) {
-        WorkerPool workerPool = pools.get(upstream.pool().name());
-        int endpointIndex = workerPool == null
-                ? -1
-                : workerPool.balancer().indexOf(upstream.endpoint().id());
-        if (workerPool != null && endpointIndex >= 0) {
-            judge(workerPool, endpointIndex);
-        }
-    }
-
-    /** Has the balancer go by what is known of an endpoint. */
-    private void judge(WorkerPool workerPool, int endpointIndex) {
-        Health known = workerPool.balancer().endpoint(endpointIndex).health();
-        workerPool
-                .balancer()
-                .health(endpointIndex, workerPool.upstream(endpointIndex).health(known), System.nanoTime());
-        workerPool.publishEvents();
     }
 
     RouteStats routeStats(Route route) {
@@ -426,10 +289,6 @@ final class Worker {
             routeStats.put(route, stats);
         }
         return stats;
-    }
-
-    EndpointStats endpointStats(String pool, String endpoint) {
-        return endpointStats.computeIfAbsent(new EndpointKey(pool, endpoint), _ -> new EndpointStats());
     }
 
     void publish(ProxyEvent event) {
@@ -459,71 +318,14 @@ final class Worker {
         }
     }
 
-    /** Leaves what clients of UDP listeners and their endpoints say unread, and adds these clients to {@code all}. */
-    void pauseDatagrams(List<UdpClient> all) {
-        for (UdpWorkerListener listener : udpListeners.values()) {
-            listener.listen(false);
-            listener.addClientsTo(all);
-        }
-    }
-
-    /** Takes those of {@code all} that are this worker's, removes them there, and reads datagrams from now on. */
-    void resumeDatagrams(List<UdpClient> all) {
-        for (UdpWorkerListener listener : udpListeners.values()) {
-            listener.takeClients(all);
-            listener.listen(true);
-        }
-    }
-
-    /** Another process has the entrances, and the clients of UDP listeners. */
-    void leave() {
-        udpListeners.values().forEach(UdpWorkerListener::disconnect);
-        closeEntrances();
-    }
-
     /** Lets nobody in any more; the addresses are still known. */
     void closeEntrances() {
         entrances.values().forEach(Entrance::close);
     }
 
-    /** Options of every connection, from clients and to endpoints. */
-    static void configure(Channel channel) {
-        channel.config().setOption(ChannelOption.TCP_NODELAY, true);
-        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-        channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
-        channel.config().setWriteBufferWaterMark(WATER_MARK);
-        channel.config().setRecvByteBufAllocator(READS);
-    }
-
-    /** Connects to an address of an endpoint; the channel has no handler yet. */
-    ChannelFuture connect(InetSocketAddress address, long patienceNanos) {
-        long patienceMillis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(patienceNanos));
-        Bootstrap bootstrap = new Bootstrap()
-                .group(loop)
-                .channel(transport.socketChannel())
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.min(Integer.MAX_VALUE, patienceMillis))
-                .handler(NOTHING_YET);
-        keepAlive.forEach((option, value) -> set(bootstrap, option, value));
-        return bootstrap.connect(address);
-    }
-
-    LostHosts lostHosts() {
-        return lostHosts;
-    }
-
-    @SuppressWarnings("unchecked") // all of them are integers
-    private static void set(Bootstrap bootstrap, ChannelOption<?> option, Integer value) {
-        bootstrap.option((ChannelOption<Integer>) option, value);
-    }
-
-    List<TcpRelay> relaysOf(TcpWorkerListener listener) {
-        List<TcpRelay> relays = new ArrayList<>();
-        for (Drainable connection : connections) {
-            if (connection instanceof TcpRelay relay && relay.listener() == listener) {
-                relays.add(relay);
-            }
-        }
-        return relays;
+    /** Returns a copy of the open client connections. */
+    List<Drainable> connections() {
+        return List.copyOf(connections);
     }
 
     void opened(Drainable connection) {
@@ -548,6 +350,7 @@ final class Worker {
     /** Stops taking new work on every connection. */
     void drain() {
         draining = true;
+        pools.drain();
         for (Drainable connection : List.copyOf(connections)) {
             connection.drain();
         }
@@ -579,7 +382,7 @@ final class Worker {
         for (Drainable connection : List.copyOf(connections)) {
             connection.disconnect();
         }
-        pools.values().forEach(WorkerPool::retire);
+        pools.retire();
     }
 
     // -----------------------------------------------------------------------------------------------------------------
@@ -628,7 +431,7 @@ final class Worker {
 
     void watchExchanges(ExchangeWatch watch) {
         exchangeWatch = watch;
-        nextSampleNanos = recentNanos;
+        nextSampleNanos = recentNanos();
     }
 
     /** Null if nobody wants to hear how requests end. */
@@ -639,10 +442,10 @@ final class Worker {
 
     /** Whether a request that has gone well is to be told of: the first one in each second. */
     boolean isSampleDue() {
-        if (recentNanos - nextSampleNanos < 0) {
+        if (recentNanos() - nextSampleNanos < 0) {
             return false;
         }
-        nextSampleNanos = recentNanos + SAMPLED_EACH_NANOS;
+        nextSampleNanos = recentNanos() + SAMPLED_EACH_NANOS;
         return true;
     }
 
@@ -682,7 +485,6 @@ final class Worker {
         return datagramBuffer;
     }
 
-    /** By which layer 4 passes on what comes in bulk. */
     Descriptors descriptors() {
         return descriptors;
     }
@@ -786,13 +588,9 @@ final class Worker {
         return out;
     }
 
-    /** SplitMix64 (Steele, Lea, Flood, OOPSLA 2014): for load balancing and ids, not for secrets. */
+    /** Returns random bits for load balancing and ids, not for secrets. */
     long random() {
-        randomState += 0x9E3779B97F4A7C15L;
-        long z = randomState;
-        z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
-        z = (z ^ (z >>> 27)) * 0x94D049BB133111EBL;
-        return z ^ (z >>> 31);
+        return random.nextLong();
     }
 
     // -----------------------------------------------------------------------------------------------------------------
@@ -800,11 +598,10 @@ final class Worker {
 
     /** Adds what this worker counted to {@code total}; forgets what is not configured any more and has nothing open. */
     void addTo(ProxyStats total) {
-        dropStatsOfTheGone();
+        listenerStats.values().removeIf(ListenerStats::gone);
         listenerStats.forEach((name, stats) -> stats.addTo(total.listener(name)));
-        routeStatsByKey.forEach((key, stats) -> stats.addTo(total.route(key)));
-        endpointStats.forEach((key, stats) -> stats.addTo(total.endpoint(key)));
-        pools.forEach((name, pool) -> total.pool(name, index, pool));
+        routeStatsByKey.forEach((key, stats) -> stats.addTo(total.route(key.host(), key.route())));
+        pools.addTo(total);
         total.addConnectionErrors(connectionErrors);
     }
 }

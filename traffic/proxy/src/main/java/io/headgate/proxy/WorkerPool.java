@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * loop. Lives as long as the pool's name is configured; {@link #adopt} moves it from one snapshot to the next.
  */
 final class WorkerPool {
-    private final Worker worker;
+    private final WorkerPools pools;
     private Pool pool;
     private Balancer balancer;
     private Upstream[] upstreams;
@@ -29,8 +29,8 @@ final class WorkerPool {
 
     private boolean hasUdpSessions;
 
-    WorkerPool(Worker worker, Pool pool, long nowNanos) {
-        this.worker = worker;
+    WorkerPool(WorkerPools pools, Pool pool, long nowNanos) {
+        this.pools = pools;
         this.pool = pool;
         balancer = new Balancer(pool.plan(), nowNanos);
         upstreams = new Upstream[0];
@@ -74,15 +74,15 @@ final class WorkerPool {
 
     private void connectUpstreams(Map<String, Upstream> kept) {
         int perWorkerConnections =
-                Math.max(1, -Math.floorDiv(-pool.plan().config().limits().connections(), worker.count()));
+                Math.max(1, -Math.floorDiv(-pool.plan().config().limits().connections(), pools.workerCount()));
         int perWorkerPending =
-                Math.max(1, -Math.floorDiv(-pool.plan().config().limits().pending(), worker.count()));
+                Math.max(1, -Math.floorDiv(-pool.plan().config().limits().pending(), pools.workerCount()));
         Upstream[] next = new Upstream[pool.endpoints().size()];
         for (int i = 0; i < next.length; i++) {
             Pool.Endpoint endpoint = pool.endpoints().get(i);
             Upstream upstream = kept.get(endpoint.id());
             if (upstream == null) {
-                upstream = new Upstream(worker, pool, endpoint, worker.endpointStats(pool.name(), endpoint.id()));
+                upstream = new Upstream(pools, pool, endpoint, pools.endpointStats(pool.name(), endpoint.id()));
             }
             upstream.configure(pool, perWorkerConnections, perWorkerPending);
             next[i] = upstream;
@@ -94,7 +94,7 @@ final class WorkerPool {
     private RetryBudget newBudget(Pool pool, long nowNanos) {
         return new RetryBudget(
                 pool.retryBudget().percent(),
-                Math.max(1, -Math.floorDiv(-pool.retryBudget().minPerSecond(), worker.count())),
+                Math.max(1, -Math.floorDiv(-pool.retryBudget().minPerSecond(), pools.workerCount())),
                 nowNanos);
     }
 
@@ -165,7 +165,7 @@ final class WorkerPool {
     private int pickWithRoom(long keyHash, Tried tried, long nowNanos) {
         boolean hasFailed = tried.count() > 0;
         for (int full = 0; full <= upstreams.length; full++) {
-            int index = balancer.pick(keyHash, worker.random(), tried, nowNanos);
+            int index = balancer.pick(keyHash, pools.random(), tried, nowNanos);
             if (index < 0) {
                 return index;
             }
@@ -221,12 +221,12 @@ final class WorkerPool {
     /** Passes on what the balancer tells, and why TLS has failed. Called when a try has. */
     void publishEvents() {
         for (BalanceEvent event : balancer.takeEvents()) {
-            worker.publish(new ProxyEvent.Balance(pool.name(), worker.index(), event));
+            pools.publish(new ProxyEvent.Balance(pool.name(), pools.workerIndex(), event));
         }
         ClientTls tls = pool.tls();
         ClientTls.Failure failure = tls == null ? null : tls.takeFailure();
         if (failure != null) {
-            worker.publish(new ProxyEvent.TlsFailed(pool.name(), idOf(failure.address()), failure.why()));
+            pools.publish(new ProxyEvent.TlsFailed(pool.name(), idOf(failure.address()), failure.why()));
         }
     }
 

@@ -36,6 +36,7 @@ class CallerTest {
             Transport.AUTO.resolve(),
             _ -> {},
             new Descriptors(Descriptors.allowed(), _ -> {}),
+            HttpConnectionFactory::new,
             /* randomSeed= */ 1);
 
     @AfterEach
@@ -76,7 +77,7 @@ class CallerTest {
     }
 
     private EndpointStats stats(InetSocketAddress endpoint) throws Exception {
-        return group.submit(() -> worker.endpointStats("pool", "127.0.0.1:" + endpoint.getPort()))
+        return group.submit(() -> worker.pools().endpointStats("pool", "127.0.0.1:" + endpoint.getPort()))
                 .get();
     }
 

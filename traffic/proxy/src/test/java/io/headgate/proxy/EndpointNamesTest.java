@@ -134,7 +134,7 @@ class EndpointNamesTest {
     }
 
     private EndpointStats stats() {
-        return proxy.proxy().stats().endpoint(new Worker.EndpointKey(SnapshotBuilder.POOL, API));
+        return proxy.proxy().stats().endpoint(SnapshotBuilder.POOL, API);
     }
 
     private void awaitAnswer(String expected) {

@@ -132,7 +132,7 @@ final class Http2Gate implements AutoCloseable {
     }
 
     EndpointStats endpointStats(InetSocketAddress endpoint) {
-        return proxy.stats().endpoint(new Worker.EndpointKey("pool", "127.0.0.1:" + endpoint.getPort()));
+        return proxy.stats().endpoint("pool", "127.0.0.1:" + endpoint.getPort());
     }
 
     @Override

@@ -39,9 +39,7 @@ class Http2WebSocketTest {
     }
 
     private EndpointStats statsOf(InetSocketAddress endpoint) {
-        return proxy.proxy()
-                .stats()
-                .endpoint(new Worker.EndpointKey(SnapshotBuilder.POOL, SnapshotBuilder.idOf(endpoint)));
+        return proxy.proxy().stats().endpoint(SnapshotBuilder.POOL, SnapshotBuilder.idOf(endpoint));
     }
 
     @Test

@@ -52,8 +52,7 @@ final class RunningProxy implements AutoCloseable {
     }
 
     EndpointStats endpointStats(ScriptedEndpoint endpoint) {
-        return proxy.stats()
-                .endpoint(new Worker.EndpointKey(SnapshotBuilder.POOL, SnapshotBuilder.idOf(endpoint.address())));
+        return proxy.stats().endpoint(SnapshotBuilder.POOL, SnapshotBuilder.idOf(endpoint.address()));
     }
 
     /** All since the beginning. */
