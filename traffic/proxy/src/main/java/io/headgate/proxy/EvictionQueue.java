@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
  * idle timeout of 30 s, 34 messages per second would occupy all 1,000 connections of an endpoint. Their sessions are
  * therefore evicted, the longest idle first. Long two-way flows, such as QUIC or WireGuard, are never in this queue.
  */
-final class EvictionQueue<S extends EvictionQueue.Session> {
+final class EvictionQueue {
     /** The most datagrams that the client of a short session sends: an NTP burst has 8. */
     static final int SHORT_SESSION_DATAGRAMS = 8;
 
     /** A reply is no longer expected after this time, which is the default timeout of stub resolvers. */
     static final long REPLY_TIMEOUT_NANOS = 5_000_000_000L;
 
-    /** The traffic of a session. */
+    /** A session and its traffic. */
     interface Session {
         /** Returns the number of datagrams from the client. */
         long requests();
@@ -30,21 +30,24 @@ final class EvictionQueue<S extends EvictionQueue.Session> {
 
         /** Returns whether the session's listener has never seen a reply, as with syslog. */
         boolean isOneWay();
+
+        /** Ends the session to make room at its endpoint. */
+        void evict();
     }
 
     // Both are ordered by the time of the last datagram.
-    private final LinkedHashSet<S> answered = new LinkedHashSet<>();
-    private final LinkedHashSet<S> unanswered = new LinkedHashSet<>();
+    private final LinkedHashSet<Session> answered = new LinkedHashSet<>();
+    private final LinkedHashSet<Session> unanswered = new LinkedHashSet<>();
 
     /** Records that a session has just carried a datagram. */
-    void update(S session) {
+    void update(Session session) {
         remove(session);
         if (isShort(session) || session.replies() == 0) {
             (session.replies() >= session.requests() ? answered : unanswered).add(session);
         }
     }
 
-    void remove(S session) {
+    void remove(Session session) {
         answered.remove(session);
         unanswered.remove(session);
     }
@@ -55,9 +58,9 @@ final class EvictionQueue<S extends EvictionQueue.Session> {
      * @param isPoolFull whether no other endpoint has room either; only then is an active one-way flow evicted
      */
     @Nullable
-    S next(boolean isPoolFull, long nowNanos) {
+    Session next(boolean isPoolFull, long nowNanos) {
         if (!unanswered.isEmpty()) {
-            S eldest = unanswered.getFirst();
+            Session eldest = unanswered.getFirst();
             boolean hasTimedOut = nowNanos - eldest.lastRequestNanos() >= REPLY_TIMEOUT_NANOS;
             if (hasTimedOut || (eldest.isOneWay() && (isPoolFull || isShort(eldest)))) {
                 return eldest;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class UdpListenSocket implements EpollIoHandle {
     /** The size of the buffer that a batch is received into. The pages behind short datagrams are never touched. */
-    static final int BATCH_BYTES = MessageBatch.SIZE * UdpSession.MAX_DATAGRAM;
+    private static final int BATCH_BYTES = MessageBatch.SIZE * UdpSession.MAX_DATAGRAM;
 
     /** Holds datagrams while the loop is busy. The kernel caps it at {@code net.core.rmem_max}. */
     static final int RECEIVE_BUFFER_BYTES = 4 << 20;
@@ -140,7 +140,7 @@ final class UdpListenSocket implements EpollIoHandle {
         if (to == null || !isReading || !socket.isOpen()) {
             return;
         }
-        ByteBuf payloads = worker.datagramBuffer();
+        ByteBuf payloads = worker.datagramBuffer(BATCH_BYTES);
         int count = MessageBatch.SIZE;
         for (int batch = 0; batch < maxBatches && count == MessageBatch.SIZE; batch++) {
             count = incoming.receive(socket.intValue(), payloads.memoryAddress(), UdpSession.MAX_DATAGRAM);

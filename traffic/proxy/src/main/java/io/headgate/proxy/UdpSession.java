@@ -219,8 +219,8 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
         return listener.isOneWay();
     }
 
-    /** Ends the session to make room at its endpoint. */
-    void evict() {
+    @Override
+    public void evict() {
         listener.evict(this);
     }
 

@@ -59,7 +59,7 @@ final class Upstream {
     /** What active checks said last; null before the first judgement. */
     private @Nullable Health checked;
     /** Null until the first UDP session. */
-    private @Nullable EvictionQueue<UdpSession> evictionQueue;
+    private @Nullable EvictionQueue evictionQueue;
 
     Upstream(WorkerPools pools, Pool pool, Pool.Endpoint endpoint, EndpointStats stats) {
         this.pools = pools;
@@ -117,9 +117,9 @@ final class Upstream {
         return stats.openConnections < maxConnections;
     }
 
-    EvictionQueue<UdpSession> evictionQueue() {
+    EvictionQueue evictionQueue() {
         if (evictionQueue == null) {
-            evictionQueue = new EvictionQueue<>();
+            evictionQueue = new EvictionQueue();
         }
         return evictionQueue;
     }

@@ -477,10 +477,10 @@ final class Worker {
         return buffer;
     }
 
-    /** Returns the buffer that UDP listeners receive into, which has a memory address. */
-    ByteBuf datagramBuffer() {
+    /** Returns the buffer that UDP listeners receive into, which has a memory address. The first call sets its size. */
+    ByteBuf datagramBuffer(int size) {
         if (datagramBuffer == null) {
-            datagramBuffer = allocator.directBuffer(UdpListenSocket.BATCH_BYTES, UdpListenSocket.BATCH_BYTES);
+            datagramBuffer = allocator.directBuffer(size, size);
         }
         return datagramBuffer;
     }

@@ -148,7 +148,7 @@ final class WorkerPool {
 
     private void makeRoom(int index, boolean isPoolFull, long nowNanos) {
         while (isFull(index)) {
-            UdpSession session = upstreams[index].evictionQueue().next(isPoolFull, nowNanos);
+            EvictionQueue.Session session = upstreams[index].evictionQueue().next(isPoolFull, nowNanos);
             if (session == null) {
                 return;
             }

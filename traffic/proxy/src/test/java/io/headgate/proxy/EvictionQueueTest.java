@@ -8,9 +8,12 @@ import org.junit.jupiter.api.Test;
 
 class EvictionQueueTest {
     private record Traffic(long requests, long replies, long lastRequestNanos, boolean isOneWay)
-            implements EvictionQueue.Session {}
+            implements EvictionQueue.Session {
+        @Override
+        public void evict() {}
+    }
 
-    private final EvictionQueue<Traffic> queue = new EvictionQueue<>();
+    private final EvictionQueue queue = new EvictionQueue();
 
     private Traffic add(long requests, long replies, boolean isOneWay) {
         var session = new Traffic(requests, replies, /* lastRequestNanos= */ 0, isOneWay);
@@ -18,7 +21,7 @@ class EvictionQueueTest {
         return session;
     }
 
-    private @Nullable Traffic next(long nowNanos) {
+    private EvictionQueue.@Nullable Session next(long nowNanos) {
         return queue.next(/* isPoolFull= */ false, nowNanos);
     }
 
