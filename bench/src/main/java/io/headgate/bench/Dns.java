@@ -34,7 +34,7 @@ public final class Dns {
     }
 
     private boolean run() throws IOException, InterruptedException {
-        Prerequisites.require(Prerequisites.forDns(subjects));
+        Prerequisites.require(DnsSubject.programs(subjects));
         var versions = Contender.versions(subjects);
         Workbench.confineLoad();
         var measurements = new ArrayList<Measurement>();

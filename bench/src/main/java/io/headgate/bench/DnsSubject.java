@@ -2,7 +2,9 @@ package io.headgate.bench;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /** A name server under measurement. All do the same job: one thread for UDP, minimal answers, no log of queries. */
 sealed interface DnsSubject extends Contender permits HeadgateDns, Gdnsd, Knot, Nsd {
@@ -35,5 +37,19 @@ sealed interface DnsSubject extends Contender permits HeadgateDns, Gdnsd, Knot, 
                 List.of(new Gdnsd(), new Knot(), new Nsd()),
                 "headgate,gdnsd,knot,nsd",
                 HeadgateDns::new);
+    }
+
+    /** Returns the programs that the subjects need. */
+    static Set<String> programs(List<DnsSubject> subjects) {
+        var programs = new LinkedHashSet<>(List.of("taskset"));
+        for (var subject : subjects) {
+            switch (subject) {
+                case Gdnsd _ -> programs.add("gdnsd");
+                case Knot _ -> programs.add("knotd");
+                case Nsd _ -> programs.add("nsd");
+                case HeadgateDns _ -> {}
+            }
+        }
+        return programs;
     }
 }

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * @param arguments divided by blanks: {@code --transport=NAME} goes to {@code run}, the rest to the launcher as {@code
  *     HEADGATE_OPTS}
  */
-record Headgate(String name, Path root, String arguments) implements Subject {
+record Headgate(String name, Path root, String arguments) implements Contender {
     /** A checkout, perhaps with arguments, each of which begins with a dash: a folder does not. */
     private static final Pattern CHECKOUT = Pattern.compile("(?<folder>[^-].*?)(?: +(?<arguments>-\\S.*))?");
 
@@ -63,53 +63,6 @@ record Headgate(String name, Path root, String arguments) implements Subject {
                 .strip()
                 .lines()
                 .reduce("", (_, last) -> last);
-    }
-
-    @Override
-    public Launch configure(Site site) throws IOException {
-        var file = site.folder().resolve("front.yaml");
-        Files.writeString(file, """
-                listeners:
-                  web: { bind: "127.0.0.1:%d", protocol: http }
-                  tls: { bind: "127.0.0.1:%d", protocol: https, certificates: [{ cert: %s, key: %s }] }
-                %s
-                pools:
-                  b: { policy: round-robin, endpoints: ["127.0.0.1:%d"] }
-                  b2: { policy: round-robin, protocol: http2, endpoints: ["127.0.0.1:%d"] }
-                """.formatted(
-                        site.httpPort(),
-                        site.tlsPort(),
-                        site.certificate().chain(),
-                        site.certificate().key(),
-                        routes(),
-                        site.backendPort(),
-                        site.backendHttp2Port()));
-        return launch(file);
-    }
-
-    private String routes() {
-        return """
-                %s
-                hosts:
-                  "*":
-                    routes:
-                      - { match: { path: { exact: %s } }, pool: b%s }
-                      - { match: { path: { exact: %s } }, pool: b2 }
-                      - { match: { path: / }, pool: b }""".formatted(
-                        knowsLimits() ? "limits: { clients: { rate: 1000000/s, burst: 1000000 } }" : "",
-                        Backend.Body.LIMITED.path(),
-                        knowsLimits() ? ", limits: [clients]" : "",
-                        Backend.Body.BY_HTTP2.path());
-    }
-
-    /** Another checkout may be an older one, which would refuse them. */
-    private boolean knowsLimits() {
-        return root.equals(Output.root());
-    }
-
-    @Override
-    public boolean serves(Row row) {
-        return row.body() != Backend.Body.LIMITED || knowsLimits();
     }
 
     /** How to run the configuration in {@code file} with one worker. */

@@ -51,7 +51,7 @@ public final class IdleMemory {
             case "4" -> Subject.selectLayer4(arguments, Output.root());
             default -> throw new UsageException("--layer: " + arguments.text("layer", "") + " (expected: 4 or 7)");
         };
-        Prerequisites.require(Prerequisites.forStarting(subjects));
+        Prerequisites.require(Subject.programsToStart(subjects));
         requireDescriptors(subjects, connections);
         var versions = Contender.versions(subjects);
         var figures = new ArrayList<Figure>();

@@ -50,7 +50,7 @@ final class ProxyComparison {
     }
 
     private boolean run() throws IOException, InterruptedException {
-        Prerequisites.require(Prerequisites.forProxies(subjects));
+        Prerequisites.require(Subject.programs(subjects));
         var versions = Contender.versions(subjects);
         var measurements = measureAll();
         var report = new Report("request", rows.stream().map(Row::title).toList(), subjects, measurements);

@@ -44,7 +44,7 @@ public final class Sql {
     }
 
     private boolean run() throws IOException, InterruptedException {
-        Prerequisites.require(Prerequisites.forSql(subjects));
+        Prerequisites.require(SqlSubject.programs(subjects));
         var versions = Contender.versions(subjects);
         var parent = Path.of(
                 arguments.text("folder", Output.root().resolve("bench/target").toString()));

@@ -2,7 +2,9 @@ package io.headgate.bench;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /** A database under measurement: how it is started, so that JDBC reaches it. */
 sealed interface SqlSubject extends Contender permits HeadgateSql, PostgresSql, SqliteSql {
@@ -18,5 +20,17 @@ sealed interface SqlSubject extends Contender permits HeadgateSql, PostgresSql, 
                 List.of(new PostgresSql(), new SqliteSql()),
                 "headgate,postgresql,sqlite",
                 HeadgateSql::new);
+    }
+
+    /** Returns the programs that the subjects need. */
+    static Set<String> programs(List<SqlSubject> subjects) {
+        var programs = new LinkedHashSet<String>();
+        for (var subject : subjects) {
+            switch (subject) {
+                case PostgresSql _ -> programs.add("pg_ctlcluster");
+                case HeadgateSql _, SqliteSql _ -> {}
+            }
+        }
+        return programs;
     }
 }

@@ -26,7 +26,7 @@ public final class Start {
     private static boolean run(Arguments arguments) throws IOException, InterruptedException {
         int runs = arguments.number("runs", /* minimum= */ 2, 11);
         var subjects = Subject.select(arguments, Output.root());
-        Prerequisites.require(Prerequisites.forStarting(subjects));
+        Prerequisites.require(Subject.programsToStart(subjects));
         // Before the first start, because Headgate's launcher builds when it has to.
         var versions = Contender.versions(subjects);
         var figures = new ArrayList<Figure>();

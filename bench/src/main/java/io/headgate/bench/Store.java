@@ -53,7 +53,7 @@ public final class Store {
     }
 
     private boolean run() throws IOException, InterruptedException {
-        Prerequisites.require(Prerequisites.forStore(subjects));
+        Prerequisites.require(StoreSubject.programs(subjects));
         var versions = Contender.versions(subjects);
         var parent = Path.of(
                 arguments.text("folder", Output.root().resolve("bench/target").toString()));

@@ -1,7 +1,9 @@
 package io.headgate.bench;
 
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A replicated store under measurement: how one member of its cluster is started. It serves etcd's v3 API over gRPC.
@@ -43,5 +45,17 @@ sealed interface StoreSubject extends Contender permits EtcdStore, HeadgateStore
                 List.of(new EtcdStore("etcd", /* isPeer= */ true), new EtcdStore("etcd-again", /* isPeer= */ false)),
                 "headgate,etcd",
                 HeadgateStore::new);
+    }
+
+    /** Returns the programs that the subjects need, and etcdctl, which verifies every store. */
+    static Set<String> programs(List<StoreSubject> subjects) {
+        var programs = new LinkedHashSet<>(List.of("etcdctl"));
+        for (var subject : subjects) {
+            switch (subject) {
+                case EtcdStore _ -> programs.add("etcd");
+                case HeadgateStore _ -> {}
+            }
+        }
+        return programs;
     }
 }

@@ -2,14 +2,16 @@ package io.headgate.bench;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A proxy under measurement, with one worker and no access log. Those that read requests have few routes and kept-alive
  * connections to one backend, and add {@code X-Forwarded-For}, {@code X-Forwarded-Proto} and {@code X-Request-ID}.
  */
 sealed interface Subject extends Contender
-        permits Headgate, Haproxy, Nginx, HeadgateTcp, HaproxyTcp, NginxStream, KernelNat, Direct {
+        permits HeadgateHttp, Haproxy, Nginx, HeadgateTcp, HaproxyTcp, NginxStream, KernelNat, Direct {
 
     /**
      * Whether it reads what it forwards. One that does not has a connection to the backend for each of its clients, and
@@ -55,6 +57,26 @@ sealed interface Subject extends Contender
     /** Those that read requests and that the command line names; see {@link Contender#select}. */
     static List<Subject> select(Arguments arguments, Path root) {
         return Contender.select(
-                arguments, root, List.of(new Haproxy(), new Nginx()), "headgate,haproxy,nginx", headgate -> headgate);
+                arguments, root, List.of(new Haproxy(), new Nginx()), "headgate,haproxy,nginx", HeadgateHttp::new);
+    }
+
+    /** Returns the programs that the subjects, the backend and the load generators need. */
+    static Set<String> programs(List<Subject> subjects) {
+        var programs = programsToStart(subjects);
+        programs.addAll(List.of("wrk", "h2load"));
+        return programs;
+    }
+
+    /** Returns the programs needed to start the subjects and the backend. */
+    static Set<String> programsToStart(List<Subject> subjects) {
+        var programs = new LinkedHashSet<>(List.of("nginx", "openssl", "taskset"));
+        for (var subject : subjects) {
+            switch (subject) {
+                case Haproxy _, HaproxyTcp _ -> programs.add("haproxy");
+                case KernelNat _ -> programs.add("nft");
+                case Nginx _, NginxStream _, HeadgateHttp _, HeadgateTcp _, Direct _ -> {}
+            }
+        }
+        return programs;
     }
 }

@@ -21,8 +21,8 @@ final class ArgumentsTest {
         assertThat(Subject.select(arguments, Path.of("/opt/headgate")))
                 .containsExactly(
                         new Nginx(),
-                        new Headgate("nio", Path.of("/opt/headgate"), "-Da=b"),
-                        new Headgate("epoll", Path.of("/opt/headgate"), ""));
+                        new HeadgateHttp(new Headgate("nio", Path.of("/opt/headgate"), "-Da=b")),
+                        new HeadgateHttp(new Headgate("epoll", Path.of("/opt/headgate"), "")));
         assertThat(arguments.flag("markdown")).isTrue();
     }
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 final class ReportTest {
     private static final Row ROW = Row.LAYER_7.getFirst();
-    private static final Subject HEADGATE = new Headgate("headgate", Path.of("/nowhere"), "");
+    private static final Subject HEADGATE = new HeadgateHttp(new Headgate("headgate", Path.of("/nowhere"), ""));
     private static final Subject HAPROXY = new Haproxy();
     private static final Subject NGINX = new Nginx();
 
