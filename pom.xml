@@ -28,6 +28,7 @@
     <module>proof/coordination</module>
     <module>proof/specs</module>
     <module>platform/libc</module>
+    <module>platform/report</module>
     <module>identity</module>
     <module>state/consensus</module>
     <module>state/log</module>
@@ -99,6 +100,7 @@
     <postgresql.version>42.7.13</postgresql.version>
     <checker-qual.version>3.55.1</checker-qual.version>
     <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
+    <jmustache.version>1.16</jmustache.version>
     <jline.version>3.30.6</jline.version>
     <jspecify.version>1.0.0</jspecify.version>
 
@@ -130,6 +132,7 @@
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-disk</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-simulation</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-libc</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-report</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-identity</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-consensus</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-log</artifactId><version>${project.version}</version></dependency>
@@ -178,6 +181,7 @@
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version></dependency>
       <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>${checker-qual.version}</version></dependency>
       <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>${sqlite-jdbc.version}</version></dependency>
+      <dependency><groupId>com.samskivert</groupId><artifactId>jmustache</artifactId><version>${jmustache.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId><version>${jline.version}</version></dependency>
       <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><version>${jetcd.version}</version></dependency>
       <dependency><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId><version>${vertx.version}</version></dependency>

@@ -13,6 +13,7 @@
   <name>Headgate: disaster-recovery drills</name>
 
   <dependencies>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-report</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-view</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-configuration</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-fleet</artifactId></dependency>

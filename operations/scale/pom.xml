@@ -13,6 +13,7 @@
   <name>Headgate: how large services should be</name>
 
   <dependencies>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-report</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

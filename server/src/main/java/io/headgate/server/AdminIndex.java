@@ -1,9 +1,11 @@
 package io.headgate.server;
 
+import io.headgate.report.PageTemplate;
 import io.headgate.server.AdminServer.Answer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
@@ -11,11 +13,13 @@ import java.util.stream.Collectors;
  * says nothing of the node, so that nobody needs a token for it.
  */
 final class AdminIndex {
+    /** A list item of admin-index.html. */
+    record Item(String prefix, String path, boolean isLink, String summary) {}
+
     private AdminIndex() {}
 
     /** These routes and, in front, the one that lists them. */
     static List<AdminRoute> before(List<AdminRoute> routes) {
-        Answer links = answer("text/html; charset=utf-8", page(routes));
         Answer lines = answer(
                 "text/plain; charset=utf-8",
                 routes.stream()
@@ -27,7 +31,7 @@ final class AdminIndex {
                 null,
                 "What there is",
                 null,
-                request -> request.accept() != null && request.accept().contains("text/html") ? links : lines));
+                request -> request.accept() != null && request.accept().contains("text/html") ? page(routes) : lines));
         all.addAll(routes);
         return List.copyOf(all);
     }
@@ -37,26 +41,18 @@ final class AdminIndex {
         return new Answer(200, type, body.length, out -> out.write(body));
     }
 
-    private static String page(List<AdminRoute> routes) {
-        return """
-                <!DOCTYPE html>
-                <html lang="en">
-                <meta charset="utf-8">
-                <title>Headgate</title>
-                <h1>Headgate</h1>
-                <p>What this process says of itself. <code>headgate status</code> shows it as tables.</p>
-                <ul>
-                %s</ul>
-                """.formatted(routes.stream().map(AdminIndex::item).collect(Collectors.joining()));
+    /** Rendered per request, so that a node does not load the template engine when it starts. */
+    private static Answer page(List<AdminRoute> routes) {
+        List<Item> items = routes.stream().map(AdminIndex::item).toList();
+        return answer(
+                "text/html; charset=utf-8",
+                PageTemplate.load("admin-index.html").render(Map.of("routes", items)));
     }
 
-    /** Only what a browser can ask for is a link: without parameters, and without a change. */
-    private static String item(AdminRoute route) {
-        boolean isLink =
-                route.method().equals("GET") && route.parameters().stream().noneMatch(AdminRoute.Parameter::isRequired);
-        String path = isLink ? "<a href=\"" + route.path() + "\">" + route.path() + "</a>" : route.path();
-        String method = route.method().equals("GET") ? "" : route.method() + " ";
-        return "<li>" + method + path + ": "
-                + route.summary().replace("&", "&amp;").replace("<", "&lt;") + "\n";
+    /** A route is a link only if a browser can follow it: a GET without required parameters. */
+    private static Item item(AdminRoute route) {
+        boolean isGet = route.method().equals("GET");
+        boolean isLink = isGet && route.parameters().stream().noneMatch(AdminRoute.Parameter::isRequired);
+        return new Item(isGet ? "" : route.method() + " ", route.path(), isLink, route.summary());
     }
 }

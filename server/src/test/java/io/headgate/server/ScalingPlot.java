@@ -1,5 +1,7 @@
 package io.headgate.server;
 
+import io.headgate.report.Chart;
+import io.headgate.report.Chart.Axis;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,8 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 
 /**
  * Draws how the size of a pool follows its load: {@code ScalingPlot FILE [MINUTES]}. A real node starts and stops
@@ -27,9 +28,7 @@ final class ScalingPlot {
     private static final double MOST_PER_SECOND = 80;
     private static final int TICKS_PER_SECOND = 20;
 
-    private static final int WIDTH = 900;
-    private static final int HEIGHT = 180;
-    private static final int MARGIN = 50;
+    private static final int HEIGHT = 240;
 
     private final List<Moment> moments = new ArrayList<>();
     private final AtomicLong answered = new AtomicLong();
@@ -106,63 +105,26 @@ final class ScalingPlot {
     }
 
     private String svg() {
-        var svg =
-                new StringBuilder(String.format(Locale.ROOT, """
-                <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" font-family="sans-serif" font-size="12">
-                <rect width="100%%" height="100%%" fill="white"/>
-                """, WIDTH + 2 * MARGIN, 2 * (HEIGHT + MARGIN) + MARGIN));
         double most = moments.stream()
                 .mapToDouble(each -> Math.max(each.cores(), each.replicas() * CORES))
                 .max()
                 .orElse(1);
-        panel(svg, 0, "requests a second", MOST_PER_SECOND, Moment::requests);
-        panel(svg, 1, "cores in use, and those that the replicas have", most, Moment::cores);
-        line(svg, 1, most);
-        return svg.append("</svg>\n").toString();
+        return Chart.svg(
+                panel("requests a second", MOST_PER_SECOND, Moment::requests),
+                panel("cores in use, and those that the replicas have", most, Moment::cores)
+                        .line(
+                                moments.stream()
+                                        .map(each -> each.replicas() * CORES)
+                                        .toList(),
+                                Chart.BLUE,
+                                "replicas"));
     }
 
-    private void panel(StringBuilder svg, int row, String title, double most, ToDoubleFunction<Moment> value) {
-        double bottom = y(row, 0, most);
-        String points = points(row, most, value);
-        svg.append(String.format(
-                Locale.ROOT,
-                """
-                <polygon fill="#cccccc" points="%d,%.1f %s %d,%.1f"/>
-                <text x="%d" y="%.1f">%s</text>
-                <text x="4" y="%.1f">%.1f</text>
-                <text x="%d" y="%.1f">%d min</text>
-                """,
-                MARGIN,
-                bottom,
-                points,
-                MARGIN + WIDTH,
-                bottom,
-                MARGIN,
-                y(row, most, most) - 8,
-                title,
-                y(row, most, most) + 4,
-                most,
-                MARGIN + WIDTH - 30,
-                bottom + 14,
-                moments.size() / 60));
-    }
-
-    private void line(StringBuilder svg, int row, double most) {
-        svg.append("<polyline fill=\"none\" stroke=\"#0072b2\" stroke-width=\"2\" points=\"")
-                .append(points(row, most, each -> each.replicas() * CORES))
-                .append("\"/>\n");
-    }
-
-    private String points(int row, double most, ToDoubleFunction<Moment> value) {
-        List<String> points = new ArrayList<>();
-        for (int i = 0; i < moments.size(); i++) {
-            double x = MARGIN + (double) WIDTH * i / Math.max(1, moments.size() - 1);
-            points.add(String.format(Locale.ROOT, "%.1f,%.1f", x, y(row, value.applyAsDouble(moments.get(i)), most)));
-        }
-        return points.stream().collect(Collectors.joining(" "));
-    }
-
-    private static double y(int row, double value, double most) {
-        return MARGIN + row * (HEIGHT + MARGIN) + HEIGHT * (1 - value / most);
+    private Chart panel(String title, double most, Function<Moment, Double> value) {
+        return new Chart(HEIGHT, Axis.UNIT, Axis.upTo(most))
+                .area(moments.stream().map(value).toList())
+                .legend(title, "black")
+                .yTick(most, String.format(Locale.ROOT, "%.1f", most))
+                .xTick(1, moments.size() / 60 + " min");
     }
 }

@@ -3,17 +3,16 @@ package io.headgate.drill;
 import static io.headgate.drill.ReportTime.format;
 
 import io.headgate.canary.Measurement;
-import io.headgate.drill.DrillReport.Moment;
 import io.headgate.drill.DrillReport.PartTime;
 import io.headgate.drill.ReportDetails.StepSummary;
+import io.headgate.report.Chart;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The timeline section of the HTML report. Its axis starts when the run began, and the time before, during and after
@@ -26,15 +25,14 @@ final class TimelineChart {
     /** A step that was retried more often shows only its total duration. */
     private static final int MOST_DURATIONS = 3;
 
-    /** Colors from the Okabe-Ito palette, which color-blind readers can tell apart. */
     private enum Style {
         OVERHEAD("#bbbbbb", "outside the steps"),
-        PRECONDITION("#56b4e9", "precondition"),
-        ACTION("#0072b2", "action"),
-        POSTCONDITION("#009e73", "postcondition"),
-        ROLLBACK("#e69f00", "rollback"),
-        FAILED("#d55e00", "failed"),
-        OUTAGE("#cc79a7", "clients saw errors");
+        PRECONDITION(Chart.SKY_BLUE, "precondition"),
+        ACTION(Chart.BLUE, "action"),
+        POSTCONDITION(Chart.GREEN, "postcondition"),
+        ROLLBACK(Chart.ORANGE, "rollback"),
+        FAILED(Chart.VERMILION, "failed"),
+        OUTAGE(Chart.PURPLE, "clients saw errors");
 
         private final String color;
         private final String label;
@@ -49,6 +47,21 @@ final class TimelineChart {
 
     private record Row(String name, List<Bar> bars, String duration) {}
 
+    // The model of the timeline in drill.html. Positions are in percent of the axis.
+    record Section(
+            String explanation,
+            List<PlacedRow> rows,
+            String axisEnd,
+            List<LegendEntry> legend,
+            boolean isExtended,
+            List<String> events) {}
+
+    record PlacedRow(String name, List<PlacedBar> bars, String duration) {}
+
+    record PlacedBar(String left, String width, String color, String tooltip) {}
+
+    record LegendEntry(String color, String label) {}
+
     private final DrillReport report;
     private final long beginMillis;
     private final List<Row> rows = new ArrayList<>();
@@ -58,17 +71,15 @@ final class TimelineChart {
         beginMillis = Instant.parse(report.run().begun()).toEpochMilli();
     }
 
-    /** Appends the section; nothing if no step ran. */
-    static void append(Html page, DrillReport report) {
+    /** Lays out the section; returns null if no step ran. */
+    static @Nullable Section of(DrillReport report) {
         List<StepSummary> steps = ReportDetails.steps(report).stream()
                 .filter(step -> !step.parts().isEmpty())
                 .toList();
-        if (!steps.isEmpty()) {
-            new TimelineChart(report).append(page, steps);
-        }
+        return steps.isEmpty() ? null : new TimelineChart(report).layOut(steps);
     }
 
-    private void append(Html page, List<StepSummary> steps) {
+    private Section layOut(List<StepSummary> steps) {
         List<PartTime> parts =
                 steps.stream().flatMap(step -> step.parts().stream()).toList();
         long lastMillis = parts.stream()
@@ -91,9 +102,7 @@ final class TimelineChart {
         addOverhead("After the last step", last, total, after);
         ClientImpact.of(report).forEach(impact -> addOutages(impact, beginMillis + total));
 
-        page.element("h2", "Timeline").element("p", explain(total, before, during, after));
-        chart(page, beginMillis + total);
-        events(page);
+        return section(explain(total, before, during, after), beginMillis + total);
     }
 
     private String explain(long total, long before, long during, long after) {
@@ -167,54 +176,41 @@ final class TimelineChart {
         rows.add(new Row("Clients of " + impact.service().service(), bars, duration));
     }
 
-    private void chart(Html page, long runEndMillis) {
+    private Section section(String explanation, long runEndMillis) {
         long endMillis = rows.stream()
                 .flatMap(row -> row.bars().stream())
                 .filter(bar -> bar.style() == Style.OUTAGE)
                 .mapToLong(Bar::endMillis)
                 .reduce(runEndMillis, Math::max);
-        Set<Style> used = EnumSet.noneOf(Style.class);
-        page.markup("<table class=\"timeline\">\n");
+        List<PlacedRow> placed = new ArrayList<>();
         for (Row row : rows) {
-            page.markup("<tr>").element("td", row.name()).markup("<td class=\"bars\"><svg>");
-            for (Bar bar : row.bars()) {
-                used.add(bar.style());
-                double left = Math.min(percent(bar.beginMillis(), endMillis), 100 - MIN_WIDTH);
-                double width = Math.max(MIN_WIDTH, percent(bar.endMillis(), endMillis) - left);
-                page.markup(String.format(
-                                Locale.ROOT,
-                                "<rect x=\"%.2f%%\" width=\"%.2f%%\" height=\"16\" fill=\"%s\">",
-                                left,
-                                width,
-                                bar.style().color))
-                        .element("title", bar.tooltip())
-                        .markup("</rect>");
-            }
-            page.markup("</svg></td>").element("td", "n", row.duration()).markup("</tr>\n");
+            var bars = row.bars().stream().map(bar -> place(bar, endMillis)).toList();
+            placed.add(new PlacedRow(row.name(), bars, row.duration()));
         }
-        page.markup("<tr class=\"axis\"><td></td><td>0s")
-                .element("span", format(endMillis - beginMillis))
-                .markup("</td><td></td></tr>\n</table>\n<p class=\"legend\">");
-        for (Style style : used) {
-            page.markup("<span><svg><rect width=\"12\" height=\"12\" fill=\"" + style.color + "\"/></svg> ")
-                    .text(style.label)
-                    .markup("</span>\n");
-        }
-        page.markup("</p>\n");
-        if (endMillis > runEndMillis) {
-            page.element("p", "The axis extends past the end of the run because clients saw errors after it.");
-        }
+        List<LegendEntry> legend = rows.stream()
+                .flatMap(row -> row.bars().stream().map(Bar::style))
+                .distinct()
+                .sorted()
+                .map(style -> new LegendEntry(style.color, style.label))
+                .toList();
+        List<String> events = report.turns().stream()
+                .map(turn -> "At " + format(Math.max(0, turn.millis() - beginMillis)) + ": " + turn.words())
+                .toList();
+        return new Section(
+                explanation, placed, format(endMillis - beginMillis), legend, endMillis > runEndMillis, events);
+    }
+
+    private PlacedBar place(Bar bar, long endMillis) {
+        double left = Math.min(percent(bar.beginMillis(), endMillis), 100 - MIN_WIDTH);
+        double width = Math.max(MIN_WIDTH, percent(bar.endMillis(), endMillis) - left);
+        return new PlacedBar(
+                String.format(Locale.ROOT, "%.2f", left),
+                String.format(Locale.ROOT, "%.2f", width),
+                bar.style().color,
+                bar.tooltip());
     }
 
     private double percent(long millis, long endMillis) {
         return Math.clamp(100.0 * (millis - beginMillis) / Math.max(1, endMillis - beginMillis), 0, 100);
-    }
-
-    private void events(Html page) {
-        page.markup("<ul>\n");
-        for (Moment turn : report.turns()) {
-            page.element("li", "At " + format(Math.max(0, turn.millis() - beginMillis)) + ": " + turn.words());
-        }
-        page.markup("</ul>\n");
     }
 }
