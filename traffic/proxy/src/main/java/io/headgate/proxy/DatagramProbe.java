@@ -97,7 +97,7 @@ final class DatagramProbe extends SimpleChannelInboundHandler<DatagramPacket> {
         ChannelFuture connected = new Bootstrap()
                 .group(loop)
                 .channel(transport.datagramChannel())
-                .option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(UdpSession.MAX_DATAGRAM))
+                .option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(Transport.MAX_DATAGRAM_BYTES))
                 .handler(this)
                 .connect(address);
         // If silence passes, the result has to be known before the health check's own deadline.

@@ -31,6 +31,9 @@ public enum Transport {
     IO_URING,
     NIO;
 
+    /** The upper bound on the size of a UDP datagram. */
+    static final int MAX_DATAGRAM_BYTES = 65_535;
+
     /** Held by who makes event loops or loads TLS: Netty's own classes do not all stand two who begin with them. */
     static final Object BEGINNING = new Object();
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class UdpListenSocket implements EpollIoHandle {
     /** The size of the buffer that a batch is received into. The pages behind short datagrams are never touched. */
-    private static final int BATCH_BYTES = MessageBatch.SIZE * UdpSession.MAX_DATAGRAM;
+    private static final int BATCH_BYTES = MessageBatch.SIZE * Transport.MAX_DATAGRAM_BYTES;
 
     /** Holds datagrams while the loop is busy. The kernel caps it at {@code net.core.rmem_max}. */
     static final int RECEIVE_BUFFER_BYTES = 4 << 20;
@@ -143,10 +143,10 @@ final class UdpListenSocket implements EpollIoHandle {
         ByteBuf payloads = worker.datagramBuffer(BATCH_BYTES);
         int count = MessageBatch.SIZE;
         for (int batch = 0; batch < maxBatches && count == MessageBatch.SIZE; batch++) {
-            count = incoming.receive(socket.intValue(), payloads.memoryAddress(), UdpSession.MAX_DATAGRAM);
+            count = incoming.receive(socket.intValue(), payloads.memoryAddress(), Transport.MAX_DATAGRAM_BYTES);
             for (int i = 0; i < count; i++) {
                 var client = new UdpSession.Client(this, incoming.sender(i), incoming.localAddress(i));
-                to.received(client, payloads, i * UdpSession.MAX_DATAGRAM, incoming.length(i));
+                to.received(client, payloads, i * Transport.MAX_DATAGRAM_BYTES, incoming.length(i));
             }
         }
         kernelDrops.pollSoon(worker.recentNanos());

@@ -37,9 +37,6 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
             InetSocketAddress address,
             @Nullable InetAddress local) {}
 
-    /** The longest datagram there can be. */
-    static final int MAX_DATAGRAM = 65_535;
-
     /** Exceeds what a listener's socket receives per iteration, so that replies do not pile up behind requests. */
     private static final int MAX_REPLIES_PER_ITERATION = 128;
 
@@ -371,7 +368,7 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
         for (int i = 0; i < max; i++) {
             int length;
             try {
-                length = isOpen() ? socket.recvAddress(buffer.memoryAddress(), 0, MAX_DATAGRAM) : 0;
+                length = isOpen() ? socket.recvAddress(buffer.memoryAddress(), 0, Transport.MAX_DATAGRAM_BYTES) : 0;
             } catch (IOException e) {
                 DropReason reason = reasonOf(e);
                 if (reason != DropReason.UNREACHABLE) {
