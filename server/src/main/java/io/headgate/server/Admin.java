@@ -16,7 +16,6 @@ import io.headgate.view.EventLog;
 import io.headgate.view.EventRow;
 import io.headgate.view.Metric;
 import io.headgate.view.SampleListener;
-import io.headgate.view.Scrape;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.net.InetSocketAddress;
@@ -29,7 +28,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * A node's admin endpoint: health, readiness, status, metrics and events, and the routes of all other components. One
  * thread at a time changes its state; the admin server's threads read it.
  */
-final class Admin implements NodeComponent, OwnFile.Endpoint {
+final class Admin implements NodeComponent, AdminEndpoint {
     private static final Type EVENTS = OpenApi.listOf(OpenApi.rowOf(() -> EventRow.RELATION));
 
     /** A balancer asks {@code /ready} more often than this. */
@@ -213,7 +211,7 @@ final class Admin implements NodeComponent, OwnFile.Endpoint {
                 AdminRole.READ,
                 "This document",
                 null,
-                _ -> Answer.json(200, OpenApi.document(VersionCommand.version(), routes))));
+                _ -> Answer.json(200, OpenApi.document(BuildInfo.version(), routes))));
         return routes;
     }
 
@@ -262,26 +260,11 @@ final class Admin implements NodeComponent, OwnFile.Endpoint {
     private Answer metrics(Request request) {
         Status status = status();
         StoreMember store = member == null ? null : member.running();
-        return scrape(request, scrape -> {
+        return MetricsResponse.of(request, scrape -> {
             scrape.add(Status.RELATION, List.of(status));
             if (store != null) {
                 scrape.add(MemberRow.RELATION, List.of(MemberRow.of(store)));
             }
-        });
-    }
-
-    /**
-     * Metrics in the format that is asked for: Prometheus' own text, or OpenMetrics.
-     *
-     * @param metrics adds all but those of the Java process
-     */
-    static Answer scrape(Request request, Consumer<Scrape> metrics) {
-        Scrape.Format format = Scrape.Format.of(request.accept());
-        return new Answer(200, format.contentType(), Answer.UNKNOWN, out -> {
-            var scrape = new Scrape(format, out);
-            metrics.accept(scrape);
-            scrape.add(JvmRow.RELATION, List.of(JvmRow.now()));
-            scrape.end();
         });
     }
 

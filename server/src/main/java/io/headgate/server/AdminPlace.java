@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The order of a change: {@link #prepare}, then whatever else may fail, then {@link Move#commit}.
  */
-final class AdminPlace implements AutoCloseable, OwnFile.Endpoint {
+final class AdminPlace implements AutoCloseable, AdminEndpoint {
     private final Supplier<List<AdminRoute>> routes;
     private final String first;
     private final EventLog events;

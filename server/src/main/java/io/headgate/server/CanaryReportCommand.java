@@ -16,6 +16,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -30,12 +31,6 @@ import picocli.CommandLine.Spec;
 final class CanaryReportCommand implements Callable<Integer> {
     private static final DurationRange SLOW = new DurationRange(Duration.ofMillis(1), Duration.ofMinutes(1));
     private static final DurationRange LAST = new DurationRange(Duration.ofSeconds(1), Duration.ofDays(3_660));
-
-    /** How the answer is printed. */
-    enum Output {
-        TABLE,
-        JSON
-    }
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -70,11 +65,8 @@ final class CanaryReportCommand implements Callable<Integer> {
             description = "An answer that takes longer is slow; 1s unless given.")
     private Duration slow = Duration.ofSeconds(1);
 
-    @Option(
-            names = {"-o", "--output"},
-            paramLabel = "FORMAT",
-            description = "table or json; table unless given.")
-    private Output output = Output.TABLE;
+    @Mixin
+    private OutputOption output = new OutputOption();
 
     @Override
     public Integer call() {
@@ -92,7 +84,7 @@ final class CanaryReportCommand implements Callable<Integer> {
             Measurement measured = Measurement.of(looked, move);
             PrintWriter out = spec.commandLine().getOut();
             out.print(
-                    output == Output.JSON
+                    output.format() == OutputOption.Format.JSON
                             ? new String(Json.page(measured), StandardCharsets.UTF_8)
                             : CanaryText.of(measured));
             out.flush();

@@ -72,18 +72,16 @@ record CertificateEnd(String file, String use, Instant due, Instant end) {
         return of(certificate.cert(), use, certificate.served().leaf());
     }
 
-    /** What is in files as they are at this moment. What cannot be read is left out: others complain of it. */
-    static List<CertificateEnd> of(@Nullable TlsFiles files, String use) {
-        if (files == null) {
-            return List.of();
-        }
+    /**
+     * Reads the expiry of a certificate and of a CA from their files. Omits a file that is null or unreadable: the code
+     * that uses the file reports that.
+     */
+    static List<CertificateEnd> read(@Nullable Path shown, @Nullable Path authority, String use) {
         List<CertificateEnd> ends = new ArrayList<>();
-        Path shown = files.certificate();
         if (shown != null) {
             // The first one is the node's; those after it have signed it.
             certificates(shown).stream().findFirst().ifPresent(certificate -> ends.add(of(shown, use, certificate)));
         }
-        Path authority = files.authority();
         if (authority != null && !Authorities.SYSTEM.equals(authority)) {
             // While an authority is renewed both are there: it is the last one that counts.
             certificates(authority).stream()

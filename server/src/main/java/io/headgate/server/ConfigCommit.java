@@ -11,8 +11,6 @@ import io.headgate.fleet.NodeRoster;
 import io.headgate.fleet.RevisionAnswers;
 import io.headgate.fleet.SharedConfiguration;
 import io.headgate.store.Store;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -75,16 +73,7 @@ final class ConfigCommit {
 
     /** Who runs this program, and where. */
     static String user() {
-        return System.getProperty("user.name", "") + "@" + machine();
-    }
-
-    /** What this machine is called. */
-    static String machine() {
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException _) {
-            return "localhost";
-        }
+        return System.getProperty("user.name", "") + "@" + HostName.local();
     }
 
     /**

@@ -261,7 +261,7 @@ final class DemoDrillCommand implements Callable<Integer> {
         Files.deleteIfExists(page);
         say("$ headgate drill " + subcommand + " " + plan.getFileName() + " --report " + page);
         PrintWriter out = spec.commandLine().getOut();
-        int exitCode = Main.commandLine()
+        int exitCode = Described.programWith("drill", DrillCommand.commandLine())
                 .setOut(out)
                 .setErr(out)
                 .execute(

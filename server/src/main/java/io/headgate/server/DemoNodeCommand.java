@@ -20,6 +20,7 @@ final class DemoNodeCommand implements Callable<Integer> {
     public Integer call() {
         DemoProcess.endWithInput();
         String data = file.toString().replaceFirst("\\.yaml$", "");
-        return Main.commandLine().execute("run", file.toString(), "--workers", "1", "--data", data);
+        return Described.programWith("run", RunCommand.commandLine())
+                .execute("run", file.toString(), "--workers", "1", "--data", data);
     }
 }

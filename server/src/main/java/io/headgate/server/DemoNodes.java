@@ -13,6 +13,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 
 /** A demo's nodes, which are asked all the time how they are. Confined to one thread. */
 final class DemoNodes implements AutoCloseable {
@@ -103,7 +104,7 @@ final class DemoNodes implements AutoCloseable {
         var out = new StringWriter();
         List<String> arguments = new ArrayList<>(List.of("apply", file.toString()));
         arguments.addAll(List.of(options));
-        int exitCode = Main.commandLine()
+        int exitCode = Described.programWith("apply", new CommandLine(new ApplyCommand()))
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(out))
                 .execute(arguments.toArray(String[]::new));

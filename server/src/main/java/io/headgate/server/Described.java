@@ -1,10 +1,11 @@
 package io.headgate.server;
 
 import java.util.concurrent.Callable;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The parts of commands that are described by calls, not by annotations: see {@link Main}. Stateless. */
+/** The parts of commands that are described by calls, not by annotations: see {@code Main}. Stateless. */
 final class Described {
     /** What a command does. */
     @FunctionalInterface
@@ -69,5 +70,10 @@ final class Described {
         for (OptionSpec.Builder option : options) {
             spec.addOption(option.build());
         }
+    }
+
+    /** Returns a {@code headgate} command line with a single command, for running that command in this process. */
+    static CommandLine programWith(String name, CommandLine command) {
+        return new CommandLine(CommandSpec.create().name("headgate")).addSubcommand(name, command);
     }
 }

@@ -21,7 +21,6 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -46,11 +45,8 @@ final class DnsDiffCommand implements Callable<Integer> {
     @Mixin
     private DnsMeasured measured = new DnsMeasured();
 
-    @Option(
-            names = {"-o", "--output"},
-            paramLabel = "FORMAT",
-            description = "table or json; table unless given.")
-    private DnsQuestion.Output output = DnsQuestion.Output.TABLE;
+    @Mixin
+    private OutputOption output = new OutputOption();
 
     @Override
     public Integer call() {
@@ -64,7 +60,7 @@ final class DnsDiffCommand implements Callable<Integer> {
             List<DnsMapChange> changes = changes(answersNow, answersThen, sites, clients);
             PrintWriter out = spec.commandLine().getOut();
             out.print(
-                    switch (output) {
+                    switch (output.format()) {
                         case TABLE -> render(changes);
                         case JSON -> new String(Json.page(changes), StandardCharsets.UTF_8);
                     });

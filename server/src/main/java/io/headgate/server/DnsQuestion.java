@@ -17,11 +17,6 @@ import picocli.CommandLine.Option;
 
 /** Whom {@code headgate dns} asks, a running node or a file, and how it prints the answer. */
 final class DnsQuestion {
-    /** How the answer is printed. */
-    enum Output {
-        TABLE,
-        JSON
-    }
 
     @Mixin
     private AdminOptions node = new AdminOptions();
@@ -32,11 +27,8 @@ final class DnsQuestion {
             description = "Ask this configuration file instead of a running node. What is down is not known then.")
     private @Nullable Path file;
 
-    @Option(
-            names = {"-o", "--output"},
-            paramLabel = "FORMAT",
-            description = "table or json; table unless given.")
-    private Output output = Output.TABLE;
+    @Mixin
+    private OutputOption output = new OutputOption();
 
     /** An answer that is none: what is wrong. */
     private record Refusal(String error) {}
@@ -54,7 +46,7 @@ final class DnsQuestion {
             CommandSpec spec, String path, Class<T> type, Function<DnsAnswers, T> ofFile, Function<T, String> text) {
         Path local = file;
         try {
-            Function<T, String> shown = switch (output) {
+            Function<T, String> shown = switch (output.format()) {
                 case TABLE -> text;
                 case JSON -> answer -> new String(Json.page(answer), StandardCharsets.UTF_8);
             };

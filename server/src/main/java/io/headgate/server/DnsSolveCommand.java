@@ -65,11 +65,8 @@ final class DnsSolveCommand implements Callable<Integer> {
             description = "Put the map in the place of the one before; nodes follow within a second.")
     private boolean write;
 
-    @Option(
-            names = {"-o", "--output"},
-            paramLabel = "FORMAT",
-            description = "table or json; table unless given.")
-    private DnsQuestion.Output output = DnsQuestion.Output.TABLE;
+    @Mixin
+    private OutputOption output = new OutputOption();
 
     @Override
     public Integer call() {
@@ -105,7 +102,7 @@ final class DnsSolveCommand implements Callable<Integer> {
 
     private void print(DnsMapSolution solution, Path target) {
         PrintWriter out = spec.commandLine().getOut();
-        switch (output) {
+        switch (output.format()) {
             case TABLE -> {
                 out.print(render(solution));
                 out.println(
@@ -168,7 +165,8 @@ final class DnsSolveCommand implements Callable<Integer> {
     private static String render(DnsMapSolution solution) {
         return String.format(
                         Locale.ROOT,
-                        "%d networks, %.1f connections/s, mean round trip %s ms; %.1f%% of them move now, %.1f%% later%n%n",
+                        "%d networks, %.1f connections/s, mean round trip %s ms;"
+                                + " %.1f%% of them move now, %.1f%% later%n%n",
                         solution.networks(),
                         solution.connectionsPerSecond(),
                         DnsDiffCommand.shown(solution.meanMillis()),

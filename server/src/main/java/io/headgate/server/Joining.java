@@ -48,7 +48,7 @@ final class Joining {
             }
             return identity;
         } catch (StatusRuntimeException e) {
-            throw new IOException("to join " + endpoint + ": " + StoreClient.reason(e.getStatus()), e);
+            throw new IOException("to join " + endpoint + ": " + StoreText.reason(e.getStatus()), e);
         }
     }
 

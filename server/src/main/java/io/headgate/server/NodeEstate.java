@@ -24,14 +24,7 @@ record NodeEstate(ServingNode node, Proxy proxy, @Nullable OwnMember member, Upk
             return "the transport is " + transport + " (expected: epoll, whose sockets can be taken over; or stop this"
                     + " process and start another one)";
         }
-        return obstacleOfProcess();
-    }
-
-    /** Why a process cannot be replaced, whatever it does; null if it can. */
-    static @Nullable String obstacleOfProcess() {
-        return ProcessHandle.current().pid() == 1
-                ? "this is process 1 of a container, which ends with it (expected: another container beside this one)"
-                : null;
+        return Succession.obstacleOfProcess();
     }
 
     @Override

@@ -87,10 +87,10 @@ record NodeFile(
         List<CertificateEnd> ends = new ArrayList<>();
         EtcdClientTls tls = store.tls();
         if (tls != null) {
-            ends.addAll(CertificateEnd.of(new TlsFiles(tls.authority(), tls.certificate(), tls.key()), "store"));
+            ends.addAll(TlsFiles.expiries(new TlsFiles(tls.authority(), tls.certificate(), tls.key()), "store"));
         }
         if (member != null) {
-            ends.addAll(CertificateEnd.of(member.files(), "member"));
+            ends.addAll(TlsFiles.expiries(member.files(), "member"));
         }
         return CertificateEnd.distinct(ends);
     }
@@ -316,7 +316,7 @@ record NodeFile(
             Retention retention = section.read(
                     "auto-compaction-retention", value -> retention(mode == null ? "periodic" : mode, value));
             Duration progressInterval = section.read(
-                    "watch-progress-notify-interval", value -> value.duration(StoreLimits.PROGRESS_INTERVALS));
+                    "watch-progress-notify-interval", value -> value.duration(MemberValues.PROGRESS_INTERVALS));
             if (section.has("join") && section.has("cluster")) {
                 section.conflict(
                         "join", "beside cluster (expected: cluster if it begins with this member, join if not)");
@@ -348,7 +348,7 @@ record NodeFile(
         private static @Nullable Retention retention(String mode, Value value) {
             String text = value.text(TextRule.ANY);
             try {
-                return text == null ? null : StoreLimits.retention(mode, text);
+                return text == null ? null : MemberValues.retention(mode, text);
             } catch (IllegalArgumentException _) {
                 return value.wrong("30m or 12h; with auto-compaction-mode: revision a number, such as 1000");
             }
@@ -361,7 +361,7 @@ record NodeFile(
                 return null;
             }
             URI url = text.matches("https?://[a-zA-Z0-9._:\\[\\]-]+") ? URI.create(text) : null;
-            return url != null && StoreFolder.isUrl(url) ? url : value.wrong(expected);
+            return url != null && MemberValues.isUrl(url) ? url : value.wrong(expected);
         }
 
         /** Where a member serves: in plain text on loopback only. */
@@ -374,7 +374,7 @@ record NodeFile(
             if (isTls && !files.areAll()) {
                 return value.wrong("ca, cert and key beside it, as others are to be known by their certificates");
             }
-            return isTls || StoreServeCommand.isLoopback(url.getHost())
+            return isTls || MemberValues.isLoopback(url.getHost())
                     ? url
                     : value.wrong("an address of loopback, or https:// with ca, cert and key");
         }

@@ -110,7 +110,7 @@ final class NodeTables implements NodeComponent {
 
     /** All there are, those of the other nodes included. */
     List<SystemTable> all() {
-        String self = node == null ? ConfigCommit.machine() : node.name();
+        String self = node == null ? HostName.local() : node.name();
         List<SystemTable> tables = new ArrayList<>(new FleetTables(self, own(), others()).tables());
         tables.addAll(ofStore());
         return List.copyOf(tables);

@@ -3,7 +3,6 @@ package io.headgate.server;
 import static io.headgate.view.EventLog.fields;
 import static java.util.Map.entry;
 
-import io.headgate.configuration.AdminConfig;
 import io.headgate.configuration.Problem;
 import io.headgate.configuration.Refusals;
 import io.headgate.configuration.SeenFiles;
@@ -12,7 +11,6 @@ import io.headgate.view.EventLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A node's own file while the node runs. Its admin endpoint, access log and addresses are taken over when it changes.
@@ -20,17 +18,6 @@ import org.jspecify.annotations.Nullable;
  * told. Confined to one thread at a time.
  */
 final class OwnFile {
-    /** Where the node answers operators. */
-    @FunctionalInterface
-    interface Endpoint {
-        /**
-         * Answers as this says, null for nowhere.
-         *
-         * @throws IOException if that cannot be; then it answers as before
-         */
-        void become(@Nullable AdminConfig wanted) throws IOException;
-    }
-
     private final Path file;
     private final EventLog events;
     private final NodeFile atStart;
@@ -71,7 +58,7 @@ final class OwnFile {
      * @param revision what stays in force then, 0 for nothing
      * @return whether it was accepted
      */
-    boolean load(Endpoint endpoint, Refusals refusals, long revision) {
+    boolean load(AdminEndpoint endpoint, Refusals refusals, long revision) {
         seen.forget();
         return switch (NodeFile.read(file, seen::opening).orElse(null)) {
             case NodeFile.Result.Valid(var next, var warnings) -> {
@@ -92,7 +79,7 @@ final class OwnFile {
         };
     }
 
-    private boolean accept(NodeFile next, Endpoint endpoint, Refusals refusals, long revision) {
+    private boolean accept(NodeFile next, AdminEndpoint endpoint, Refusals refusals, long revision) {
         List<String> fixed = atStart.identityChanges(next);
         if (!fixed.isEmpty()) {
             events.publish(

@@ -22,7 +22,7 @@ final class OwnProgram {
         String classes = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .map(place -> Path.of(place).toAbsolutePath().toString())
                 .collect(Collectors.joining(File.pathSeparator));
-        words.addAll(List.of("-cp", classes, Main.class.getName()));
+        words.addAll(List.of("-cp", classes, BuildInfo.MAIN_CLASS));
         return words;
     }
 }

@@ -37,7 +37,7 @@ final class RunCommand {
         this.spec = spec;
     }
 
-    /** Described by calls: see {@link Main}. */
+    /** Described by calls: see {@code Main}. */
     static CommandLine commandLine() {
         CommandSpec spec = Described.command(
                 "run",

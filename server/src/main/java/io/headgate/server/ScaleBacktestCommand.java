@@ -86,7 +86,7 @@ final class ScaleBacktestCommand implements Callable<Integer> {
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             description = "table, or json with every setting of every way; table unless given.")
-    private ScaleCommand.Output output = ScaleCommand.Output.TABLE;
+    private OutputOption.Format output = OutputOption.Format.TABLE;
 
     @Override
     public Integer call() {

@@ -31,12 +31,6 @@ final class ScaleCommand implements Runnable {
         throw new ParameterException(spec.commandLine(), "Missing required subcommand");
     }
 
-    /** How a command prints what it has found. */
-    enum Output {
-        TABLE,
-        JSON
-    }
-
     /** The mark before the fraction of a trace's numbers. */
     enum Decimal {
         POINT('.'),

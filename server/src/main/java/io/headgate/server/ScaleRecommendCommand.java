@@ -70,11 +70,8 @@ final class ScaleRecommendCommand implements Callable<Integer> {
             description = "The sizes that there are, such as 2,4,8,16; whole numbers unless given.")
     private List<Double> sizes = List.of();
 
-    @Option(
-            names = {"-o", "--output"},
-            paramLabel = "FORMAT",
-            description = "table or json; table unless given.")
-    private ScaleCommand.Output output = ScaleCommand.Output.TABLE;
+    @Mixin
+    private OutputOption output = new OutputOption();
 
     @Override
     public Integer call() {
@@ -106,7 +103,7 @@ final class ScaleRecommendCommand implements Callable<Integer> {
 
     private void print(List<Advice> advice) {
         PrintWriter out = spec.commandLine().getOut();
-        switch (output) {
+        switch (output.format()) {
             case TABLE -> {
                 var table = new TextTable(text("SERVICE"), number("SIZE"), text("WHY"));
                 advice.forEach(each -> table.row(

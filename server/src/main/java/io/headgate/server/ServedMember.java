@@ -83,7 +83,7 @@ final class ServedMember implements Succession.Node, AutoCloseable {
 
     @Override
     public @Nullable String obstacle() {
-        return NodeEstate.obstacleOfProcess();
+        return Succession.obstacleOfProcess();
     }
 
     /** There is none but the command line. */

@@ -89,7 +89,7 @@ record Status(
 
     static final Relation<Status> RELATION = Relation.<Status>of("status")
             .with(
-                    text("version", "The version of the program.", _ -> VersionCommand.version()),
+                    text("version", "The version of the program.", _ -> BuildInfo.version()),
                     text(
                             "java",
                             "The version of the Java runtime.",
@@ -100,9 +100,7 @@ record Status(
                             _ -> 1,
                             metric(Metric.Type.INFO, "headgate_build_info")
                                     .by("version", "java")
-                                    .as(
-                                            VersionCommand.version(),
-                                            Runtime.version().toString()),
+                                    .as(BuildInfo.version(), Runtime.version().toString()),
                             notInJson()),
                     time("started", "When the process began to serve.", Status::started),
                     count("uptimeSeconds", "Seconds since then.", Status::uptimeSeconds),

@@ -26,12 +26,6 @@ final class StatusCommand implements Callable<Integer> {
     /** Cursor home, and everything below it cleared: redraws without flicker. */
     private static final String REDRAW = "\u001b[H\u001b[J";
 
-    /** How the status is printed. */
-    enum Output {
-        TABLE,
-        JSON
-    }
-
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -42,7 +36,7 @@ final class StatusCommand implements Callable<Integer> {
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             description = "table, or json as the node sends it; table unless given.")
-    private Output output = Output.TABLE;
+    private OutputOption.Format output = OutputOption.Format.TABLE;
 
     @Option(names = "--watch", description = "Show it again every second, until interrupted.")
     private boolean watch;
@@ -54,7 +48,7 @@ final class StatusCommand implements Callable<Integer> {
             return show(client, "");
         }
         while (true) {
-            show(client, output == Output.TABLE ? REDRAW : "");
+            show(client, output == OutputOption.Format.TABLE ? REDRAW : "");
             TimeUnit.NANOSECONDS.sleep(WATCH_INTERVAL.toNanos());
         }
     }

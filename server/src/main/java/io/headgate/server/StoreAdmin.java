@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What a member of a store says of itself over HTTP: metrics, whether it is alive, whether it can serve. */
-final class StoreAdmin implements AutoCloseable, OwnFile.Endpoint {
+final class StoreAdmin implements AutoCloseable, AdminEndpoint {
     private final AdminPlace place;
     private final CertificateWatch certificates;
 
@@ -94,7 +94,7 @@ final class StoreAdmin implements AutoCloseable, OwnFile.Endpoint {
     }
 
     private static Answer metrics(Request request, StoreMember member, CertificateWatch certificates) {
-        return Admin.scrape(request, scrape -> {
+        return MetricsResponse.of(request, scrape -> {
             scrape.add(MemberRow.RELATION, List.of(MemberRow.of(member)));
             scrape.add(CertificateEnd.RELATION, certificates.ends());
         });

@@ -97,7 +97,7 @@ final class StoreBenchCommand implements Callable<Integer> {
                 client.status(connection);
             } catch (StatusRuntimeException e) {
                 return client.failed(client.endpoints().get(connections.indexOf(connection)) + ": "
-                        + StoreClient.reason(e.getStatus()));
+                        + StoreText.reason(e.getStatus()));
             }
         }
         long[] nanos = new long[total];
@@ -115,7 +115,7 @@ final class StoreBenchCommand implements Callable<Integer> {
         double seconds = (System.nanoTime() - begun) / NANOS_PER_SECOND;
         StatusRuntimeException failure = failures.peek();
         if (failure != null) {
-            return client.failed("failed: " + StoreClient.reason(failure.getStatus()));
+            return client.failed("failed: " + StoreText.reason(failure.getStatus()));
         }
         print(nanos, seconds);
         return CommandLine.ExitCode.OK;

@@ -11,7 +11,6 @@ import io.headgate.etcd.EtcdConnection;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.StatusRequest;
 import io.headgate.etcd.EtcdProto.StatusResponse;
-import io.headgate.identity.ConnectionFailure;
 import io.headgate.store.AbortedException;
 import io.headgate.store.RefusedException;
 import io.headgate.store.Store;
@@ -174,7 +173,7 @@ final class StoreClient {
                     Duration patience = isLast ? timeout() : greeting();
                     connection.call(EtcdMethods.STATUS, StatusRequest.getDefaultInstance(), patience);
                 } catch (StatusRuntimeException e) {
-                    silent.add(endpoint + ": " + reason(e.getStatus()));
+                    silent.add(endpoint + ": " + StoreText.reason(e.getStatus()));
                     continue;
                 }
                 return work(work, new Session(endpoint, connection));
@@ -188,7 +187,7 @@ final class StoreClient {
         try {
             return work.with(session);
         } catch (StatusRuntimeException e) {
-            return failed(session.endpoint() + ": " + reason(e.getStatus()) + unknown(e.getStatus()));
+            return failed(session.endpoint() + ": " + StoreText.reason(e.getStatus()) + unknown(e.getStatus()));
         } catch (IOException e) {
             return failed(e.getMessage() == null ? e.toString() : e.getMessage());
         }
@@ -309,20 +308,6 @@ final class StoreClient {
     /** An argument's bytes. */
     static ByteString bytes(String text) {
         return ByteString.copyFromUtf8(text);
-    }
-
-    /** A refusal as a line for people. */
-    static String reason(Status status) {
-        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-            // gRPC tells how its balancer spent the time.
-            return "no answer in time";
-        }
-        Throwable cause = status.getCause();
-        if (cause != null) {
-            // gRPC's own words are "io exception" then, and a list of what it is made of.
-            return ConnectionFailure.root(cause);
-        }
-        return status.getDescription() == null ? status.getCode().toString() : status.getDescription();
     }
 
     private static String unknown(Status status) {

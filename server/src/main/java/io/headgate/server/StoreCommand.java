@@ -35,7 +35,7 @@ final class StoreCommand {
         return with(COMMANDS);
     }
 
-    /** With the command that is named, if there is one: see {@link Main#commandLine(String[])}. */
+    /** With the command that is named, if there is one: see {@code Main.commandLine}. */
     static CommandLine commandLine(String named) {
         return COMMANDS.stream()
                 .filter(command -> command.getKey().equals(named))

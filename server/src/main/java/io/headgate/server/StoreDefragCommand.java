@@ -30,7 +30,7 @@ final class StoreDefragCommand implements Callable<Integer> {
                 connection.call(EtcdMethods.DEFRAGMENT, DefragmentRequest.getDefaultInstance(), client.timeout());
                 done.add(endpoint.toString());
             } catch (StatusRuntimeException e) {
-                exitCode = client.failed(endpoint + ": " + StoreClient.reason(e.getStatus()));
+                exitCode = client.failed(endpoint + ": " + StoreText.reason(e.getStatus()));
             }
         }
         var lines = new StringBuilder();

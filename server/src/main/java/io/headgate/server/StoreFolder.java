@@ -141,7 +141,7 @@ final class StoreFolder {
     private static void clusterProblems(
             List<String> problems, Map<String, URI> founders, String scheme, String asWhat) {
         founders.forEach((member, url) -> {
-            if (!isUrl(url)) {
+            if (!MemberValues.isUrl(url)) {
                 problems.add("--cluster: " + member + "=" + url + " (expected: NAME=http://HOST:PORT)");
             } else if (!scheme.equals(url.getScheme())) {
                 problems.add("--cluster: " + member + "=" + url + " (expected: " + scheme + "://, as " + asWhat + ")");
@@ -150,14 +150,5 @@ final class StoreFolder {
         if (founders.values().stream().distinct().count() < founders.size()) {
             problems.add("--cluster: " + founders + " (expected: a URL of its own for each member)");
         }
-    }
-
-    static boolean isUrl(URI url) {
-        boolean isHttp = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
-        return isHttp
-                && url.getHost() != null
-                && url.getPort() > 0
-                && url.getPort() <= 65_535
-                && String.valueOf(url.getRawPath()).isEmpty();
     }
 }

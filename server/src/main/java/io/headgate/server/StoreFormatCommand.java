@@ -65,7 +65,7 @@ final class StoreFormatCommand implements Callable<Integer> {
                 var row = new StoreStatusRow(endpoint, client.status(connection), List.of());
                 rows.add(Cells.of(StoreStatusRow.FORMAT, StoreStatusRow.FORMAT.json(row)));
             } catch (StatusRuntimeException e) {
-                exitCode = client.failed(endpoint + ": " + StoreClient.reason(e.getStatus()));
+                exitCode = client.failed(endpoint + ": " + StoreText.reason(e.getStatus()));
             }
         }
         client.printEndpoints(rows);

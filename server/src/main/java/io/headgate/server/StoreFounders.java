@@ -73,7 +73,7 @@ final class StoreFounders {
         if (node != null) {
             takeFrom(node, problems);
         }
-        if (!StoreFolder.isUrl(peer)) {
+        if (!MemberValues.isUrl(peer)) {
             problems.add("--listen-peer: " + peer + " (expected: http://HOST:PORT or https://HOST:PORT)");
         }
         if (skipped < 0 || skipped > MOST_SKIPPED) {

@@ -3,7 +3,6 @@ package io.headgate.server;
 import io.headgate.configuration.DurationRange;
 import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.replica.ReplicaSettings;
-import io.headgate.replica.Retention;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,12 +11,7 @@ import picocli.CommandLine.ParseResult;
 
 /** A member's quota, retention and watch options, with etcd's names and values. */
 final class StoreLimits {
-    /** The minimum is etcd's. */
-    static final DurationRange PROGRESS_INTERVALS = new DurationRange(Duration.ofMillis(100), Duration.ofHours(24));
-
     private static final String PROGRESS_OPTION = "--watch-progress-notify-interval";
-    private static final String PERIODIC = "periodic";
-    private static final String REVISION = "revision";
 
     private final long quotaBytes;
     private final String mode;
@@ -27,7 +21,7 @@ final class StoreLimits {
     /** As they were given. */
     StoreLimits(ParseResult given) {
         quotaBytes = given.matchedOptionValue("--quota-backend-bytes", 0L);
-        mode = given.matchedOptionValue("--auto-compaction-mode", PERIODIC);
+        mode = given.matchedOptionValue("--auto-compaction-mode", MemberValues.PERIODIC);
         retention = given.matchedOptionValue("--auto-compaction-retention", "0");
         progressInterval =
                 given.matchedOptionValue(PROGRESS_OPTION, DurationRange.format(EtcdServerSettings.PROGRESS_INTERVAL));
@@ -68,7 +62,7 @@ final class StoreLimits {
             problems.add("--quota-backend-bytes: " + quotaBytes + " (expected: 0 or more bytes)");
         }
         try {
-            retention(mode, retention);
+            MemberValues.retention(mode, retention);
         } catch (IllegalArgumentException e) {
             problems.add(String.valueOf(e.getMessage()));
         }
@@ -87,49 +81,15 @@ final class StoreLimits {
      */
     Duration progressInterval() {
         Duration interval = DurationRange.parse(progressInterval);
-        if (interval == null || !PROGRESS_INTERVALS.contains(interval)) {
+        if (interval == null || !MemberValues.PROGRESS_INTERVALS.contains(interval)) {
             throw new IllegalArgumentException(PROGRESS_OPTION + ": " + progressInterval
-                    + " (expected: a duration such as 5s, " + PROGRESS_INTERVALS + ")");
+                    + " (expected: a duration such as 5s, " + MemberValues.PROGRESS_INTERVALS + ")");
         }
         return interval;
     }
 
     /** The usual ones with these limits. */
     ReplicaSettings settings() {
-        return ReplicaSettings.DEFAULT.keeping(quotaBytes, retention(mode, retention));
-    }
-
-    /**
-     * Reads both options for compaction.
-     *
-     * @throws IllegalArgumentException if etcd would not take them either
-     */
-    static Retention retention(String mode, String retention) {
-        boolean isNumber = retention.matches("\\d{1,18}");
-        if (isNumber && Long.parseLong(retention) == 0) {
-            return new Retention.All();
-        }
-        return switch (mode) {
-            case PERIODIC -> new Retention.Age(isNumber ? duration(retention + "h") : duration(retention));
-            case REVISION -> {
-                if (!isNumber) {
-                    throw new IllegalArgumentException("--auto-compaction-retention: " + retention
-                            + " (expected: how many revisions, such as 1000)");
-                }
-                yield new Retention.Revisions(Long.parseLong(retention));
-            }
-            default ->
-                throw new IllegalArgumentException(
-                        "--auto-compaction-mode: " + mode + " (expected: " + PERIODIC + " or " + REVISION + ")");
-        };
-    }
-
-    private static Duration duration(String text) {
-        Duration duration = DurationRange.parse(text);
-        if (duration == null || !duration.isPositive() || duration.toDays() > 36_500) {
-            throw new IllegalArgumentException(
-                    "--auto-compaction-retention: " + text + " (expected: a time such as 30m, 12h or 1h30m)");
-        }
-        return duration;
+        return ReplicaSettings.DEFAULT.keeping(quotaBytes, MemberValues.retention(mode, retention));
     }
 }

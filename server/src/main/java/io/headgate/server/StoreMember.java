@@ -172,10 +172,10 @@ final class StoreMember implements AutoCloseable {
         List<CertificateEnd> ends = new ArrayList<>();
         EtcdServerTls clients = settings.clientTls();
         if (clients != null) {
-            ends.addAll(CertificateEnd.of(
+            ends.addAll(TlsFiles.expiries(
                     new TlsFiles(clients.clientAuthority(), clients.certificate(), clients.key()), "clients"));
         }
-        ends.addAll(CertificateEnd.of(settings.peerTls(), "members"));
+        ends.addAll(TlsFiles.expiries(settings.peerTls(), "members"));
         return CertificateEnd.distinct(ends);
     }
 

@@ -96,7 +96,7 @@ final class StoreMemberCommand {
                         .getMember();
             } catch (StatusRuntimeException e) {
                 return client.failed(lost + " is removed, and nobody has its place yet: "
-                        + StoreClient.reason(e.getStatus()) + " (expected: headgate store member add "
+                        + StoreText.reason(e.getStatus()) + " (expected: headgate store member add "
                         + String.join(",", old.getPeerURLsList()) + ")");
             }
             String join = url(client, session);
@@ -189,7 +189,7 @@ final class StoreMemberCommand {
                 }
                 wrong += endpoint + ": led by " + StoreText.id(status.getLeader()) + "; ";
             } catch (StatusRuntimeException e) {
-                wrong += endpoint + ": " + StoreClient.reason(e.getStatus()) + "; ";
+                wrong += endpoint + ": " + StoreText.reason(e.getStatus()) + "; ";
             }
         }
         return client.failed(wrong + "nothing was done (expected: the leader among --endpoints)");

@@ -10,9 +10,7 @@ import io.headgate.view.Shown;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +49,7 @@ final class StoreServeCommand {
         metrics = given.matchedOptionValue("--listen-metrics", null);
     }
 
-    /** Described by calls: see {@link Main}. */
+    /** Described by calls: see {@code Main}. */
     static CommandLine commandLine() {
         CommandSpec spec = Described.command(
                 "serve",
@@ -218,7 +216,7 @@ final class StoreServeCommand {
                     problems, "--listen-client", client, "--cert and --key, and --client-ca to tell clients apart");
             checkLoopback(problems, "--listen-peer", peer, "--peer-cert, --peer-key and --peer-ca");
             StoreEndpoint wanted = metrics;
-            if (wanted != null && !isLoopback(wanted.host())) {
+            if (wanted != null && !MemberValues.isLoopback(wanted.host())) {
                 problems.add("--listen-metrics: " + wanted + " (expected: an address of loopback, such as"
                         + " 127.0.0.1:2381; it has no authentication)");
             }
@@ -229,24 +227,16 @@ final class StoreServeCommand {
     }
 
     private static void checkUrl(List<String> problems, String option, @Nullable URI url) {
-        if (url != null && !StoreFolder.isUrl(url)) {
+        if (url != null && !MemberValues.isUrl(url)) {
             problems.add(option + ": " + url + " (expected: http://HOST:PORT or https://HOST:PORT)");
         }
     }
 
     private static void checkLoopback(List<String> problems, String option, URI url, String files) {
-        if ("http".equals(url.getScheme()) && !isLoopback(url.getHost())) {
+        if ("http".equals(url.getScheme()) && !MemberValues.isLoopback(url.getHost())) {
             problems.add(
                     option + ": " + url + " would serve whoever can reach it, in plain text (expected: an address of"
                             + " loopback, or https:// with " + files + ")");
-        }
-    }
-
-    static boolean isLoopback(String host) {
-        try {
-            return InetAddress.getByName(host).isLoopbackAddress();
-        } catch (UnknownHostException _) {
-            return false;
         }
     }
 }

@@ -36,7 +36,7 @@ final class StoreStatusCommand implements Callable<Integer> {
                     exitCode = CommandLine.ExitCode.SOFTWARE;
                 }
             } catch (StatusRuntimeException e) {
-                exitCode = client.failed(endpoint + ": " + StoreClient.reason(e.getStatus()));
+                exitCode = client.failed(endpoint + ": " + StoreText.reason(e.getStatus()));
             }
         }
         client.printEndpoints(rows);

@@ -1,6 +1,8 @@
 package io.headgate.server;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.headgate.identity.ConnectionFailure;
 import io.headgate.store.MemberStatus;
 import io.headgate.view.Shown;
 import java.nio.charset.Charset;
@@ -58,5 +60,19 @@ final class StoreText {
     /** An id of a member, cluster or lease as all clients of the API write it: hexadecimal. */
     static String id(long id) {
         return Long.toHexString(id);
+    }
+
+    /** Describes a failed call in one line. */
+    static String reason(Status status) {
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            // gRPC's own description is a trace of its load balancer.
+            return "no answer in time";
+        }
+        Throwable cause = status.getCause();
+        if (cause != null) {
+            // gRPC's own description is "io exception" and a dump of its channel pipeline.
+            return ConnectionFailure.root(cause);
+        }
+        return status.getDescription() == null ? status.getCode().toString() : status.getDescription();
     }
 }

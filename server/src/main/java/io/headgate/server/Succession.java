@@ -85,6 +85,13 @@ final class Succession {
         this.manager = manager;
     }
 
+    /** Returns why this process cannot be replaced, whatever it serves; null if it can. */
+    static @Nullable String obstacleOfProcess() {
+        return ProcessHandle.current().pid() == 1
+                ? "this is process 1 of a container, which ends with it (expected: another container beside this one)"
+                : null;
+    }
+
     /** This process ends: a handover under way comes to nothing, unless it is over but for words. */
     void stop() {
         isStopped = true;

@@ -30,6 +30,11 @@ record TlsFiles(
         @Nullable Path certificate,
         @Nullable Path key) {
 
+    /** Reads the expiry of the certificate and the CA in {@code files}; empty if that is null. */
+    static List<CertificateEnd> expiries(@Nullable TlsFiles files, String use) {
+        return files == null ? List.of() : CertificateEnd.read(files.certificate, files.authority, use);
+    }
+
     /** Whether both sides can know each other. */
     boolean areAll() {
         return authority != null && certificate != null;

@@ -18,13 +18,7 @@ final class VersionCommand implements Callable<Integer> {
 
     /** What {@code headgate --version} prints, too. */
     static String line() {
-        return "headgate " + version() + ", Java " + Runtime.version();
-    }
-
-    /** Headgate's own version. */
-    static String version() {
-        String version = VersionCommand.class.getPackage().getImplementationVersion();
-        return version == null ? "(not packaged)" : version;
+        return "headgate " + BuildInfo.version() + ", Java " + Runtime.version();
     }
 
     @Override

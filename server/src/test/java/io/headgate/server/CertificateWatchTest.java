@@ -26,7 +26,7 @@ class CertificateWatchTest {
         InstantSource later = () -> Instant.now().plus(Duration.ofDays(70));
         var events = new EventLog(later);
         try (var watch = new CertificateWatch(events, later)) {
-            watch.read(() -> CertificateEnd.of(files, "store"));
+            watch.read(() -> TlsFiles.expiries(files, "store"));
             Patience.until("the certificate is told of", () -> !events.since(0).isEmpty());
             assertThat(watch.ends())
                     .extracting(CertificateEnd::file)

@@ -106,11 +106,11 @@ final class StoreUsageTest {
 
     @Test
     void historyIsKeptAsEtcdWouldKeepIt() {
-        assertThat(StoreLimits.retention("periodic", "0")).isEqualTo(new Retention.All());
-        assertThat(StoreLimits.retention("periodic", "10")).isEqualTo(new Retention.Age(Duration.ofHours(10)));
-        assertThat(StoreLimits.retention("periodic", "1h30m")).isEqualTo(new Retention.Age(Duration.ofMinutes(90)));
-        assertThat(StoreLimits.retention("periodic", "1.5h")).isEqualTo(new Retention.Age(Duration.ofMinutes(90)));
-        assertThat(StoreLimits.retention("revision", "1000")).isEqualTo(new Retention.Revisions(1_000));
+        assertThat(MemberValues.retention("periodic", "0")).isEqualTo(new Retention.All());
+        assertThat(MemberValues.retention("periodic", "10")).isEqualTo(new Retention.Age(Duration.ofHours(10)));
+        assertThat(MemberValues.retention("periodic", "1h30m")).isEqualTo(new Retention.Age(Duration.ofMinutes(90)));
+        assertThat(MemberValues.retention("periodic", "1.5h")).isEqualTo(new Retention.Age(Duration.ofMinutes(90)));
+        assertThat(MemberValues.retention("revision", "1000")).isEqualTo(new Retention.Revisions(1_000));
     }
 
     @Test
