@@ -73,7 +73,10 @@
             <goals><goal>clean</goal></goals>
             <configuration>
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets><fileset><directory>${project.build.directory}/headgate/lib</directory></fileset></filesets>
+              <filesets>
+                <fileset><directory>${project.build.directory}/headgate/lib</directory></fileset>
+                <fileset><directory>${project.build.directory}/headgate/packaging</directory></fileset>
+              </filesets>
             </configuration>
           </execution>
         </executions>
@@ -98,6 +101,20 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/headgate/lib</outputDirectory>
+            </configuration>
+          </execution>
+          <!-- ./headgate package runs release/ from source with these jars. They are not on the product's class path. -->
+          <execution>
+            <id>packaging</id>
+            <phase>package</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>${commons-compress.version}</version></artifactItem>
+                <artifactItem><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>${commons-io.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>${commons-lang3.version}</version></artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/headgate/packaging</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -9,10 +9,11 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.zip.GZIPOutputStream;
+import org.apache.commons.compress.archivers.ar.ArArchiveEntry;
+import org.apache.commons.compress.archivers.ar.ArArchiveOutputStream;
 
 /**
  * The package for dpkg: the program as a service, where Debian has such things. Its format, deb(5), is an ar archive of
@@ -112,29 +113,21 @@ record DebianPackage(Release release, String maintainer) {
         try (OutputStream out = new GZIPOutputStream(about)) {
             Tar.write(control, "./", release.time(), out);
         }
-        try (OutputStream out = Files.newOutputStream(to)) {
-            out.write("!<arch>\n".getBytes(US_ASCII));
+        try (var out = new ArArchiveOutputStream(Files.newOutputStream(to))) {
             member(out, "debian-binary", new Tree.Content.OfBytes("2.0\n".getBytes(US_ASCII)));
             member(out, "control.tar.gz", new Tree.Content.OfBytes(about.toByteArray()));
             member(out, "data.tar.gz", new Tree.Content.OfFile(data));
         }
     }
 
-    private void member(OutputStream out, String name, Tree.Content content) throws IOException {
-        long size = content.size();
-        out.write(String.format(
-                        Locale.ROOT,
-                        "%-16s%-12d0     0     100644  %-10d`\n",
-                        name,
-                        release.time().getEpochSecond(),
-                        size)
-                .getBytes(US_ASCII));
+    private void member(ArArchiveOutputStream out, String name, Tree.Content content) throws IOException {
+        long seconds = release.time().getEpochSecond();
+        out.putArchiveEntry(
+                new ArArchiveEntry(name, content.size(), /* userId= */ 0, /* groupId= */ 0, 0100644, seconds));
         try (InputStream in = content.open()) {
             in.transferTo(out);
         }
-        if (size % 2 == 1) {
-            out.write('\n');
-        }
+        out.closeArchiveEntry();
     }
 
     /** What dpkg shows of a package's size, in KiB. */

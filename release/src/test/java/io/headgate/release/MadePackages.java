@@ -82,6 +82,7 @@ final class MadePackages {
         assertThat(LIB).as("the output of `./mvnw package`").isDirectory();
         Path there = Files.createDirectories(clone.resolve("server/target/headgate"));
         Files.createSymbolicLink(there.resolve("lib"), LIB);
+        Files.createSymbolicLink(there.resolve("packaging"), LIB.resolveSibling("packaging"));
         // Neither built again nor trained: both would take a minute, and CI has just done the one.
         Files.writeString(there.resolve("built"), "");
         Files.writeString(

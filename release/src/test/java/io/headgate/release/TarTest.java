@@ -1,7 +1,7 @@
 package io.headgate.release;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -46,10 +46,12 @@ final class TarTest {
     }
 
     @Test
-    void aNameThatDoesNotFitIsRefused() {
-        Tree tree = new Tree().text("a/" + "b".repeat(101), "");
-        assertThatThrownBy(() -> Tar.write(tree, "", TIME, new ByteArrayOutputStream()))
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining("too long for tar (expected: ");
+    void longNamesAreReproducibleAndUseTheExtensionThatDpkgReads() throws IOException {
+        var out = new ByteArrayOutputStream();
+        Tar.write(new Tree().text("b".repeat(101), ""), "", TIME, out);
+        String header = out.toString(US_ASCII).substring(0, 512);
+        assertThat(header.charAt(156)).as("type").isEqualTo('L');
+        assertThat(Long.parseLong(header.substring(136, 147), 8)).as("time").isEqualTo(TIME.getEpochSecond());
+        assertThat(header.substring(265, 329)).as("user and group names").isEqualTo("\0".repeat(64));
     }
 }
