@@ -101,6 +101,7 @@
     <checker-qual.version>3.55.1</checker-qual.version>
     <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
     <jmustache.version>1.16</jmustache.version>
+    <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jline.version>3.30.6</jline.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <!-- The versions that Commons Compress is built with. -->
@@ -194,6 +195,7 @@
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.apache.tomcat.embed</groupId><artifactId>tomcat-embed-core</artifactId><version>${tomcat.version}</version></dependency>
       <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>${json-schema.version}</version></dependency>
+      <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.HdrHistogram.Histogram;
 
 /**
  * Plays the demo's script, shows the figures twice per second, and judges whether each step showed what it promised.
@@ -279,16 +280,16 @@ final class DemoPlay {
         double seconds = window.size() * TICK.toMillis() / 1e3;
         List<DemoView.Row> rows = backends.stream()
                 .map(backend -> {
-                    LatencyHistogram latencies = lately.latencies(backend.name());
+                    Histogram latencies = lately.latencies(backend.name());
                     List<Cells> seen = seen(backend);
                     return new DemoView.Row(
                             backend.name(),
                             backend.site(),
                             seen.isEmpty() ? "-" : health(seen.getFirst()),
-                            latencies.count() / seconds,
+                            latencies.getTotalCount() / seconds,
                             lately.sharePercent(backend.name()),
-                            latencies.percentileNanos(50) / 1e6,
-                            latencies.percentileNanos(99) / 1e6,
+                            latencies.getValueAtPercentile(50) / 1e6,
+                            latencies.getValueAtPercentile(99) / 1e6,
                             seen.stream()
                                     .mapToLong(
                                             endpoint -> endpoint.count("failures") + endpoint.count("connectFailures"))
@@ -302,8 +303,8 @@ final class DemoPlay {
                         .map(node -> new DemoView.Node(node.name(), state(node)))
                         .toList(),
                 new DemoView.Totals(
-                        lately.latencies().count() / seconds,
-                        total.latencies().count(),
+                        lately.latencies().getTotalCount() / seconds,
+                        total.latencies().getTotalCount(),
                         retries(),
                         total.movedCount(),
                         total.lostCount()));
@@ -343,25 +344,26 @@ final class DemoPlay {
     }
 
     private void summarise(Duration played) {
-        LatencyHistogram all = total.latencies();
+        Histogram all = total.latencies();
         screen.finish();
         screen.say("");
         screen.say(String.format(
                 Locale.ROOT,
                 "%d requests answered in %.1f s, %d lost; %d tries were repeated elsewhere; p50 %.1f ms, p99 %.1f ms",
-                all.count(),
+                all.getTotalCount(),
                 played.toMillis() / 1e3,
                 total.lostCount(),
                 retries(),
-                all.percentileNanos(50) / 1e6,
-                all.percentileNanos(99) / 1e6));
+                all.getValueAtPercentile(50) / 1e6,
+                all.getValueAtPercentile(99) / 1e6));
         screen.say(total.movedCount() + " times a client with a session cookie came to another backend, "
                 + total.reconnectedCount()
                 + " times a connection of layer 4 ended with its backend and was made again");
         if (lostByCut > 0) {
             screen.say(String.format(
                     Locale.ROOT,
-                    "%d of the lost were of clients on their way to the site that was cut off; after %.1f s all were served elsewhere",
+                    "%d of the lost were of clients on their way to the site that was cut off;"
+                            + " after %.1f s all were served elsewhere",
                     lostByCut,
                     (lastLostNanos - cutOffNanos) / 1e9));
         }

@@ -2,11 +2,15 @@ package io.headgate.server;
 
 import java.util.Map;
 import java.util.TreeMap;
+import org.HdrHistogram.Histogram;
 
 /** What the demo's clients saw in some span of time. Not thread-safe. */
 final class DemoTally {
-    private final Map<String, LatencyHistogram> byEndpoint = new TreeMap<>();
-    private final LatencyHistogram all = new LatencyHistogram();
+    /** The significant digits of a latency: a percentile is at most 1% too high. */
+    private static final int DIGITS = 2;
+
+    private final Map<String, Histogram> byEndpoint = new TreeMap<>();
+    private final Histogram all = new Histogram(DIGITS);
     private final Map<String, Long> lost = new TreeMap<>();
     private long lastLostNanos;
     private long moved;
@@ -14,8 +18,8 @@ final class DemoTally {
 
     /** One answer; {@code endpoint} is what it says of itself. */
     void answered(String endpoint, long latencyNanos) {
-        byEndpoint.computeIfAbsent(endpoint, _ -> new LatencyHistogram()).record(latencyNanos);
-        all.record(latencyNanos);
+        byEndpoint.computeIfAbsent(endpoint, _ -> new Histogram(DIGITS)).recordValue(latencyNanos);
+        all.recordValue(latencyNanos);
     }
 
     /** One request without a good answer, of a client at some site. */
@@ -35,9 +39,8 @@ final class DemoTally {
     }
 
     void add(DemoTally other) {
-        other.byEndpoint.forEach((endpoint, latencies) -> byEndpoint
-                .computeIfAbsent(endpoint, _ -> new LatencyHistogram())
-                .add(latencies));
+        other.byEndpoint.forEach((endpoint, latencies) ->
+                byEndpoint.computeIfAbsent(endpoint, _ -> new Histogram(DIGITS)).add(latencies));
         all.add(other.all);
         if (!other.lost.isEmpty()) {
             other.lost.forEach((site, count) -> lost.merge(site, count, Long::sum));
@@ -47,20 +50,20 @@ final class DemoTally {
         reconnected += other.reconnected;
     }
 
-    /** Of all answers. */
-    LatencyHistogram latencies() {
+    /** Returns the latencies of all responses, in nanoseconds. */
+    Histogram latencies() {
         return all;
     }
 
-    /** Of one endpoint's answers. */
-    LatencyHistogram latencies(String endpoint) {
-        return byEndpoint.getOrDefault(endpoint, new LatencyHistogram());
+    /** Returns the latencies of one endpoint's responses, in nanoseconds. */
+    Histogram latencies(String endpoint) {
+        return byEndpoint.getOrDefault(endpoint, new Histogram(DIGITS));
     }
 
     /** An endpoint's part of all answers, rounded to whole percent; any answer at all is at least 1%. */
     int sharePercent(String endpoint) {
-        long own = latencies(endpoint).count();
-        return own == 0 ? 0 : (int) Math.max(1, Math.round(100.0 * own / all.count()));
+        long own = latencies(endpoint).getTotalCount();
+        return own == 0 ? 0 : (int) Math.max(1, Math.round(100.0 * own / all.getTotalCount()));
     }
 
     /** Answers of one backend, or of all of a site, whose names begin with the site's. */
@@ -68,7 +71,7 @@ final class DemoTally {
         long answers = 0;
         for (var entry : byEndpoint.entrySet()) {
             if (entry.getKey().equals(backendOrSite) || entry.getKey().startsWith(backendOrSite + "-")) {
-                answers += entry.getValue().count();
+                answers += entry.getValue().getTotalCount();
             }
         }
         return answers;
