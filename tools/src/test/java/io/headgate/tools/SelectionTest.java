@@ -38,8 +38,8 @@ class SelectionTest {
         Selection selection = afterChanging("traffic/dns/src/main/java/io/headgate/dns/Zone.java");
 
         assertThat(selection.directories())
-                .contains("traffic/dns", "operations/configuration", "operations/fleet", "server", "release")
-                .doesNotContain("traffic/handover", "traffic/proxy", "state/store");
+                .contains("traffic/dns", "traffic/proxy", "operations/fleet", "server", "release")
+                .doesNotContain("traffic/handover", "traffic/http", "state/store");
         assertThat(selection.tags()).isEqualTo("!exhaustive & (none() | system-dns)");
     }
 
