@@ -2,11 +2,11 @@ package io.headgate.server;
 
 import io.headgate.admission.RateLimits;
 import io.headgate.capacity.Capacity;
-import io.headgate.configuration.Admissions;
 import io.headgate.configuration.FrontDoor;
 import io.headgate.configuration.LiveConfiguration;
 import io.headgate.configuration.LiveEndpoints;
 import io.headgate.configuration.Problem;
+import io.headgate.configuration.filter.spi.FilterProvider;
 import io.headgate.handover.Predecessor;
 import io.headgate.proxy.HealthFeed;
 import io.headgate.proxy.Proxy;
@@ -96,8 +96,8 @@ final class ServingNode implements LiveConfiguration.Owner, AutoCloseable {
     // Configuration changes.
 
     @Override
-    public Admissions admissions() {
-        return capacity.behind(limits);
+    public List<FilterProvider> filterProviders() {
+        return List.of(limits, capacity.filterProvider());
     }
 
     @Override

@@ -57,7 +57,7 @@ final class RunningNode implements AutoCloseable {
     private final ServingNode node = new ServingNode(context(Path.of("front.yaml"), /* own= */ null));
     final Admin admin = node.admin();
     private final SnapshotCompiler compiler =
-            new SnapshotCompiler("", PersistenceSecret.lasting(new byte[32]), node.admissions());
+            new SnapshotCompiler("", PersistenceSecret.lasting(new byte[32]), node.filterProviders());
     private long revision;
 
     private static ScratchFolder newDataDirectory() {

@@ -2,7 +2,6 @@ package io.headgate.admission;
 
 import io.headgate.http.RequestHead;
 import io.headgate.http.RequestPath;
-import io.headgate.proxy.Client;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 final class Asked {
     private @Nullable RequestHead head;
     private @Nullable RequestPath path;
-    private @Nullable Client client;
+    private byte[] clientAddress = {};
     private byte[] route = {};
 
     /** @param route its host and name */
-    void set(RequestHead head, RequestPath path, Client client, byte[] route) {
+    void set(RequestHead head, RequestPath path, byte[] clientAddress, byte[] route) {
         this.head = head;
         this.path = path;
-        this.client = client;
+        this.clientAddress = clientAddress;
         this.route = route;
     }
 
@@ -31,8 +30,8 @@ final class Asked {
         return there(path);
     }
 
-    Client client() {
-        return there(client);
+    byte[] clientAddress() {
+        return clientAddress;
     }
 
     byte[] route() {

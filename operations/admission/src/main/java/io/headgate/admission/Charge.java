@@ -2,7 +2,7 @@ package io.headgate.admission;
 
 import io.headgate.admission.Desk.Applied;
 import io.headgate.limit.Claim;
-import io.headgate.proxy.Admission;
+import io.headgate.proxy.filter.ExchangeListener;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The token is returned if the request is never sent, or if the limit counts only other status codes. It stays
  * taken while the request is in flight, so that a client cannot make a hundred attempts at once.
  */
-final class Charge implements Admission.Ending {
+final class Charge implements ExchangeListener {
     /** The reason, if any, why the request is queued. */
     enum Wait {
         /** It is sent at once. */
@@ -44,7 +44,7 @@ final class Charge implements Admission.Ending {
     }
 
     @Override
-    public void released() {
+    public void onDequeued() {
         for (Charge charge = this; charge != null; charge = charge.next) {
             if (charge.wait != Wait.NONE && charge.isFirst) {
                 charge.applied.limit().countAdmitted();
@@ -76,7 +76,7 @@ final class Charge implements Admission.Ending {
     }
 
     @Override
-    public void ended(int status, long endpointNanos) {
+    public void onComplete(int status, long endpointNanos) {
         if (wait != Wait.NONE) {
             plan.reservations().cancel(claim, System.nanoTime());
             if (wait == Wait.FOR_THIS && status != 0) {
@@ -91,7 +91,7 @@ final class Charge implements Admission.Ending {
             }
         }
         if (next != null) {
-            next.ended(status, endpointNanos);
+            next.onComplete(status, endpointNanos);
         }
     }
 }

@@ -5,10 +5,10 @@ import io.headgate.fleet.ShareLimits;
 import io.headgate.limit.Buckets;
 import io.headgate.limit.Claims;
 import io.headgate.limit.SecretHash;
-import io.headgate.proxy.Admission;
-import io.headgate.proxy.Admission.Verdict;
 import io.headgate.proxy.Fields;
 import io.headgate.proxy.LocalResponse;
+import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.filter.RequestQueue;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +54,7 @@ final class Desk {
         }
     }
 
-    private static final Verdict TOO_MANY_KEYS = new Verdict.Refuse(LocalResponse.error(400, "limited"));
+    private static final FilterResult TOO_MANY_KEYS = new FilterResult.Respond(LocalResponse.error(400, "limited"));
 
     private final Asked request = new Asked();
     private final KeySink.Hashing sink;
@@ -107,7 +107,7 @@ final class Desk {
      * @param rank how important it is, which matters where a limit stands for what a pool can take
      * @param isHeld whether it has to wait for something else, so that it may never be sent
      */
-    Verdict decide(Applied[] limits, int rank, boolean isHeld, long nowNanos) {
+    FilterResult decide(Applied[] limits, int rank, boolean isHeld, long nowNanos) {
         begin();
         boolean hasShadow = false;
         for (Applied each : limits) {
@@ -120,19 +120,19 @@ final class Desk {
         }
         Entry rejected = take(rank, nowNanos);
         if (rejected != null) {
-            return new Verdict.Refuse(refusals(rejected)
+            return new FilterResult.Respond(refusals(rejected)
                     .of(Fields.isCall(request.head()), rejected.applied().isPools(), retryNanos));
         }
         long waitNanos = claims.waitNanos();
-        Admission.Queue queue = waitNanos > 0 ? entries[claims.slowest()].plan().queue() : null;
+        RequestQueue queue = waitNanos > 0 ? entries[claims.slowest()].plan().queue() : null;
         Charge charges = admit(isHeld || queue != null, /* others= */ null, nowNanos);
         if (hasShadow) {
             charges = followShadows(limits, rank, charges, nowNanos);
         }
         if (queue != null) {
-            return new Verdict.Hold(queue, nowNanos + waitNanos, /* refusal= */ null, charges);
+            return new FilterResult.Hold(queue, nowNanos + waitNanos, /* rejection= */ null, charges);
         }
-        return charges == null ? Verdict.Pass.UNWATCHED : new Verdict.Pass(charges);
+        return charges == null ? FilterResult.CONTINUE : new FilterResult.Continue(charges);
     }
 
     /** Takes all claims or none. Returns the entry that rejects the request, or null. */

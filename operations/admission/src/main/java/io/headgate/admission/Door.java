@@ -1,7 +1,7 @@
 package io.headgate.admission;
 
 import io.headgate.admission.Desk.Applied;
-import io.headgate.proxy.Admission.Verdict;
+import io.headgate.proxy.filter.FilterResult;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -46,7 +46,7 @@ record Door(Applied[] byRate, @Nullable LiveDoor live) {
     }
 
     /** @param rank how important the desk's request is */
-    Verdict decide(Desk desk, int rank, long nowNanos) {
+    FilterResult decide(Desk desk, int rank, long nowNanos) {
         return live == null
                 ? desk.decide(byRate, rank, /* isHeld= */ false, nowNanos)
                 : live.decide(desk, byRate, rank, nowNanos);

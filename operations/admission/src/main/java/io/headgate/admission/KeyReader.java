@@ -30,8 +30,7 @@ interface KeyReader {
 
     static KeyReader of(KeyPart part) {
         return switch (part) {
-            case KeyPart.Client() ->
-                single((request, sink) -> client(request.client().address(), sink));
+            case KeyPart.Client() -> single((request, sink) -> client(request.clientAddress(), sink));
             case KeyPart.Host() -> single((request, sink) -> host(request.head(), sink));
             case KeyPart.Route() ->
                 single((request, sink) -> {

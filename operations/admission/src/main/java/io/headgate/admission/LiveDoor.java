@@ -2,11 +2,11 @@ package io.headgate.admission;
 
 import io.headgate.admission.Desk.Applied;
 import io.headgate.limit.Precedence;
-import io.headgate.proxy.Admission;
-import io.headgate.proxy.Admission.Ending;
-import io.headgate.proxy.Admission.Verdict;
 import io.headgate.proxy.Fields;
 import io.headgate.proxy.LocalResponse;
+import io.headgate.proxy.filter.ExchangeListener;
+import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.filter.QueueTurn;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -17,49 +17,46 @@ import org.jspecify.annotations.Nullable;
 final class LiveDoor {
     private final RunningConcurrency[] limits;
     /** By rank. */
-    private final Live[] endings;
+    private final Live[] listeners;
 
-    private final Verdict.Pass[] passes;
+    private final FilterResult.Continue[] passes;
 
     LiveDoor(RunningConcurrency[] limits) {
         this.limits = limits;
-        endings = IntStream.range(0, Precedence.RANKS).mapToObj(Live::new).toArray(Live[]::new);
+        listeners = IntStream.range(0, Precedence.RANKS).mapToObj(Live::new).toArray(Live[]::new);
         passes = IntStream.range(0, Precedence.RANKS)
-                .mapToObj(rank -> new Verdict.Pass(endings[rank]))
-                .toArray(Verdict.Pass[]::new);
+                .mapToObj(rank -> new FilterResult.Continue(listeners[rank]))
+                .toArray(FilterResult.Continue[]::new);
     }
 
     /** Decides about the desk's request, together with {@code rates}. If these refuse it, it has not entered. */
-    Verdict decide(Desk desk, Applied[] rates, int rank, long nowNanos) {
+    FilterResult decide(Desk desk, Applied[] rates, int rank, long nowNanos) {
         Asked request = desk.request();
         RunningConcurrency full = enter(rank, /* isWaiting= */ false, nowNanos);
         if (full != null && full.config().maxWait().isZero()) {
             full.countRefused(rank);
-            return new Verdict.Refuse(refusal(full, request, nowNanos));
+            return new FilterResult.Respond(refusal(full, request, nowNanos));
         }
-        Verdict verdict = rates.length == 0
-                ? Verdict.Pass.UNWATCHED
+        FilterResult result = rates.length == 0
+                ? FilterResult.CONTINUE
                 : desk.decide(rates, rank, /* isHeld= */ full != null, nowNanos);
-        if (verdict instanceof Verdict.Refuse) {
+        if (result instanceof FilterResult.Respond) {
             if (full == null) {
                 leave(limits.length, rank);
             }
-            return verdict;
+            return result;
         }
         if (full != null) {
-            return queue(full, request, rank, verdict, nowNanos);
+            return queue(full, request, rank, result, nowNanos);
         }
         for (RunningConcurrency limit : limits) {
             limit.countAdmitted();
         }
-        return switch (verdict) {
-            case Verdict.Pass(var ending) ->
-                ending == null ? passes[rank] : new Verdict.Pass(new Both(endings[rank], ending));
-            case Verdict.Hold(var queue, var until, var refusal, var ending, var turn) ->
-                new Verdict.Hold(
-                        queue, until, refusal, ending == null ? endings[rank] : new Both(endings[rank], ending), turn);
-            case Verdict.Refuse refuse -> refuse;
-        };
+        ExchangeListener listener = ExchangeListener.both(listeners[rank], result.listener());
+        if (result instanceof FilterResult.Hold hold) {
+            return new FilterResult.Hold(hold.queue(), hold.untilNanos(), hold.rejection(), listener, hold.turn());
+        }
+        return result.listener() == null ? passes[rank] : new FilterResult.Continue(listener);
     }
 
     private static LocalResponse refusal(RunningConcurrency full, Asked request, long nowNanos) {
@@ -86,17 +83,12 @@ final class LiveDoor {
     }
 
     /** The request waits until there is room, and as long as the limits by rate say. */
-    private Verdict queue(RunningConcurrency full, Asked request, int rank, Verdict byRate, long nowNanos) {
-        long notBeforeNanos = byRate instanceof Verdict.Hold hold ? hold.untilNanos() : nowNanos;
-        Ending other = switch (byRate) {
-            case Verdict.Pass(var ending) -> ending;
-            case Verdict.Hold hold -> hold.ending();
-            case Verdict.Refuse _ -> null;
-        };
+    private FilterResult queue(RunningConcurrency full, Asked request, int rank, FilterResult byRate, long nowNanos) {
+        long notBeforeNanos = byRate instanceof FilterResult.Hold hold ? hold.untilNanos() : nowNanos;
         full.countDelayed();
         full.limit().queue(rank);
-        var waiting = new Waiting(full, rank, notBeforeNanos, other);
-        return new Verdict.Hold(
+        var waiting = new Waiting(full, rank, notBeforeNanos, byRate.listener());
+        return new FilterResult.Hold(
                 full.queue(),
                 notBeforeNanos + full.config().maxWait().toNanos(),
                 refusal(full, request, nowNanos),
@@ -105,7 +97,7 @@ final class LiveDoor {
     }
 
     /** Ends all requests of one rank. */
-    private final class Live implements Ending {
+    private final class Live implements ExchangeListener {
         private final int rank;
 
         private Live(int rank) {
@@ -113,7 +105,7 @@ final class LiveDoor {
         }
 
         @Override
-        public void ended(int status, long endpointNanos) {
+        public void onComplete(int status, long endpointNanos) {
             long nowNanos = System.nanoTime();
             for (RunningConcurrency limit : limits) {
                 limit.ended(rank, status, endpointNanos, nowNanos);
@@ -121,41 +113,16 @@ final class LiveDoor {
         }
 
         @Override
-        public void refused(int status, long restNanos) {
+        public void onRetryAfter(int status, long delayNanos) {
             long nowNanos = System.nanoTime();
             for (RunningConcurrency limit : limits) {
-                limit.refusedByEndpoint(status, restNanos, nowNanos);
+                limit.refusedByEndpoint(status, delayNanos, nowNanos);
             }
         }
     }
 
-    private record Both(Ending one, Ending other) implements Ending {
-        @Override
-        public void ended(int status, long endpointNanos) {
-            one.ended(status, endpointNanos);
-            other.ended(status, endpointNanos);
-        }
-
-        @Override
-        public void refused(int status, long restNanos) {
-            one.refused(status, restNanos);
-            other.refused(status, restNanos);
-        }
-
-        @Override
-        public void released() {
-            one.released();
-            other.released();
-        }
-
-        @Override
-        public boolean admitsRetry(long nowNanos) {
-            return one.admitsRetry(nowNanos) && other.admitsRetry(nowNanos);
-        }
-    }
-
     /** A request that waits for room. Confined to its event loop. */
-    private final class Waiting implements Admission.Turn, Ending {
+    private final class Waiting implements QueueTurn, ExchangeListener {
         /** In whose queue it stands. */
         private final RunningConcurrency queued;
         /** Which limit had no room for it when it was asked last: there it keeps newcomers back, and nowhere else. */
@@ -163,10 +130,10 @@ final class LiveDoor {
 
         private final int rank;
         private final long notBeforeNanos;
-        private final @Nullable Ending other;
+        private final @Nullable ExchangeListener other;
         private boolean isLive;
 
-        private Waiting(RunningConcurrency at, int rank, long notBeforeNanos, @Nullable Ending other) {
+        private Waiting(RunningConcurrency at, int rank, long notBeforeNanos, @Nullable ExchangeListener other) {
             queued = at;
             this.at = at;
             this.rank = rank;
@@ -180,7 +147,7 @@ final class LiveDoor {
         }
 
         @Override
-        public Answer ask(long nowNanos) {
+        public Answer poll(long nowNanos) {
             if (notBeforeNanos - nowNanos > 0) {
                 return Answer.ONE_WAITS;
             }
@@ -202,9 +169,9 @@ final class LiveDoor {
         }
 
         @Override
-        public void ended(int status, long endpointNanos) {
+        public void onComplete(int status, long endpointNanos) {
             if (isLive) {
-                endings[rank].ended(status, endpointNanos);
+                listeners[rank].onComplete(status, endpointNanos);
             } else {
                 at.limit().unqueue(rank);
                 if (status > 0) {
@@ -212,22 +179,22 @@ final class LiveDoor {
                 }
             }
             if (other != null) {
-                other.ended(status, endpointNanos);
+                other.onComplete(status, endpointNanos);
             }
         }
 
         @Override
-        public void refused(int status, long restNanos) {
-            endings[rank].refused(status, restNanos);
+        public void onRetryAfter(int status, long delayNanos) {
+            listeners[rank].onRetryAfter(status, delayNanos);
             if (other != null) {
-                other.refused(status, restNanos);
+                other.onRetryAfter(status, delayNanos);
             }
         }
 
         @Override
-        public void released() {
+        public void onDequeued() {
             if (other != null) {
-                other.released();
+                other.onDequeued();
             }
         }
 

@@ -12,8 +12,8 @@ import io.headgate.limit.Bans;
 import io.headgate.limit.Claim;
 import io.headgate.limit.Reservations;
 import io.headgate.limit.SecretHash;
-import io.headgate.proxy.Admission;
 import io.headgate.proxy.Networks;
+import io.headgate.proxy.filter.RequestQueue;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
@@ -40,7 +40,7 @@ final class Plan {
     private final long[] overridden;
 
     private final Refusals[] overrides;
-    private final Admission.Queue queue;
+    private final RequestQueue queue;
     private final Reservations reservations = new Reservations();
 
     /**
@@ -62,7 +62,7 @@ final class Plan {
         overrides = own.values().stream()
                 .map(quota -> new Refusals(config.name(), quota, config.fields()))
                 .toArray(Refusals[]::new);
-        queue = new Admission.Queue("limits." + config.name(), config.maxWaiting(), MOST_WAITING_BYTES);
+        queue = new RequestQueue("limits." + config.name(), config.maxWaiting(), MOST_WAITING_BYTES);
     }
 
     LimitConfig config() {
@@ -87,7 +87,7 @@ final class Plan {
      * @return the number of its keys, at most {@code MAX_KEYS + 1}; 0 if the limit does not apply to it
      */
     int key(Asked request, int variant, KeySink.Hashing sink) {
-        if (exempt.contains(request.client().address())) {
+        if (exempt.contains(request.clientAddress())) {
             return 0;
         }
         sink.hash().begin();
@@ -153,7 +153,7 @@ final class Plan {
     }
 
     /** Where requests wait that are delayed. */
-    Admission.Queue queue() {
+    RequestQueue queue() {
         return queue;
     }
 

@@ -2,7 +2,6 @@ package io.headgate.admission;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.headgate.configuration.Admissions;
 import io.headgate.configuration.ConcurrencyConfig;
 import io.headgate.configuration.FrontDoor;
 import io.headgate.configuration.HostConfig;
@@ -11,10 +10,12 @@ import io.headgate.configuration.LimitConfig;
 import io.headgate.configuration.ObjectKind;
 import io.headgate.configuration.PoolConfig;
 import io.headgate.configuration.RouteConfig;
+import io.headgate.configuration.filter.spi.FilterProvider;
 import io.headgate.fleet.ShareLimit;
 import io.headgate.fleet.ShareLimits;
 import io.headgate.limit.SecretHash;
-import io.headgate.proxy.Admission;
+import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.filter.HttpFilter;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>What a key has used survives a change of the configuration. A configuration that is compiled and does not come
  * into force changes nothing: limits that are new in it wait for the next one.
  */
-public final class RateLimits implements Admissions, AutoCloseable {
+public final class RateLimits implements FilterProvider, AutoCloseable {
     /** How long a configuration with a new global limit waits for the node's first share. */
     private static final Duration FIRST_SHARE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -108,10 +109,15 @@ public final class RateLimits implements Admissions, AutoCloseable {
     }
 
     @Override
-    public OfRoute of(FrontDoor frontDoor) {
+    public ObjectKind<?> kind() {
+        return ObjectKind.LIMITS;
+    }
+
+    @Override
+    public Factory prepare(FrontDoor frontDoor) {
         List<Limit> limits = frontDoor.all(ObjectKind.LIMITS);
         if (limits.isEmpty()) {
-            return (_, _) -> null;
+            return Factory.NONE;
         }
         var all = new Running(new LinkedHashMap<>(known.byRate), new LinkedHashMap<>(known.live));
         Map<String, Integer> ranks = RequestRank.byLimit(frontDoor);
@@ -134,14 +140,14 @@ public final class RateLimits implements Admissions, AutoCloseable {
                 .filter(limit -> !known.byRate.containsKey(limit.name()))
                 .toList();
         known = all;
-        prepare(added, all);
+        restore(added, all);
         Map<String, PoolConfig> pools =
                 frontDoor.pools().stream().collect(Collectors.toMap(PoolConfig::name, Function.identity()));
-        return (host, route) -> admission(host, route, pools, all);
+        return (host, route) -> filter(host, route, pools, all);
     }
 
     /** Restores new limits, and waits for a share of the global ones: without one they would reject every request. */
-    private void prepare(List<RunningLimit> added, Running all) {
+    private void restore(List<RunningLimit> added, Running all) {
         Collection<ShareLimit> awaited = shared(added).values();
         if (!awaited.isEmpty()) {
             shares.set(shared(all.byRate.values()), nanoTime.getAsLong());
@@ -169,7 +175,7 @@ public final class RateLimits implements Admissions, AutoCloseable {
         return shared;
     }
 
-    private @Nullable Admission admission(
+    private @Nullable HttpFilter filter(
             HostConfig host, RouteConfig route, Map<String, PoolConfig> pools, Running all) {
         Map<String, Door> byPool = new HashMap<>();
         for (String name : route.pools()) {
@@ -181,20 +187,20 @@ public final class RateLimits implements Admissions, AutoCloseable {
         }
         return byPool.isEmpty()
                 ? null
-                : admission(host.pattern() + "/" + route.name(), new RequestRank(route.priority()), Map.copyOf(byPool));
+                : filter(host.pattern() + "/" + route.name(), new RequestRank(route.priority()), Map.copyOf(byPool));
     }
 
-    private Admission admission(String route, RequestRank ranks, Map<String, Door> byPool) {
+    private HttpFilter filter(String route, RequestRank ranks, Map<String, Door> byPool) {
         byte[] name = route.getBytes(ISO_8859_1);
         ThreadLocal<Desk> desks = keys().desks();
-        return (request, path, client, pool, nowNanos) -> {
-            Door door = byPool.get(pool.name());
+        return request -> {
+            Door door = byPool.get(Objects.requireNonNull(request.poolName()));
             if (door == null) {
-                return Admission.Verdict.Pass.UNWATCHED;
+                return FilterResult.CONTINUE;
             }
             Desk desk = desks.get();
-            desk.request().set(request, path, client, name);
-            return door.decide(desk, ranks.of(desk.request()), nowNanos);
+            desk.request().set(request.head(), request.path(), request.clientAddress(), name);
+            return door.decide(desk, ranks.of(desk.request()), request.nowNanos());
         };
     }
 

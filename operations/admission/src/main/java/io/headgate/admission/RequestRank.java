@@ -61,7 +61,7 @@ final class RequestRank {
     }
 
     int of(Asked request) {
-        return header.length == 0 || !believed.contains(request.client().address()) ? otherwise : said(request.head());
+        return header.length == 0 || !believed.contains(request.clientAddress()) ? otherwise : said(request.head());
     }
 
     private int said(RequestHead head) {

@@ -4,7 +4,7 @@ import io.headgate.configuration.ConcurrencyConfig;
 import io.headgate.configuration.Priority;
 import io.headgate.limit.LiveLimit;
 import io.headgate.limit.Precedence;
-import io.headgate.proxy.Admission;
+import io.headgate.proxy.filter.RequestQueue;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -24,7 +24,7 @@ final class RunningConcurrency {
     /** Written by the configuration's thread, read by all event loops. */
     private volatile ConcurrencyConfig config;
 
-    private volatile Admission.Queue queue;
+    private volatile RequestQueue queue;
     private final LiveLimit limit;
 
     private final LongAdder admitted = new LongAdder();
@@ -50,8 +50,8 @@ final class RunningConcurrency {
         return new Precedence(ranks, config.minSharePercent() / 100.0);
     }
 
-    private static Admission.Queue queue(ConcurrencyConfig config) {
-        return new Admission.Queue(
+    private static RequestQueue queue(ConcurrencyConfig config) {
+        return new RequestQueue(
                 "concurrency." + config.name(), config.maxWaiting(), MOST_WAITING_BYTES, config.minSharePercent());
     }
 
@@ -60,7 +60,7 @@ final class RunningConcurrency {
     }
 
     /** Where requests wait that are not refused at once. */
-    Admission.Queue queue() {
+    RequestQueue queue() {
         return queue;
     }
 

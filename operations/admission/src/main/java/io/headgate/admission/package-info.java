@@ -4,7 +4,7 @@
  *
  * <pre>{@code
  * RateLimits limits = new RateLimits(() -> secret, System::nanoTime);
- * SnapshotCompiler compiler = new SnapshotCompiler(site, persistenceSecret, limits);
+ * SnapshotCompiler compiler = new SnapshotCompiler(site, persistenceSecret, List.of(limits));
  *
  * Snapshot snapshot = compiler.compile(frontDoor, revision);    // routes ask their limits from now on
  * proxy.swap(snapshot);
@@ -14,7 +14,7 @@
  * <h2>How a request is decided about</h2>
  *
  * <ol>
- *   <li>The route's {@code Admission} knows the limits of the route and of the chosen pool.
+ *   <li>The route's {@code HttpFilter} knows the limits of the route and of the chosen pool.
  *   <li>{@code RequestRank} says how important the request is.
  *   <li>It enters the {@code LiveDoor} if there is room, so that it counts as live until it is over. Otherwise it is
  *       refused or held until others are done.

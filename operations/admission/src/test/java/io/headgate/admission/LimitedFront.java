@@ -90,7 +90,7 @@ final class LimitedFront implements AutoCloseable {
         endpoint.setExecutor(endpointThreads);
         endpoint.start();
         limits = new RateLimits(() -> new byte[16], System::nanoTime);
-        compiler = new SnapshotCompiler("", PersistenceSecret.lasting(new byte[32]), limits);
+        compiler = new SnapshotCompiler("", PersistenceSecret.lasting(new byte[32]), List.of(limits));
         client = HttpClient.newBuilder()
                 .version(version)
                 .sslContext(trustingAnybody())

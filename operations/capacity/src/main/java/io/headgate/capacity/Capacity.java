@@ -1,6 +1,5 @@
 package io.headgate.capacity;
 
-import io.headgate.configuration.Admissions;
 import io.headgate.configuration.FrontDoor;
 import io.headgate.configuration.LiveEndpoints;
 import io.headgate.configuration.ScalingConfig;
@@ -8,6 +7,7 @@ import io.headgate.configuration.ScalingConfig.Actuator.Advise;
 import io.headgate.configuration.ScalingConfig.Actuator.Exec;
 import io.headgate.configuration.ScalingConfig.Actuator.Kubernetes;
 import io.headgate.configuration.ScalingConfig.Actuator.Local;
+import io.headgate.configuration.filter.spi.FilterProvider;
 import io.headgate.fleet.FleetLoop;
 import io.headgate.fleet.LoneNode;
 import io.headgate.proxy.EndpointStats;
@@ -143,9 +143,9 @@ public final class Capacity implements AutoCloseable {
         doors.connect(by);
     }
 
-    /** What decides about requests: {@code limits}, and then whether somebody is there to serve them. */
-    public Admissions behind(Admissions limits) {
-        return doors.behind(limits);
+    /** Returns the provider of the filters that count demand, and hold requests while their pool has no replica. */
+    public FilterProvider filterProvider() {
+        return doors;
     }
 
     /** The endpoints that pools have at the moment. */

@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.headgate.capacity.PoolMeter.Counts;
 import io.headgate.configuration.ScalingConfig.Sleep;
 import io.headgate.http.RequestPath;
-import io.headgate.proxy.Admission;
-import io.headgate.proxy.Admission.Verdict;
 import io.headgate.proxy.LocalResponse;
+import io.headgate.proxy.filter.ExchangeListener;
+import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.filter.QueueTurn;
+import io.headgate.proxy.filter.RequestQueue;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
@@ -17,18 +19,19 @@ import org.jspecify.annotations.Nullable;
  * Where requests of a scaled pool pass. While the pool has no replica it is closed, and they wait before it. Event
  * loops ask it; whoever serves the configuration opens and closes it.
  *
- * <p>A request that passes an open door costs two additions, and no allocation unless a limit wants to hear of its end.
+ * <p>A request that passes while the pool has a replica costs two additions and no allocation.
  */
 final class Door {
     /** What requests may bring with them that wait, all together. */
     private static final long MOST_WAITING_BYTES = 64L << 20;
 
     private static final String ASLEEP = "asleep";
-    private static final String OVERLOADED = "overloaded";
+    private static final FilterResult PROBE_RESPONSE = new FilterResult.Respond(LocalResponse.empty(200, ASLEEP));
 
     private final String pool;
     private final Runnable called;
-    private final Verdict.Pass counted = new Verdict.Pass(this::ended);
+    private final ExchangeListener completions = new Completions();
+    private final FilterResult counted = new FilterResult.Continue(completions);
 
     private final LongAdder admitted = new LongAdder();
     private final LongAdder ended = new LongAdder();
@@ -42,10 +45,10 @@ final class Door {
     private volatile Rules rules;
 
     /** What a configuration says of it. */
-    private record Rules(Admission.Queue queue, long waitNanos, LocalResponse tooLate, List<byte[]> probes) {
+    private record Rules(RequestQueue queue, long waitNanos, LocalResponse tooLate, List<byte[]> probes) {
         static Rules of(String pool, Sleep sleep) {
             return new Rules(
-                    new Admission.Queue(Door.queue(pool), sleep.maxWaiting(), MOST_WAITING_BYTES),
+                    new RequestQueue(Door.queue(pool), sleep.maxWaiting(), MOST_WAITING_BYTES),
                     sleep.maxWait().toNanos(),
                     LocalResponse.error(503, ASLEEP)
                             .with(
@@ -89,62 +92,46 @@ final class Door {
         isOpen = isFromNowOn;
     }
 
-    /** Decides about a request that {@code before}, the limits, has decided about. */
-    Verdict decide(Verdict before, RequestPath path, long nowNanos) {
-        return switch (before) {
-            case Verdict.Refuse refuse -> {
-                // More capacity lets nobody in who wants more than its own.
-                (refuse.response().reason().equals(OVERLOADED) ? refused : overQuota).increment();
-                yield refuse;
-            }
-            case Verdict.Pass pass -> isProbe(path) ? probed(pass, pass.ending()) : pass(pass, nowNanos);
-            case Verdict.Hold hold -> isProbe(path) ? probed(hold, hold.ending()) : delayed(hold, nowNanos);
-        };
-    }
-
-    private Verdict pass(Verdict.Pass pass, long nowNanos) {
-        if (!isOpen) {
-            return hold(pass.ending(), nowNanos);
+    /**
+     * Decides about a request that the limits have admitted.
+     *
+     * @param earlier the hold that the limits have placed on it, or null
+     */
+    FilterResult decide(FilterResult.@Nullable Hold earlier, RequestPath path, long nowNanos) {
+        if (isProbe(path)) {
+            // A health probe is no demand, and wakes no pool.
+            return isOpen ? FilterResult.CONTINUE : PROBE_RESPONSE;
         }
+        boolean isClosed = !isOpen;
         admitted.increment();
-        return pass.ending() == null ? counted : new Verdict.Pass(counting(pass.ending()));
-    }
-
-    /** Who waits for room waits where the limits say; who only waits for a time may as well do so here. */
-    private Verdict delayed(Verdict.Hold hold, long nowNanos) {
-        Admission.Turn turn = hold.turn();
-        if (turn == null && !isOpen) {
-            return hold(hold.ending(), nowNanos);
-        }
-        admitted.increment();
-        if (!isOpen) {
+        if (isClosed) {
             called.run();
         }
-        return new Verdict.Hold(
-                hold.queue(),
-                hold.untilNanos(),
-                hold.refusal(),
-                counting(hold.ending()),
-                turn == null ? null : new OpenTurn(turn));
+        if (earlier != null && earlier.turn() != null) {
+            // A request that waits for a concurrency limit stays in that limit's queue.
+            return new FilterResult.Hold(
+                    earlier.queue(),
+                    earlier.untilNanos(),
+                    earlier.rejection(),
+                    completions,
+                    new OpenTurn(earlier.turn()));
+        }
+        if (isClosed) {
+            // This replaces a delay by a rate limit.
+            Rules now = rules;
+            return new FilterResult.Hold(now.queue, nowNanos + now.waitNanos, now.tooLate, completions);
+        }
+        return counted;
     }
 
-    private Verdict hold(Admission.@Nullable Ending also, long nowNanos) {
-        Rules now = rules;
-        admitted.increment();
-        called.run();
-        return new Verdict.Hold(now.queue, nowNanos + now.waitNanos, now.tooLate, counting(also));
-    }
-
-    /** Whoever only asks whether the pool is up is told so, and wakes nobody. */
-    private Verdict probed(Verdict before, Admission.@Nullable Ending ending) {
-        if (isOpen) {
-            return before;
+    /** Counts a request that an earlier filter has responded to, if that was a rejection by a limit. */
+    void countSkipped(LocalResponse response) {
+        switch (response.reason()) {
+            case "overloaded" -> refused.increment();
+            // More replicas would not admit a client that exceeds its own quota.
+            case "limited" -> overQuota.increment();
+            default -> {}
         }
-        if (ending != null) {
-            // The limits have let it in.
-            ending.ended(/* status= */ 200, /* endpointNanos= */ 0);
-        }
-        return new Verdict.Refuse(LocalResponse.empty(200, ASLEEP));
     }
 
     private boolean isProbe(RequestPath path) {
@@ -158,45 +145,11 @@ final class Door {
         return false;
     }
 
-    private Admission.Ending counting(Admission.@Nullable Ending also) {
-        return also == null ? this::ended : new Counting(also);
-    }
-
-    /** Counts the end of a request of which the limits want to hear, too. */
-    private final class Counting implements Admission.Ending {
-        private final Admission.Ending limits;
-
-        private Counting(Admission.Ending limits) {
-            this.limits = limits;
-        }
-
-        @Override
-        public void ended(int status, long endpointNanos) {
-            Door.this.ended(status, endpointNanos);
-            limits.ended(status, endpointNanos);
-        }
-
-        @Override
-        public void refused(int status, long restNanos) {
-            limits.refused(status, restNanos);
-        }
-
-        @Override
-        public void released() {
-            limits.released();
-        }
-
-        @Override
-        public boolean admitsRetry(long nowNanos) {
-            return limits.admitsRetry(nowNanos);
-        }
-    }
-
     /** Comes when the limits have room, and there is somebody to go to. */
-    private final class OpenTurn implements Admission.Turn {
-        private final Admission.Turn limits;
+    private final class OpenTurn implements QueueTurn {
+        private final QueueTurn limits;
 
-        private OpenTurn(Admission.Turn limits) {
+        private OpenTurn(QueueTurn limits) {
             this.limits = limits;
         }
 
@@ -206,16 +159,20 @@ final class Door {
         }
 
         @Override
-        public Answer ask(long nowNanos) {
-            return isOpen ? limits.ask(nowNanos) : Answer.ONE_WAITS;
+        public Answer poll(long nowNanos) {
+            return isOpen ? limits.poll(nowNanos) : Answer.ONE_WAITS;
         }
     }
 
-    /** A 503 that no endpoint has given is ours: there was no room. */
-    private void ended(int status, long endpointNanos) {
-        ended.increment();
-        if (status == 503 && endpointNanos == 0) {
-            refused.increment();
+    /** Counts the requests that have ended. */
+    private final class Completions implements ExchangeListener {
+        @Override
+        public void onComplete(int status, long endpointNanos) {
+            ended.increment();
+            // A 503 that no endpoint has sent means that there was no room.
+            if (status == 503 && endpointNanos == 0) {
+                refused.increment();
+            }
         }
     }
 

@@ -1,17 +1,19 @@
 package io.headgate.capacity;
 
 import io.headgate.balance.Health;
-import io.headgate.configuration.Admissions;
 import io.headgate.configuration.EndpointConfig;
 import io.headgate.configuration.FrontDoor;
-import io.headgate.configuration.HostConfig;
 import io.headgate.configuration.ObjectKind;
 import io.headgate.configuration.PoolConfig;
 import io.headgate.configuration.RouteConfig;
 import io.headgate.configuration.ScalingConfig;
-import io.headgate.proxy.Admission;
+import io.headgate.configuration.filter.spi.FilterProvider;
 import io.headgate.proxy.HealthPeers;
+import io.headgate.proxy.LocalResponse;
 import io.headgate.proxy.Proxy;
+import io.headgate.proxy.filter.FilterContext;
+import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.filter.HttpFilter;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * The doors of all scaled pools. One opens when the pool has a replica that serves, and closes before the last one
  * goes, so that no request finds nobody. Guarded by this object's lock; event loops have the doors themselves.
  */
-final class Doors {
+final class Doors implements FilterProvider {
     private final Runnable called;
     private final Map<String, Door> doors = new TreeMap<>();
 
@@ -47,39 +49,44 @@ final class Doors {
         proxy = itsProxy;
     }
 
-    /** What decides about requests: {@code limits}, and behind them the doors. */
-    Admissions behind(Admissions limits) {
-        return frontDoor -> {
-            Admissions.OfRoute before = limits.of(frontDoor);
-            List<ScalingConfig> scaled = frontDoor.all(ObjectKind.SCALING);
-            return scaled.isEmpty() ? before : behind(before, scaled);
-        };
+    @Override
+    public ObjectKind<?> kind() {
+        return ObjectKind.SCALING;
     }
 
-    private Admissions.OfRoute behind(Admissions.OfRoute limits, List<ScalingConfig> scaled) {
-        return (host, route) -> admission(limits, scaled, host, route);
+    @Override
+    public Factory prepare(FrontDoor frontDoor) {
+        List<ScalingConfig> scaled = frontDoor.all(ObjectKind.SCALING);
+        return scaled.isEmpty() ? Factory.NONE : (_, route) -> filter(scaled, route);
     }
 
-    private @Nullable Admission admission(
-            Admissions.OfRoute limits, List<ScalingConfig> scaled, HostConfig host, RouteConfig route) {
-        Admission before = limits.of(host, route);
-        Map<String, Door> its = new HashMap<>();
+    private @Nullable HttpFilter filter(List<ScalingConfig> scaled, RouteConfig route) {
+        Map<String, Door> byPool = new HashMap<>();
         for (ScalingConfig each : scaled) {
             if (route.pools().contains(each.pool())) {
-                its.put(each.pool(), door(each));
+                byPool.put(each.pool(), door(each));
             }
         }
-        if (its.isEmpty()) {
-            return before;
+        return byPool.isEmpty() ? null : new ScaleToZeroFilter(Map.copyOf(byPool));
+    }
+
+    /** The filter of a route with at least one scaled pool: counts demand, and holds requests while a pool is empty. */
+    private record ScaleToZeroFilter(Map<String, Door> byPool) implements HttpFilter {
+        @Override
+        public FilterResult onRequest(FilterContext request) {
+            Door door = byPool.get(Objects.requireNonNull(request.poolName()));
+            return door == null
+                    ? FilterResult.CONTINUE
+                    : door.decide(request.hold(), request.path(), request.nowNanos());
         }
-        Map<String, Door> byPool = Map.copyOf(its);
-        return (request, path, client, pool, nowNanos) -> {
-            Admission.Verdict verdict = before == null
-                    ? Admission.Verdict.Pass.UNWATCHED
-                    : before.decide(request, path, client, pool, nowNanos);
-            Door door = byPool.get(pool.name());
-            return door == null ? verdict : door.decide(verdict, path, nowNanos);
-        };
+
+        @Override
+        public void onSkipped(FilterContext request, LocalResponse response) {
+            Door door = byPool.get(Objects.requireNonNull(request.poolName()));
+            if (door != null) {
+                door.countSkipped(response);
+            }
+        }
     }
 
     private synchronized Door door(ScalingConfig config) {

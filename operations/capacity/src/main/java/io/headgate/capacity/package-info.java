@@ -3,7 +3,7 @@
  *
  * <pre>{@code
  * Capacity capacity = new Capacity(surroundings);
- * Admissions admissions = capacity.behind(limits);       // requests wait at a pool that sleeps
+ * FilterProvider filters = capacity.filterProvider();    // holds requests for a pool at zero
  * capacity.connect(proxy);
  *
  * capacity.prepare(frontDoor);                           // before each swap of the proxy

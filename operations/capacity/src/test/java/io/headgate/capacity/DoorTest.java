@@ -4,83 +4,81 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.ScalingConfig.Sleep;
 import io.headgate.http.RequestPath;
-import io.headgate.proxy.Admission;
-import io.headgate.proxy.Admission.Verdict;
+import io.headgate.proxy.LocalResponse;
+import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.filter.QueueTurn;
+import io.headgate.proxy.filter.RequestQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A door behind limits, whose requests ask for the path "/". */
+/** Scale to zero after the limits, for requests with the path "/". */
 class DoorTest {
-    /** What the limits hear. */
-    private final List<String> heard = new ArrayList<>();
+    private static final RequestQueue LIMIT_QUEUE = new RequestQueue("limit", 1, 0);
 
-    private final Admission.Ending ending = new Admission.Ending() {
-        @Override
-        public void ended(int status, long endpointNanos) {
-            heard.add("ended " + status);
-        }
+    private final List<String> events = new ArrayList<>();
 
-        @Override
-        public void refused(int status, long restNanos) {
-            heard.add("refused " + status);
-        }
-    };
-
-    private final Admission.Turn turn = new Admission.Turn() {
+    private final QueueTurn turn = new QueueTurn() {
         @Override
         public int rank() {
             return 2;
         }
 
         @Override
-        public Answer ask(long nowNanos) {
-            heard.add("asked");
+        public Answer poll(long nowNanos) {
+            events.add("polled");
             return Answer.GO;
         }
     };
 
-    private static Door door(String... probes) {
+    private Door door(String... probes) {
         var sleep = new Sleep(Duration.ofMinutes(1), Duration.ofSeconds(30), 10, List.of(probes));
-        return new Door("api", sleep, () -> {});
+        return new Door("api", sleep, () -> events.add("woken"));
     }
 
-    private static Verdict decide(Door door, Verdict before) {
-        return door.decide(before, new RequestPath(), 0);
+    private static FilterResult decide(Door door, FilterResult.@Nullable Hold earlier) {
+        return door.decide(earlier, new RequestPath(), 0);
     }
 
     @Test
-    void theTurnOfWhoWaitsForALimitComesWhenSomebodyIsThere() {
+    void aRequestQueuedByALimitWakesThePoolAndWaitsForAReplica() {
         Door door = door();
-        var queue = new Admission.Queue("limit", 1, 0);
-        var held = (Verdict.Hold) decide(door, new Verdict.Hold(queue, 1, null, ending, turn));
-        assertThat(held.queue()).isEqualTo(queue);
-        Admission.Turn its = Objects.requireNonNull(held.turn());
+        var held = (FilterResult.Hold) decide(door, new FilterResult.Hold(LIMIT_QUEUE, 1, null, null, turn));
+        assertThat(held.queue()).isEqualTo(LIMIT_QUEUE);
+        QueueTurn its = Objects.requireNonNull(held.turn());
         assertThat(its.rank()).isEqualTo(2);
-        assertThat(its.ask(0)).isEqualTo(Admission.Turn.Answer.ONE_WAITS);
-        assertThat(heard).isEmpty();
+        assertThat(its.poll(0)).isEqualTo(QueueTurn.Answer.ONE_WAITS);
+        assertThat(events).containsExactly("woken");
         door.open(true);
-        assertThat(its.ask(0)).isEqualTo(Admission.Turn.Answer.GO);
+        assertThat(its.poll(0)).isEqualTo(QueueTurn.Answer.GO);
     }
 
     @Test
-    void limitsHearOfEndpointsThatRefuse() {
+    void aDelayedRequestMovesToThePoolsQueueOnlyWhileThePoolIsEmpty() {
         Door door = door();
+        var delay = new FilterResult.Hold(LIMIT_QUEUE, 1, null, null);
+        assertThat(((FilterResult.Hold) decide(door, delay)).queue().name()).isEqualTo(Door.queue("api"));
         door.open(true);
-        var passed = (Verdict.Pass) decide(door, new Verdict.Pass(ending));
-        Admission.Ending its = Objects.requireNonNull(passed.ending());
-        its.refused(429, 1);
-        its.ended(429, 1);
-        assertThat(heard).containsExactly("refused 429", "ended 429");
+        assertThat(decide(door, delay)).isInstanceOf(FilterResult.Continue.class);
     }
 
     @Test
-    void aProbeOfAPoolThatSleepsIsOverForTheLimits() {
+    void onlyRejectionsByLimitsAreCounted() {
+        Door door = door();
+        for (String reason : List.of("overloaded", "limited", "limited", "respond")) {
+            door.countSkipped(LocalResponse.empty(200, reason));
+        }
+        assertThat(door.counts()).isEqualTo(new PoolMeter.Counts(0, 0, 0, 1, 2));
+    }
+
+    @Test
+    void aProbeOfAnEmptyPoolIsAnsweredAndWakesNothing() {
         Door door = door("/");
-        assertThat(decide(door, new Verdict.Pass(ending))).isInstanceOf(Verdict.Refuse.class);
-        assertThat(heard).containsExactly("ended 200");
+        assertThat(decide(door, null)).isInstanceOf(FilterResult.Respond.class);
+        assertThat(events).isEmpty();
         assertThat(door.counts().waiting()).isZero();
     }
 }

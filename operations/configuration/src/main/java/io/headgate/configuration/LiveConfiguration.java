@@ -1,5 +1,6 @@
 package io.headgate.configuration;
 
+import io.headgate.configuration.filter.spi.FilterProvider;
 import io.headgate.proxy.Snapshot;
 import java.io.IOException;
 import java.util.List;
@@ -39,9 +40,9 @@ public final class LiveConfiguration {
             return LiveEndpoints.NONE;
         }
 
-        /** What decides about requests before they get an endpoint. */
-        default Admissions admissions() {
-            return Admissions.NONE;
+        /** Returns the providers of the filters whose state belongs to the node. */
+        default List<FilterProvider> filterProviders() {
+            return List.of();
         }
     }
 
@@ -171,7 +172,7 @@ public final class LiveConfiguration {
     private SnapshotCompiler compilerFor(FrontDoor frontDoor) {
         SnapshotCompiler known = compiler;
         if (known == null) {
-            known = new SnapshotCompiler(ownSite(frontDoor), secret, owner.admissions());
+            known = new SnapshotCompiler(ownSite(frontDoor), secret, owner.filterProviders());
             compiler = known;
         }
         return known;

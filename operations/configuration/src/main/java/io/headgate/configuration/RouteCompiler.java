@@ -2,16 +2,17 @@ package io.headgate.configuration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.headgate.configuration.filter.spi.FilterProvider;
 import io.headgate.http.FieldMatch;
 import io.headgate.http.Method;
 import io.headgate.http.PathMatch;
 import io.headgate.http.RouteMatch;
 import io.headgate.http.RouteTable;
 import io.headgate.http.ValueMatch;
-import io.headgate.proxy.Admission;
 import io.headgate.proxy.Pool;
 import io.headgate.proxy.Route;
 import io.headgate.proxy.VirtualHost;
+import io.headgate.proxy.filter.HttpFilter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -25,13 +26,19 @@ import org.jspecify.annotations.Nullable;
 final class RouteCompiler {
     private RouteCompiler() {}
 
-    static VirtualHost virtualHost(HostConfig host, Map<String, Pool> pools, Admissions.OfRoute admissions) {
+    static VirtualHost virtualHost(HostConfig host, Map<String, Pool> pools, List<FilterProvider.Factory> factories) {
         List<Map.Entry<RouteMatch, Route>> routes = new ArrayList<>();
         for (RouteConfig route : host.routes()) {
             RouteMatch match = match(route.match());
             Route compiled = route(host, route, match.path(), pools);
-            Admission admission = route.pools().isEmpty() ? null : admissions.of(host, route);
-            routes.add(Map.entry(match, admission == null ? compiled : compiled.admittedBy(admission)));
+            List<HttpFilter> filters = new ArrayList<>(0);
+            for (FilterProvider.Factory factory : factories) {
+                HttpFilter filter = factory.create(host, route);
+                if (filter != null) {
+                    filters.add(filter);
+                }
+            }
+            routes.add(Map.entry(match, filters.isEmpty() ? compiled : compiled.withFilters(filters)));
         }
         return new VirtualHost(host.pattern().toString(), RouteTable.of(routes));
     }

@@ -5,6 +5,8 @@ import io.headgate.configuration.Action.WeightedPool;
 import io.headgate.configuration.MatchConfig.PathMatch;
 import io.headgate.configuration.Problem.Kind;
 import io.headgate.configuration.Value.Named;
+import io.headgate.configuration.filter.FilterTypes;
+import io.headgate.configuration.filter.spi.RouteFilterType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,11 +45,13 @@ final class RouteReader {
         var match = section.object("match", MatchReader::match);
         // Asked for here too, so that an unknown key is compared with every key there is.
         FORWARDING_KEYS.forEach(section::has);
+        FilterTypes.OF_ROUTES.forEach(type -> section.has(type.key()));
         var edits = section.object("headers", HeaderEditsReader::both);
         boolean byPrefix = match == null || match.path() instanceof PathMatch.Prefix;
         var action = action(section, byPrefix);
         List<String> counted = section.read("limits", List.of(), limits::referEach);
         var priority = section.read("priority", PriorityConfig.DEFAULT, RouteReader::priority);
+        List<Record> filters = filters(section, match);
         ForeignSyntax.review(value, match);
         if (match != null) {
             warnOfShadow(match, value);
@@ -55,7 +59,19 @@ final class RouteReader {
         if (match == null || edits == null || action == null) {
             return null;
         }
-        return new RouteConfig(section.at(), name, match, action, counted, priority, edits.request(), edits.response());
+        return new RouteConfig(
+                section.at(), name, match, action, counted, priority, filters, edits.request(), edits.response());
+    }
+
+    private static List<Record> filters(Section section, @Nullable MatchConfig match) {
+        List<Record> filters = new ArrayList<>(0);
+        for (RouteFilterType<?> type : FilterTypes.OF_ROUTES) {
+            Record settings = section.read(type.key(), value -> type.read(value, match));
+            if (settings != null) {
+                filters.add(settings);
+            }
+        }
+        return filters;
     }
 
     private @Nullable String name(Value value) {

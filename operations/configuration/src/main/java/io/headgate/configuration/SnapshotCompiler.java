@@ -1,5 +1,7 @@
 package io.headgate.configuration;
 
+import io.headgate.configuration.filter.FilterTypes;
+import io.headgate.configuration.filter.spi.FilterProvider;
 import io.headgate.proxy.ClientContexts;
 import io.headgate.proxy.Destination;
 import io.headgate.proxy.HostName;
@@ -40,7 +42,7 @@ public final class SnapshotCompiler {
     private final String ownSite;
     private final HostNames names;
     private final PoolCompiler poolCompiler;
-    private final Admissions admissions;
+    private final List<FilterProvider> providers;
 
     /**
      * Endpoints' names of the last compilation. Held here, so that they are not looked for again if it does not come
@@ -74,28 +76,29 @@ public final class SnapshotCompiler {
      * @param secret signs persistence cookies; asked for when a pool keeps its clients by cookie
      */
     public SnapshotCompiler(String ownSite, PersistenceSecret secret) {
-        this(ownSite, secret, Admissions.NONE);
+        this(ownSite, secret, List.of());
     }
 
-    /** As above, with {@code admissions} that decide about requests. */
-    public SnapshotCompiler(String ownSite, PersistenceSecret secret, Admissions admissions) {
-        this(ownSite, secret, admissions, HostNames.ofMachine());
+    /** As above, with the filters that the node's components provide. */
+    public SnapshotCompiler(String ownSite, PersistenceSecret secret, List<FilterProvider> providers) {
+        this(ownSite, secret, providers, HostNames.ofMachine());
     }
 
     /** As above, with endpoints found by {@code names}. */
-    SnapshotCompiler(String ownSite, PersistenceSecret secret, Admissions admissions, HostNames names) {
+    SnapshotCompiler(String ownSite, PersistenceSecret secret, List<FilterProvider> providers, HostNames names) {
         this(
                 ownSite,
                 names,
-                admissions,
+                providers,
                 new PoolCompiler(
                         ownSite, secret, address -> new Destination.Named(names.name(address.host()), address.port())));
     }
 
-    private SnapshotCompiler(String ownSite, HostNames names, Admissions admissions, PoolCompiler poolCompiler) {
+    private SnapshotCompiler(
+            String ownSite, HostNames names, List<FilterProvider> providers, PoolCompiler poolCompiler) {
         this.ownSite = ownSite;
         this.names = names;
-        this.admissions = admissions;
+        this.providers = providers;
         this.poolCompiler = poolCompiler;
     }
 
@@ -120,7 +123,7 @@ public final class SnapshotCompiler {
                 address ->
                         new Destination.Fixed(new InetSocketAddress(InetAddress.getLoopbackAddress(), address.port())));
         try {
-            new SnapshotCompiler("", HostNames.ofMachine(), Admissions.NONE, pools)
+            new SnapshotCompiler("", HostNames.ofMachine(), List.of(), pools)
                     .compileParts(frontDoor, /* revision= */ 1);
             return null;
         } catch (PartRefused refused) {
@@ -222,8 +225,8 @@ public final class SnapshotCompiler {
                 changed.add(name);
             }
         });
-        Admissions.OfRoute admitting = admissions.of(frontDoor);
-        forgetHostsOfOthers(frontDoor);
+        List<FilterProvider.Factory> filters = FilterTypes.factories(frontDoor, providers);
+        forgetHostsWithStaleFilters(frontDoor);
         IdentityHashMap<List<RouteConfig>, VirtualHost> hosts = new IdentityHashMap<>();
         for (HostConfig config : frontDoor.hosts()) {
             if (config.routes().isEmpty()) {
@@ -242,13 +245,13 @@ public final class SnapshotCompiler {
                             : PartRefused.or(
                                     config.source(),
                                     "hosts." + config.pattern(),
-                                    () -> RouteCompiler.virtualHost(config, pools, admitting)));
+                                    () -> RouteCompiler.virtualHost(config, pools, filters)));
         }
         return hosts;
     }
 
-    /** Keeps no host if who decides about requests is another one, although no route says so. */
-    private void forgetHostsOfOthers(FrontDoor frontDoor) {
+    /** Forgets all compiled hosts if their filters change although their routes do not. */
+    private void forgetHostsWithStaleFilters(FrontDoor frontDoor) {
         boolean isOther = !frontDoor.all(ObjectKind.SCALING).equals(scaling);
         Map<String, Limit> named = new HashMap<>();
         for (Limit limit : frontDoor.all(ObjectKind.LIMITS)) {

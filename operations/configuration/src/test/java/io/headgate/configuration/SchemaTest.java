@@ -11,6 +11,8 @@ import com.networknt.schema.SpecificationVersion;
 import com.networknt.schema.dialect.Dialects;
 import io.headgate.configuration.Problem.Kind;
 import io.headgate.configuration.Problem.Severity;
+import io.headgate.configuration.filter.FilterTypes;
+import io.headgate.configuration.filter.spi.RouteFilterType;
 import io.headgate.property.Hegel;
 import io.headgate.property.Settings;
 import io.headgate.property.TestCase;
@@ -32,6 +34,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.util.DefaultIndenter;
+import tools.jackson.core.util.DefaultPrettyPrinter;
+import tools.jackson.core.util.Separators;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -81,6 +86,34 @@ final class SchemaTest {
             assertThat(SOURCE.at("/properties/" + kind.key() + "/additionalProperties/$ref")
                             .asString())
                     .isEqualTo("#/$defs/" + kind.noun());
+        }
+    }
+
+    /** With {@code -Dheadgate.rewrite=true} the schema is written instead of compared. */
+    @Test
+    void theSchemaHasTheFragmentOfEveryFilterType() throws IOException {
+        JsonNode expected = SOURCE.deepCopy();
+        for (RouteFilterType<?> type : FilterTypes.OF_ROUTES) {
+            JsonNode fragment = JSON.readTree(type.schema());
+            expected.withObject("/$defs").set(type.key(), fragment);
+            expected.withObject("/$defs/route/properties")
+                    .putObject(type.key())
+                    .put("description", fragment.path("description").asString())
+                    .put("$ref", "#/$defs/" + type.key());
+        }
+        if (Boolean.getBoolean("headgate.rewrite")) {
+            var printer = new DefaultPrettyPrinter(Separators.createDefaultInstance()
+                            .withObjectNameValueSpacing(Separators.Spacing.AFTER)
+                            .withObjectEmptySeparator("")
+                            .withArrayEmptySeparator(""))
+                    .withArrayIndenter(DefaultIndenter.SYSTEM_LINEFEED_INSTANCE);
+            Files.writeString(
+                    Path.of("src/main/resources/io/headgate/configuration/front.schema.json"),
+                    JSON.writer().with(printer).writeValueAsString(expected) + "\n");
+        } else {
+            assertThat(SOURCE.equals(expected))
+                    .as("front.schema.json is up to date; if not, run with -Dheadgate.rewrite=true")
+                    .isTrue();
         }
     }
 

@@ -36,7 +36,7 @@ class SnapshotCompilerTest {
         Path resolver = Files.writeString(folder.resolve("resolv.conf"), "nameserver 127.0.0.1\n");
         // Nobody answers on this port.
         var named = new SnapshotCompiler(
-                "", PersistenceSecret.lasting(new byte[32]), Admissions.NONE, new HostNames(hosts, resolver, 1));
+                "", PersistenceSecret.lasting(new byte[32]), List.of(), new HostNames(hosts, resolver, 1));
         String text = """
             listeners: { web: { bind: "127.0.0.1:1" } }
             hosts: { "*": { routes: [{ pool: api }] } }

@@ -61,7 +61,7 @@ class EnvoyQuestionsTest {
                 limits: { %s }
                 """.formatted(name, port, descriptors, String.join("", listener), its);
         FrontDoor frontDoor = read(text);
-        var _ = limits.of(frontDoor);
+        var _ = limits.prepare(frontDoor);
         try (InquiryListeners.Change change = listeners.prepare(frontDoor)) {
             limits.adopt(frontDoor);
             change.commit();
@@ -382,7 +382,7 @@ class EnvoyQuestionsTest {
                     limits: { b: { rate: 1/d } }
                     """.formatted(port);
             FrontDoor frontDoor = ((ConfigResult.Valid) ConfigReader.read("front.yaml", text)).frontDoor();
-            var _ = limits.of(frontDoor);
+            var _ = limits.prepare(frontDoor);
             try (InquiryListeners.Change change = next.prepare(frontDoor)) {
                 limits.adopt(frontDoor);
                 change.commit();

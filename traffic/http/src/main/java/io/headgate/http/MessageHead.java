@@ -44,6 +44,10 @@ public abstract sealed class MessageHead extends HeaderBlock permits RequestHead
         this.limits = limits;
     }
 
+    final HeadLimits limits() {
+        return limits;
+    }
+
     /** Forgets the message and the array it was in; the next parse reads a new one. */
     public final void reset() {
         clear();

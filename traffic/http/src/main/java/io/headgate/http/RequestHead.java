@@ -1,5 +1,6 @@
 package io.headgate.http;
 
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,6 +103,16 @@ public final class RequestHead extends MessageHead {
         }
         int past = parseHeadersWithinLimit(to);
         return past < 0 ? past : finish(readMeaning(), past);
+    }
+
+    /** Returns a copy of this complete head that has its own bytes, and so outlives the next {@link #reset}. */
+    public RequestHead copy() {
+        byte[] own = Arrays.copyOfRange(bytes(), lineStart, headersEnd() + "\r\n".length());
+        var copy = new RequestHead(limits());
+        if (copy.parse(own, 0, own.length) != own.length) {
+            throw new IllegalStateException("only a complete head can be copied");
+        }
+        return copy;
     }
 
     private int parseRequestLine(byte[] octets, int to) {

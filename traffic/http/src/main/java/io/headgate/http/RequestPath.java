@@ -1,5 +1,7 @@
 package io.headgate.http;
 
+import java.util.Arrays;
+
 /**
  * The path of a request: as it is forwarded, and as routes compare it. Reusable; confined to one event loop.
  *
@@ -98,6 +100,20 @@ public final class RequestPath {
         compared = room;
         comparedEnd = read(AS_WRITTEN, scratch, room);
         return true;
+    }
+
+    /** Becomes a copy of {@code other}, including the reading that its route matched, in memory of its own. */
+    public void copyFrom(RequestPath other) {
+        octets = Arrays.copyOfRange(other.octets, other.from, other.to);
+        from = 0;
+        to = octets.length;
+        signs = other.signs;
+        scratch = signs == 0 ? ROOT : Arrays.copyOf(other.scratch, 3 * other.compared);
+        compared = other.compared;
+        comparedEnd = other.comparedEnd;
+        matched = other.matched;
+        ambiguous = other.ambiguous;
+        undecided = other.undecided;
     }
 
     /** The array that holds what is forwarded in {@code [from..to)}. */

@@ -3,16 +3,20 @@ package io.headgate.proxy;
 import io.headgate.http.RequestHead;
 import io.headgate.http.ResponseHead;
 import io.headgate.http.Trailers;
+import io.headgate.proxy.filter.ExchangeListener;
+import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.filter.HttpFilter;
 import io.netty.buffer.ByteBuf;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request and its response, as the client has them: finds the route, answers, or has a {@link Forwarding} get the
- * answer from an endpoint; counts and logs what came of it. Confined to one event loop; an HTTP/1 connection uses one
- * for all its requests.
+ * One request and its response: finds the route, runs its filters, and responds locally or has a {@link Forwarding} get
+ * the response from an endpoint; then counts and logs the outcome. Confined to one event loop; an HTTP/1 connection
+ * uses one for all its requests.
  *
- * <p>What is read of the request's head is read inside {@link #start}: the head's bytes belong to the loop and are
- * overwritten by the next one.
+ * <p>The request's head is read only inside {@link #start}: its bytes belong to the loop and are overwritten by the
+ * next one. A suspended request keeps a copy.
  */
 final class Exchange {
     private final Worker worker;
@@ -26,8 +30,12 @@ final class Exchange {
 
     private @Nullable Route route;
     private @Nullable RouteStats routeStats;
-    /** Whom the admission wants to be told of the end. */
-    private Admission.@Nullable Ending ending;
+    /** The listeners of the route's filters; null if there is none. */
+    private @Nullable ExchangeListener listener;
+    /** Null unless a filter has suspended the request. */
+    private @Nullable FilterChain suspended;
+    /** Those of the route and, after the response phase, of its filters. */
+    private HeaderEdits responseEdits = HeaderEdits.NONE;
 
     private int status;
     /** Who asks; null when nobody wants to know. */
@@ -48,7 +56,7 @@ final class Exchange {
         return forwarding.active();
     }
 
-    /** Whether the request waits for its admission. */
+    /** Whether a filter has held or suspended the request. */
     boolean held() {
         return forwarding.held();
     }
@@ -82,7 +90,7 @@ final class Exchange {
     }
 
     HeaderEdits responseEdits() {
-        return route == null ? HeaderEdits.NONE : route.responseEdits();
+        return responseEdits;
     }
 
     /** The Set-Cookie value that makes the client come back to this endpoint, or null. */
@@ -104,7 +112,8 @@ final class Exchange {
         secure = client.client().isSecure();
         route = null;
         routeStats = null;
-        ending = null;
+        listener = null;
+        responseEdits = HeaderEdits.NONE;
         status = 0;
         forwarding.clear();
         if (worker.exchangeWatch() != null) {
@@ -127,43 +136,94 @@ final class Exchange {
     private void follow(Route found, RequestHead request, ClientConnection client) {
         route = found;
         routeStats = worker.routeStats(found);
-        switch (found.action()) {
-            case Action.Respond respond ->
-                reply(LocalResponse.fixed(respond.status(), respond.contentType(), respond.body()));
-            case Action.Redirect redirect ->
-                reply(Redirects.answer(redirect, client, request, found.matchedPrefixLength()));
-            case Action.ToPool toPool -> toPool(toPool.pool(), found, request, client);
+        responseEdits = found.responseEdits();
+        Pool pool = switch (found.action()) {
+            case Action.ToPool toPool -> toPool.pool();
             case Action.Split split -> {
                 Pool bound = client.boundPool(split, found, request);
-                toPool(bound == null ? split.choose(worker.random()) : bound, found, request, client);
+                yield bound == null ? split.choose(worker.random()) : bound;
+            }
+            case Action.Respond _, Action.Redirect _ -> null;
+        };
+        if (found.filters().length > 0) {
+            FilterChain chain = worker.filterChain();
+            apply(chain.run(found, routeStats, pool, request, client, startNanos), chain);
+        } else if (pool == null) {
+            reply(localResponse(found, request, client));
+        } else {
+            forwarding.begin(found, request, /* isHeld= */ false, startNanos);
+            target(pool, found, request, client);
+            forwarding.depart(startNanos);
+        }
+    }
+
+    private static LocalResponse localResponse(Route route, RequestHead request, ClientConnection client) {
+        return switch (route.action()) {
+            case Action.Respond respond -> LocalResponse.fixed(respond.status(), respond.contentType(), respond.body());
+            case Action.Redirect redirect -> Redirects.answer(redirect, client, request, route.matchedPrefixLength());
+            case Action.ToPool _, Action.Split _ -> throw new IllegalArgumentException(route.name() + " has a pool");
+        };
+    }
+
+    /** Acts on the last result of the request phase, which has run for the first time or after a suspension. */
+    private void apply(FilterResult result, FilterChain chain) {
+        Route edited = chain.route();
+        route = edited;
+        listener = chain.listener();
+        Pool pool = chain.pool();
+        if (result instanceof FilterResult.Respond respond) {
+            reply(respond.response());
+        } else if (result instanceof FilterResult.Suspend suspend) {
+            beginForwarding(chain, /* isHeld= */ true);
+            suspended = chain.suspend(step -> resume(step, System.nanoTime()));
+            forwarding.hold(
+                    new FilterResult.Hold(
+                            suspend.queue(), suspend.untilNanos(), suspend.rejection(), /* listener= */ null),
+                    chain.nowNanos());
+        } else if (pool == null) {
+            reply(localResponse(edited, chain.head(), chain.client()));
+        } else {
+            FilterResult.Hold hold = chain.hold();
+            beginForwarding(chain, /* isHeld= */ hold != null);
+            target(pool, edited, chain.head(), chain.client());
+            if (hold == null) {
+                forwarding.depart(chain.nowNanos());
+            } else {
+                forwarding.hold(hold, chain.nowNanos());
             }
         }
     }
 
-    private void toPool(Pool pool, Route found, RequestHead request, ClientConnection client) {
-        Admission admission = found.admission();
-        Admission.Verdict verdict = admission == null
-                ? Admission.Verdict.Pass.UNWATCHED
-                : admission.decide(request, client.path(), client.client(), pool, startNanos);
-        switch (verdict) {
-            case Admission.Verdict.Pass pass -> {
-                ending = pass.ending();
-                forward(pool, found, request, client, /* isHeld= */ false);
-                forwarding.depart(startNanos);
-            }
-            case Admission.Verdict.Refuse refuse -> reply(refuse.response());
-            case Admission.Verdict.Hold hold -> {
-                ending = hold.ending();
-                forward(pool, found, request, client, /* isHeld= */ true);
-                forwarding.hold(hold, startNanos);
-            }
+    private void beginForwarding(FilterChain chain, boolean isHeld) {
+        // After a suspension it has begun already, and may have buffered some of the body.
+        if (!forwarding.active()) {
+            forwarding.begin(chain.route(), chain.head(), isHeld, startNanos);
         }
     }
 
-    private void forward(Pool pool, Route found, RequestHead request, ClientConnection client, boolean isHeld) {
+    /** Returns the filter chain of a suspended request, or null. */
+    @Nullable
+    FilterChain suspended() {
+        return suspended;
+    }
+
+    /** Ends the suspension: runs {@code step} and the remaining filters. */
+    void resume(HttpFilter step, long nowNanos) {
+        FilterChain chain = Objects.requireNonNull(suspended);
+        String poolName = chain.poolName();
+        if (poolName != null && worker.findPool(poolName) == null) {
+            reply(LocalResponse.error(503, "no-endpoint"));
+            return;
+        }
+        suspended = null;
+        forwarding.leaveQueue();
+        apply(chain.resume(step, nowNanos), chain);
+    }
+
+    private void target(Pool pool, Route found, RequestHead request, ClientConnection client) {
         long idHigh = worker.random();
         long idLow = worker.random();
-        forwarding.begin(pool, found, request, client, isHeld, idHigh, idLow, startNanos);
+        forwarding.target(pool, found, request, client, idHigh, idLow);
         AccessLogLines log = worker.accessLog();
         if (line != null && log != null) {
             line.requestId(log, client, request, idHigh, idLow);
@@ -208,6 +268,7 @@ final class Exchange {
         }
         if (answered > 0) {
             status = answered;
+            runResponsePhase(LocalResponse.empty(answered, why));
         }
         long nowNanos = System.nanoTime();
         forwarding.cancel(nowNanos);
@@ -229,9 +290,20 @@ final class Exchange {
     /** A response of our own. */
     void reply(LocalResponse response) {
         status = response.status();
-        countResponse(response.body().length);
-        finish(response.reason(), System.nanoTime());
-        front.local(response);
+        LocalResponse filtered = runResponsePhase(response);
+        countResponse(filtered.body().length);
+        finish(filtered.reason(), System.nanoTime());
+        front.local(filtered);
+    }
+
+    private LocalResponse runResponsePhase(LocalResponse response) {
+        if (listener == null) {
+            return response;
+        }
+        ResponsePhase phase = worker.responsePhase();
+        LocalResponse filtered = phase.run(listener, response, responseEdits);
+        responseEdits = phase.edits();
+        return filtered;
     }
 
     /**
@@ -241,6 +313,9 @@ final class Exchange {
      */
     void responseHead(ResponseHead head, ByteBuf in, int bodyFrom, int bodyLength, boolean end, long nowNanos) {
         status = head.status();
+        if (listener != null) {
+            responseEdits = worker.responsePhase().run(listener, head, responseEdits);
+        }
         countResponse(bodyLength);
         if (end) {
             finish(/* reason= */ null, nowNanos);
@@ -270,25 +345,24 @@ final class Exchange {
         front.abort();
     }
 
-    /** An endpoint has too much to do, or says so to this client. */
+    /** An endpoint has responded with 429 or 503. */
     void refusedByEndpoint(ResponseHead response) {
-        Admission.Ending told = ending;
-        long restNanos = told == null ? 0 : RetryAfter.nanos(response);
-        if (told != null && restNanos > 0) {
-            told.refused(response.status(), restNanos);
+        long delayNanos = listener == null ? 0 : RetryAfter.nanos(response);
+        if (listener != null && delayNanos > 0) {
+            listener.onRetryAfter(response.status(), delayNanos);
         }
     }
 
     /** The held request leaves its queue for an endpoint. */
-    void released() {
-        if (ending != null) {
-            ending.released();
+    void dequeued() {
+        if (listener != null) {
+            listener.onDequeued();
         }
     }
 
-    /** Returns whether the pool's limits allow another attempt, and counts it if so. */
+    /** Returns whether the filters allow another attempt, and counts it if so. */
     boolean admitsRetry(long nowNanos) {
-        return ending == null || ending.admitsRetry(nowNanos);
+        return listener == null || listener.admitsRetry(nowNanos);
     }
 
     /** There is another try. */
@@ -302,6 +376,10 @@ final class Exchange {
     /** Frees what the exchange holds and counts it; the front may start another afterwards. */
     private void finish(@Nullable String reason, long nowNanos) {
         forwarding.end();
+        if (suspended != null) {
+            suspended.endSuspension();
+            suspended = null;
+        }
         RouteStats counted = routeStats;
         if (counted != null && status > 0) {
             counted.finished(status, nowNanos - startNanos);
@@ -314,22 +392,22 @@ final class Exchange {
         if (watch != null && (EndedExchange.isRefusedOrFailed(status, reason) || worker.isSampleDue())) {
             tell(watch, reason, nowNanos);
         }
-        Admission.Ending told = ending;
-        if (told != null) {
-            ending = null;
-            told.ended(status, headLatencyNanos());
+        ExchangeListener completed = listener;
+        if (completed != null) {
+            listener = null;
+            completed.onComplete(status, headLatencyNanos());
         }
         worker.held().requestIsOver();
     }
 
     private void tell(ExchangeWatch watch, @Nullable String reason, long nowNanos) {
         byte[] client = from;
-        HttpListener listener = at;
-        if (client != null && listener != null) {
+        HttpListener receivedAt = at;
+        if (client != null && receivedAt != null) {
             WorkerPool pool = forwarding.choice().pool();
             Pool.Endpoint last = forwarding.choice().last();
             watch.ended(new EndedExchange(
-                    listener.name(),
+                    receivedAt.name(),
                     client,
                     route,
                     pool == null ? null : pool.pool().name(),

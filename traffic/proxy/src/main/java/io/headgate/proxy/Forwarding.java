@@ -7,6 +7,7 @@ import io.headgate.http.Method;
 import io.headgate.http.RequestHead;
 import io.headgate.http.ResponseHead;
 import io.headgate.http.Trailers;
+import io.headgate.proxy.filter.FilterResult;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     └──────────────────┴──────────────────────────────────────────┴──────────────┘ stream is cut, never completed
  * </pre>
  *
- * <p>An {@link Admission} may put HELD between IDLE and WAITING; whoever is held can end as those who wait can.
+ * <p>A request that a filter holds or suspends is HELD between IDLE and WAITING, and can end as WAITING can.
  */
 final class Forwarding extends TimerWheel.Timer implements Caller, HeldRequests.Request {
     /**
@@ -41,7 +42,7 @@ final class Forwarding extends TimerWheel.Timer implements Caller, HeldRequests.
     private enum State {
         /** No request. */
         IDLE,
-        /** An {@link Admission} has the request wait; no endpoint has been picked. */
+        /** A filter has held or suspended the request; no endpoint has been picked. */
         HELD,
         /** No connection yet. */
         WAITING,
@@ -64,6 +65,9 @@ final class Forwarding extends TimerWheel.Timer implements Caller, HeldRequests.
     // The request; meaningful unless IDLE.
     private Method method = Method.OTHER;
     private long perTryTimeoutNanos;
+    /** Whether the endpoint is picked after a wait, when the pool may have changed. */
+    private boolean isDeferred;
+
     private boolean requestChunked;
     private boolean rawRequest;
     private boolean requestHasBody;
@@ -176,24 +180,18 @@ final class Forwarding extends TimerWheel.Timer implements Caller, HeldRequests.
     }
 
     /**
-     * Takes over a request, and makes of its head the one for the endpoint. {@link #depart} or {@link #hold} follows.
+     * Takes over a request, and buffers its body from now on. {@link #target} follows or, for a suspended request,
+     * {@link #hold}.
      *
-     * @param isHeld whether the endpoint is picked later, when the pool may speak another protocol
+     * @param isHeld whether the request waits before an endpoint is picked
      */
-    void begin(
-            Pool pool,
-            Route route,
-            RequestHead request,
-            ClientConnection client,
-            boolean isHeld,
-            long idHigh,
-            long idLow,
-            long startNanos) {
+    void begin(Route route, RequestHead request, boolean isHeld, long startNanos) {
+        isDeferred = isHeld;
         state = State.WAITING;
         method = request.method();
         perTryTimeoutNanos = route.perTryTimeoutNanos();
         requestChunked = request.framing() == Framing.CHUNKED;
-        rawRequest = requestChunked && !isHeld && front.takesRawChunks() && pool.protocol() == Pool.Protocol.HTTP1;
+        rawRequest = false;
         requestHasBody = request.framing() != Framing.NONE
                 && !(request.framing() == Framing.LENGTH && request.contentLength() == 0);
         requestComplete = !requestHasBody;
@@ -205,11 +203,16 @@ final class Forwarding extends TimerWheel.Timer implements Caller, HeldRequests.
         requestEnded = false;
         responseEnded = false;
         wantsNewConnection = false;
+        tries.begin(route, method, startNanos);
+    }
+
+    /** Sets the request's pool, and writes the head for its endpoints. {@link #depart} or {@link #hold} follows. */
+    void target(Pool pool, Route route, RequestHead request, ClientConnection client, long idHigh, long idLow) {
+        rawRequest = requestChunked && !isDeferred && front.takesRawChunks() && pool.protocol() == Pool.Protocol.HTTP1;
         ByteSink out = worker.headSink();
         RequestHeadWriter.write(out, request, client.path(), route, client.client(), idHigh, idLow);
         head.keep(out);
-        choice.begin(worker.pool(pool), route, request, client, isHeld);
-        tries.begin(route, method, startNanos);
+        choice.begin(worker.pool(pool), route, request, client, isDeferred);
     }
 
     /** Sets out for the first endpoint. */
@@ -218,15 +221,26 @@ final class Forwarding extends TimerWheel.Timer implements Caller, HeldRequests.
         dispatch(nowNanos);
     }
 
-    /** Waits for its turn before it sets out. The time counts towards that of the whole exchange only. */
-    void hold(Admission.Verdict.Hold terms, long nowNanos) {
+    /** Queues the request. The wait counts only towards the timeout of the whole exchange. */
+    void hold(FilterResult.Hold terms, long nowNanos) {
         state = State.HELD;
         ticket = worker.held().hold(this, terms, nowNanos);
         if (ticket == null) {
-            LocalResponse refusal = terms.refusal();
-            exchange.reply(refusal == null ? queueFull() : refusal);
+            LocalResponse rejection = terms.rejection();
+            exchange.reply(rejection == null ? queueFull() : rejection);
+        } else if (content != null && !content.isEmpty() && !ticket.addContent(content.bytes())) {
+            // The body that was buffered during a suspension does not fit into this queue.
+            exchange.reply(queueFull());
         } else {
             arm();
+        }
+    }
+
+    /** Removes the request from its queue, if it is in one. */
+    void leaveQueue() {
+        if (ticket != null) {
+            ticket.leave();
+            ticket = null;
         }
     }
 
@@ -235,15 +249,20 @@ final class Forwarding extends TimerWheel.Timer implements Caller, HeldRequests.
     }
 
     @Override
-    public String poolName() {
-        return choice.requirePool().pool().name();
+    public @Nullable String poolName() {
+        FilterChain suspended = exchange.suspended();
+        return suspended != null
+                ? suspended.poolName()
+                : choice.requirePool().pool().name();
     }
 
     @Override
     public void goOn(long nowNanos) {
         ticket = null;
-        if (choice.renewPool()) {
-            exchange.released();
+        if (exchange.suspended() != null) {
+            exchange.resume(_ -> FilterResult.CONTINUE, nowNanos);
+        } else if (choice.renewPool()) {
+            exchange.dequeued();
             depart(nowNanos);
         } else {
             exchange.reply(LocalResponse.error(503, "no-endpoint"));
@@ -265,10 +284,7 @@ final class Forwarding extends TimerWheel.Timer implements Caller, HeldRequests.
     /** Frees what is held for the request. */
     void end() {
         state = State.IDLE;
-        if (ticket != null) {
-            ticket.leave();
-            ticket = null;
-        }
+        leaveQueue();
         head.release();
         if (content != null) {
             content.release();

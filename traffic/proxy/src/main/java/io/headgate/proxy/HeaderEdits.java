@@ -4,13 +4,14 @@ import io.headgate.http.FieldNames;
 import io.headgate.http.Trailers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Header lines an operator adds, sets and removes, compiled to bytes. Immutable.
+ * Header lines that a route or a filter adds, sets and removes, compiled to bytes. Immutable.
  *
  * <p>{@code set} replaces every line of that name by one, {@code add} adds a line beside those that are there, {@code
  * remove} takes every line of that name away, behind the body too. Removal comes first, so that setting and removing
@@ -50,16 +51,50 @@ public final class HeaderEdits {
         for (String name : remove) {
             drops.add(lowerCase(name));
         }
-        dropped = drops.toArray(byte[][]::new);
         List<Field> appends = new ArrayList<>();
         set.forEach((name, value) -> appends.add(field(name, value)));
         add.forEach(entry -> appends.add(field(entry.getKey(), entry.getValue())));
+        this(drops.toArray(byte[][]::new), appends);
+    }
+
+    private HeaderEdits(byte[][] dropped, List<Field> appends) {
+        this.dropped = dropped;
         fields = List.copyOf(appends);
-        connectionCredentials =
-                fields.stream().filter(ConnectionAuth::isCredentials).toList();
         StringBuilder lines = new StringBuilder();
-        fields.forEach(field -> lines.append(line(field)));
+        List<Field> credentials = new ArrayList<>(0);
+        for (Field field : fields) {
+            lines.append(line(field));
+            if (ConnectionAuth.isCredentials(field)) {
+                credentials.add(field);
+            }
+        }
+        connectionCredentials = List.copyOf(credentials);
         appended = lines.toString().getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    /** Returns these edits followed by one that replaces all lines of a header. Throws like the constructor. */
+    public HeaderEdits set(String name, String value) {
+        return then(new HeaderEdits(Map.of(name, value), List.of(), List.of()));
+    }
+
+    /** Returns these edits followed by one that adds a line. Throws like the constructor. */
+    public HeaderEdits add(String name, String value) {
+        List<Field> all = new ArrayList<>(fields);
+        all.add(field(name, value));
+        return new HeaderEdits(dropped, all);
+    }
+
+    /** Returns these edits followed by {@code later}, which also replaces and removes the lines that these add. */
+    HeaderEdits then(HeaderEdits later) {
+        if (!dropsAny() && fields.isEmpty()) {
+            return later;
+        }
+        byte[][] drops = Arrays.copyOf(dropped, dropped.length + later.dropped.length);
+        System.arraycopy(later.dropped, 0, drops, dropped.length, later.dropped.length);
+        List<Field> all = new ArrayList<>(fields);
+        all.removeIf(later::drops);
+        all.addAll(later.fields);
+        return new HeaderEdits(drops, all);
     }
 
     private static String line(Field field) {
@@ -104,6 +139,11 @@ public final class HeaderEdits {
             }
         }
         return false;
+    }
+
+    boolean drops(Field field) {
+        byte[] name = field.name().getBytes(StandardCharsets.ISO_8859_1);
+        return drops(name, 0, name.length);
     }
 
     /** Takes away what {@link #drops} names: some recipients merge trailers into the head. */

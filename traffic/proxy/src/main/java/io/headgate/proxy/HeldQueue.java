@@ -1,5 +1,6 @@
 package io.headgate.proxy;
 
+import io.headgate.proxy.filter.QueueTurn;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -91,7 +92,7 @@ final class HeldQueue<T> {
     private long arrivals;
 
     HeldQueue() {
-        for (int rank = 0; rank < Admission.Turn.RANKS; rank++) {
+        for (int rank = 0; rank < QueueTurn.RANKS; rank++) {
             places.add(new LinkedHashSet<>());
         }
     }
@@ -148,7 +149,7 @@ final class HeldQueue<T> {
     @Nullable
     T next(long nowNanos) {
         for (int rank = 0; rank < places.size(); rank++) {
-            T next = next(rank, _ -> Admission.Turn.Answer.GO, nowNanos);
+            T next = next(rank, _ -> QueueTurn.Answer.GO, nowNanos);
             if (next != null) {
                 return next;
             }
@@ -158,7 +159,7 @@ final class HeldQueue<T> {
 
     /** Gives out who came first of a rank, of those that still have time and may go; null if there is nobody. */
     @Nullable
-    T next(int rank, Function<T, Admission.Turn.Answer> ask, long nowNanos) {
+    T next(int rank, Function<T, QueueTurn.Answer> ask, long nowNanos) {
         int passedOver = 0;
         for (Ticket ticket : places.get(rank)) {
             if (ticket.untilNanos - nowNanos <= 0) {

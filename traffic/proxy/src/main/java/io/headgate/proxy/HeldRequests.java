@@ -1,12 +1,15 @@
 package io.headgate.proxy;
 
+import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.filter.QueueTurn;
+import io.headgate.proxy.filter.RequestQueue;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The requests that one worker holds for an {@link Admission}. Confined to that worker's event loop. */
+/** The requests of one worker that filters have held or suspended. Confined to that worker's event loop. */
 final class HeldRequests {
     /** How long a place may be free that another loop has made: one tick of the wheel. */
     private static final long LOOK_NANOS = TimerWheel.TICK_MILLIS * 1_000_000L;
@@ -20,7 +23,8 @@ final class HeldRequests {
 
     /** The queue's view of a held request. The request has left the queue when it is resumed or rejected. */
     interface Request {
-        /** Returns the name of the pool that the request is routed to. */
+        /** Returns the name of the pool that the request is routed to, or null if its route has none. */
+        @Nullable
         String poolName();
 
         /** Resumes the request: it was admitted, or its pool was removed. */
@@ -36,7 +40,10 @@ final class HeldRequests {
      * @param refusal what the client gets when its time is over; null if the request goes on then
      * @param turn null if others do not matter
      */
-    record Held(Request request, @Nullable LocalResponse refusal, Admission.@Nullable Turn turn) {
+    record Held(
+            Request request,
+            @Nullable LocalResponse refusal,
+            @Nullable QueueTurn turn) {
         private void timeIsOver(long nowNanos) {
             if (refusal == null) {
                 request.goOn(nowNanos);
@@ -83,7 +90,7 @@ final class HeldRequests {
 
         /** Those of a higher rank may have a right to go on though the first of a lower one may not. */
         private void takeTurns(long nowNanos) {
-            for (int rank = 0; hasTurns && rank < Admission.Turn.RANKS; rank++) {
+            for (int rank = 0; hasTurns && rank < QueueTurn.RANKS; rank++) {
                 Held next = queue.next(rank, held -> ask(held, nowNanos), nowNanos);
                 while (next != null) {
                     next.request().goOn(nowNanos);
@@ -92,10 +99,8 @@ final class HeldRequests {
             }
         }
 
-        private static Admission.Turn.Answer ask(Held held, long nowNanos) {
-            return held.turn() == null
-                    ? Admission.Turn.Answer.ALL_WAIT
-                    : held.turn().ask(nowNanos);
+        private static QueueTurn.Answer ask(Held held, long nowNanos) {
+            return held.turn() == null ? QueueTurn.Answer.ALL_WAIT : held.turn().poll(nowNanos);
         }
     }
 
@@ -104,14 +109,17 @@ final class HeldRequests {
     }
 
     /** Null if there is no room. */
-    HeldQueue<Held>.@Nullable Ticket hold(Request request, Admission.Verdict.Hold terms, long nowNanos) {
-        Admission.Queue in = terms.queue();
-        Admission.Turn turn = terms.turn();
+    HeldQueue<Held>.@Nullable Ticket hold(Request request, FilterResult.Hold terms, long nowNanos) {
+        RequestQueue in = terms.queue();
+        QueueTurn turn = terms.turn();
         TimedQueue timed = queues.computeIfAbsent(in.name(), name -> new TimedQueue(name, turn != null));
         int places = (int) share(in.requests());
         timed.queue.limit(places, places * in.sharePercent() / 100, share(in.contentBytes()));
         HeldQueue<Held>.Ticket ticket = timed.queue.join(
-                new Held(request, terms.refusal(), turn), turn == null ? 0 : turn.rank(), terms.untilNanos(), nowNanos);
+                new Held(request, terms.rejection(), turn),
+                turn == null ? 0 : turn.rank(),
+                terms.untilNanos(),
+                nowNanos);
         timed.arm(nowNanos);
         return ticket;
     }
@@ -137,7 +145,8 @@ final class HeldRequests {
     void poolsAreGone(Set<String> names, long nowNanos) {
         for (TimedQueue timed : List.copyOf(queues.values())) {
             timed.queue.giveOut(
-                    held -> names.contains(held.request().poolName()),
+                    held -> held.request().poolName() != null
+                            && names.contains(held.request().poolName()),
                     held -> held.request().goOn(nowNanos));
         }
     }

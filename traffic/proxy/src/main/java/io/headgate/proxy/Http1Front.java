@@ -426,7 +426,7 @@ final class Http1Front extends ChannelInboundHandlerAdapter implements Front, Ch
         return current;
     }
 
-    /** Whether the request under way waits for its admission. */
+    /** Whether a filter has held or suspended the request in flight. */
     private boolean isHeld() {
         Exchange current = exchange;
         return current != null && current.held();
@@ -502,8 +502,6 @@ final class Http1Front extends ChannelInboundHandlerAdapter implements Front, Ch
     /** The request is malformed: nobody can tell where the next one begins. */
     private void refuse(HeadError error) {
         listener.stats().refusedHead(error);
-        // A head that was refused has no route whose edits would apply.
-        HeaderEdits edits = state == State.HEAD ? HeaderEdits.NONE : exchange().responseEdits();
         partial = null;
         keepAlive = false;
         Exchange current = exchange;
@@ -517,6 +515,9 @@ final class Http1Front extends ChannelInboundHandlerAdapter implements Front, Ch
         } else {
             http11 = true;
             headRequest = false;
+            // A head that was rejected has no route whose edits would apply.
+            HeaderEdits edits =
+                    state == State.HEAD ? HeaderEdits.NONE : exchange().responseEdits();
             local(LocalResponse.error(error.status(), error.code(), /* close= */ true), edits);
         }
     }

@@ -1,7 +1,9 @@
 package io.headgate.proxy;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * A response that Headgate gives itself. Immutable.
@@ -57,6 +59,29 @@ public record LocalResponse(int status, String reason, String contentType, byte[
         byte[] more = Arrays.copyOf(fields, fields.length + line.length);
         System.arraycopy(line, 0, more, fields.length, line.length);
         return new LocalResponse(status, reason, contentType, body, more, close);
+    }
+
+    /** Returns the lines of {@link #fields}, with names in lower case. */
+    List<HeaderEdits.Field> headers() {
+        return new String(fields, StandardCharsets.ISO_8859_1)
+                .lines()
+                .map(line -> line.split(": ", 2))
+                .map(parts -> new HeaderEdits.Field(parts[0], parts[1]))
+                .toList();
+    }
+
+    /** Returns the same response without the {@link #fields} that {@code edits} replace or remove. */
+    LocalResponse without(HeaderEdits edits) {
+        if (fields.length == 0 || !edits.dropsAny()) {
+            return this;
+        }
+        var kept = new ByteArrayOutputStream(fields.length);
+        for (HeaderEdits.Field header : headers()) {
+            if (!edits.drops(header)) {
+                kept.writeBytes((header.name() + ": " + header.value() + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
+            }
+        }
+        return new LocalResponse(status, reason, contentType, body, kept.toByteArray(), close);
     }
 
     /** The reason phrase of RFC 9110, or {@code "Status"}. */

@@ -280,8 +280,8 @@ public final class Proxy implements AutoCloseable {
     }
 
     /**
-     * Lets requests go on that an {@link Admission} holds in the queue of that name: on each event loop up to {@code
-     * most}, in the order in which they came. For any thread but an event loop, also while draining.
+     * Releases requests that filters hold in the queue of that name: up to {@code most} on each event loop, in order of
+     * arrival. Any thread except an event loop may call this, also during a drain.
      */
     public void admit(String queue, int most) {
         onEachWorker(worker -> worker.held().admit(queue, most, System.nanoTime()));

@@ -2,9 +2,11 @@ package io.headgate.proxy;
 
 import io.headgate.http.Method;
 import io.headgate.http.RequestPath;
+import io.headgate.proxy.filter.HttpFilter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * What is done with a request once it matched. Immutable; shared by all workers.
  */
 public final class Route {
+    private static final HttpFilter[] NO_FILTERS = {};
+
     private final String host;
     private final String name;
     private final Action action;
@@ -22,7 +26,7 @@ public final class Route {
     private final @Nullable Duration perTryTimeout;
     private final RetryPolicy retries;
     private final int matchedPrefixLength;
-    private final @Nullable Admission admission;
+    private final HttpFilter[] filters;
 
     /**
      * @param host the virtual host it belongs to, for metrics
@@ -53,42 +57,39 @@ public final class Route {
         this.timeout = timeout;
         this.perTryTimeout = perTryTimeout;
         this.retries = retries;
-        admission = null;
+        filters = NO_FILTERS;
         if (rewrite != null && rewrite.prefix() != null && matchedPrefixLength < 0) {
             throw new IllegalArgumentException(name + ": rewrite.prefix without a prefix match");
         }
     }
 
-    private Route(Route other, Admission admission) {
+    private Route(Route other, HttpFilter[] filters, HeaderEdits requestEdits) {
         host = other.host;
         name = other.name;
         action = other.action;
         matchedPrefixLength = other.matchedPrefixLength;
         rewrite = other.rewrite;
-        requestEdits = other.requestEdits;
+        this.requestEdits = requestEdits;
         responseEdits = other.responseEdits;
         timeout = other.timeout;
         perTryTimeout = other.perTryTimeout;
         retries = other.retries;
-        this.admission = admission;
+        this.filters = filters;
     }
 
-    /**
-     * The same route, whose requests {@code admission} decides about before they get an endpoint.
-     *
-     * @throws IllegalArgumentException if the route does not lead to endpoints
-     */
-    public Route admittedBy(Admission admission) {
-        if (!(action instanceof Action.ToPool || action instanceof Action.Split)) {
-            throw new IllegalArgumentException(name + ": admission to " + action + " (expected: to a pool)");
-        }
-        return new Route(this, admission);
+    /** Returns the same route with these filters, which run in the order of the list. */
+    public Route withFilters(List<HttpFilter> filters) {
+        return new Route(this, filters.toArray(NO_FILTERS), requestEdits);
     }
 
-    /** Null if every request goes to an endpoint. */
-    @Nullable
-    Admission admission() {
-        return admission;
+    /** Returns the route for one request whose headers a filter has edited. */
+    Route withRequestEdits(HeaderEdits more) {
+        return new Route(this, filters, requestEdits.then(more));
+    }
+
+    /** Returns the filters in order. The caller must not change the array. */
+    HttpFilter[] filters() {
+        return filters;
     }
 
     public String host() {

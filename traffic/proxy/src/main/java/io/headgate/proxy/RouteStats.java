@@ -1,5 +1,8 @@
 package io.headgate.proxy;
 
+import java.util.HashMap;
+import java.util.Map;
+
 /** What one worker counted for one route. Confined to that worker's event loop; totals are added up on it. */
 public final class RouteStats {
     /** Upper bounds of the latency buckets, in nanoseconds; a last bucket without bound follows. */
@@ -25,6 +28,8 @@ public final class RouteStats {
     private long latencySumNanos;
     private long retries;
     private long cancelled;
+    /** The counters of the route's filters, each in an array of one element. */
+    private final Map<Enum<?>, long[]> filterCounters = new HashMap<>();
 
     /** Upper bounds of the latency buckets, in seconds, ascending. */
     public static double[] bucketBoundsSeconds() {
@@ -53,6 +58,14 @@ public final class RouteStats {
         cancelled++;
     }
 
+    void increment(Enum<?> filterCounter) {
+        cell(filterCounter)[0]++;
+    }
+
+    private long[] cell(Enum<?> filterCounter) {
+        return filterCounters.computeIfAbsent(filterCounter, _ -> new long[1]);
+    }
+
     void addTo(RouteStats total) {
         for (int i = 0; i < byClass.length; i++) {
             total.byClass[i] += byClass[i];
@@ -63,6 +76,13 @@ public final class RouteStats {
         total.latencySumNanos += latencySumNanos;
         total.retries += retries;
         total.cancelled += cancelled;
+        filterCounters.forEach((counter, value) -> total.cell(counter)[0] += value[0]);
+    }
+
+    /** Returns the value of a counter that one of the route's filters increments. */
+    public long count(Enum<?> filterCounter) {
+        long[] value = filterCounters.get(filterCounter);
+        return value == null ? 0 : value[0];
     }
 
     /** Responses whose status is in {@code hundreds * 100 ..}; {@code hundreds} is 1..5. */

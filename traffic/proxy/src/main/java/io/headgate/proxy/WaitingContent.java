@@ -35,6 +35,11 @@ final class WaitingContent {
         return parts.isEmpty();
     }
 
+    /** Returns the number of buffered bytes. */
+    int bytes() {
+        return parts.stream().mapToInt(ByteBuf::readableBytes).sum();
+    }
+
     /** Sends everything. */
     void sendTo(Back to) {
         for (ByteBuf data = parts.pollFirst(); data != null; data = parts.pollFirst()) {

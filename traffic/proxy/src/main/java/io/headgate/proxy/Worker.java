@@ -58,6 +58,8 @@ final class Worker {
     private final Descriptors descriptors;
     private final TimerWheel wheel;
     private final HeldRequests held = new HeldRequests(this);
+    private final FilterChain filterChain = new FilterChain(this);
+    private final ResponsePhase responsePhase = new ResponsePhase();
     private boolean isTicking;
     private final ByteBufAllocator allocator;
 
@@ -198,6 +200,14 @@ final class Worker {
 
     HeldRequests held() {
         return held;
+    }
+
+    FilterChain filterChain() {
+        return filterChain;
+    }
+
+    ResponsePhase responsePhase() {
+        return responsePhase;
     }
 
     ByteBufAllocator allocator() {

@@ -25,51 +25,18 @@
  * <ol>
  *   <li>{@code Exchange} takes a request whose head has been parsed. The head's octets belong to the loop, and the next
  *       head overwrites them.
- *   <li>{@code Routing} finds the route by host and path, or our own answer. A redirect or a text of the configuration
- *       ends the exchange here.
- *   <li>The route's {@link io.headgate.proxy.Admission}, if it has one, says whether the request passes, is refused or
- *       is held.
+ *   <li>{@code Routing} finds the route by host and path, or responds locally.
+ *   <li>{@code FilterChain} runs the route's filters, if it has any: see {@link io.headgate.proxy.filter}. They may
+ *       respond, or suspend or hold the request. A route that redirects or responds does so after them.
  *   <li>{@code RequestHeadWriter} makes the head for the endpoint, which is all that is kept of the client's.
  *   <li>{@code Forwarding} tries one endpoint after another. {@code EndpointChoice} picks each, {@code Tries} says how
  *       often and how long, and the endpoint's {@code Upstream} gives a connection.
- *   <li>The response passes through {@code Exchange} to the front; then it is counted and logged.
+ *   <li>The response passes through {@code Exchange} and the filters' listeners to the front; then it is counted and
+ *       logged.
  * </ol>
  *
  * <p>Clients share the connections to an endpoint, except for those that NTLM or Negotiate authenticates: see {@code
  * ClientBindings}.
- *
- * <h2>Admission</h2>
- *
- * <p>Whatever decides whether a request gets to its pool is an {@link io.headgate.proxy.Admission}: a limit, or a door
- * that waits for a pool to wake. {@link io.headgate.proxy.Route#admittedBy} gives a route one; configuration files give
- * none. Without one a request costs a look at a field that is null.
- *
- * <pre>{@code
- * Admission.Queue door = new Admission.Queue("api", 1000, 64 << 20);
- * LocalResponse tooLate = LocalResponse.error(503, "asleep").with("Retry-After", "10");
- * Route route = plain.admittedBy((request, path, client, pool, nowNanos) -> isAwake(pool)
- *         ? Admission.Verdict.Pass.UNWATCHED
- *         : new Admission.Verdict.Hold(door, nowNanos + 30_000_000_000L, tooLate, null));
- * ...
- * proxy.admit("api", 1000);                 // after the swap that gave the pool an endpoint
- * }</pre>
- *
- * <p>An admission may read the head, the path, the client's address and the pool; answer by itself, with any status,
- * fields and content; have the request wait for {@link io.headgate.proxy.Proxy#admit}, for a time or for its turn among
- * others; and ask to be told how the request ends. It may not block, throw, read content, or keep what it was given: it
- * runs on the event loops, on several at once.
- *
- * <p>A request that is held
- *
- * <ul>
- *   <li>has been counted by no endpoint, no balancer and no retry budget. The time it waits counts towards the route's
- *       {@code timeout}, not towards the connect time-out or the endpoint's latency;
- *   <li>goes on with whatever the pool of that name is by then, and gets 503 if there is none;
- *   <li>leaves the queue when its client does. A client that ends its side of an HTTP/1 connection is taken to have
- *       left: nobody can tell the two apart, and no endpoint has work with the request yet. Once an endpoint has it,
- *       the client may end its side and still gets the response. Whoever leaves in the middle of an upload of more than
- *       64 KiB is noticed only when the request goes on: no more of it is read before.
- * </ul>
  *
  * <h2>Requests without a client</h2>
  *

@@ -14,6 +14,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import io.headgate.proxy.filter.FilterResult;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -85,7 +86,7 @@ class GrpcTest {
                 .with("content-type", "application/grpc")
                 .with("grpc-status", Integer.toString(Status.Code.RESOURCE_EXHAUSTED.value()))
                 .with("grpc-message", "too many calls");
-        gate.admission = (request, path, client, pool, nowNanos) -> new Admission.Verdict.Refuse(refusal);
+        gate.filter = _ -> new FilterResult.Respond(refusal);
         ManagedChannel channel = connect(endpoint("one"));
         assertThatThrownBy(() -> unary(channel, "hello")).hasMessage("RESOURCE_EXHAUSTED: too many calls");
     }

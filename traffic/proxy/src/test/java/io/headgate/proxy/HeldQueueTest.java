@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
-import io.headgate.proxy.Admission.Turn;
+import io.headgate.proxy.filter.QueueTurn;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -36,7 +36,7 @@ class HeldQueueTest {
                         0,
                         number -> {
                             asked.add(number);
-                            return Turn.Answer.ONE_WAITS;
+                            return QueueTurn.Answer.ONE_WAITS;
                         },
                         /* nowNanos= */ 0))
                 .isNull();
@@ -93,7 +93,7 @@ class HeldQueueTest {
                     case "join" ->
                         join(new Guest(
                                 i,
-                                tc.draw(integers(0, Admission.Turn.RANKS - 1), "rank"),
+                                tc.draw(integers(0, QueueTurn.RANKS - 1), "rank"),
                                 nowNanos + tc.draw(integers(0, 10), "stays")));
                     case "content" -> addContent();
                     case "leave" -> leave();
@@ -201,14 +201,14 @@ class HeldQueueTest {
         }
 
         private void nextWhoMayGo() {
-            int rank = tc.draw(integers(0, Turn.RANKS - 1), "rank");
+            int rank = tc.draw(integers(0, QueueTurn.RANKS - 1), "rank");
             List<Guest> asked = new ArrayList<>();
-            List<Turn.Answer> answers = new ArrayList<>();
+            List<QueueTurn.Answer> answers = new ArrayList<>();
             Guest next = queue.next(
                     rank,
                     guest -> {
                         asked.add(guest);
-                        answers.add(tc.draw(sampledFrom(Turn.Answer.values()), "answer"));
+                        answers.add(tc.draw(sampledFrom(QueueTurn.Answer.values()), "answer"));
                         return answers.getLast();
                     },
                     nowNanos);
@@ -216,12 +216,12 @@ class HeldQueueTest {
                     .filter(guest -> guest.rank == rank && guest.untilNanos - nowNanos > 0)
                     .toList();
             assertThat(asked).isEqualTo(inTime.subList(0, asked.size()));
-            if (answers.contains(Turn.Answer.GO)) {
+            if (answers.contains(QueueTurn.Answer.GO)) {
                 assertThat(next).isSameAs(asked.getLast());
                 isGone(next);
             } else {
                 assertThat(next).isNull();
-                assertThat(answers.contains(Turn.Answer.ALL_WAIT) || asked.size() == inTime.size())
+                assertThat(answers.contains(QueueTurn.Answer.ALL_WAIT) || asked.size() == inTime.size())
                         .as("somebody was not asked")
                         .isTrue();
             }

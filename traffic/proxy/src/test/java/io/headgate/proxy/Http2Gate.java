@@ -13,6 +13,7 @@ import io.headgate.http.HostTable;
 import io.headgate.http.PathMatch;
 import io.headgate.http.RouteMatch;
 import io.headgate.http.RouteTable;
+import io.headgate.proxy.filter.HttpFilter;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -51,7 +52,7 @@ final class Http2Gate implements AutoCloseable {
     int maxConnections = 100;
 
     @Nullable
-    Admission admission;
+    HttpFilter filter;
 
     /** Serves one route, for everything, to these endpoints. */
     void serve(InetSocketAddress... addresses) throws IOException {
@@ -99,7 +100,8 @@ final class Http2Gate implements AutoCloseable {
         RouteMatch everything = new RouteMatch(new PathMatch.Prefix("/"), Set.of(), List.of(), List.of());
         VirtualHost host = new VirtualHost(
                 "*",
-                RouteTable.of(List.of(Map.entry(everything, admission == null ? route : route.admittedBy(admission)))));
+                RouteTable.of(
+                        List.of(Map.entry(everything, filter == null ? route : route.withFilters(List.of(filter))))));
         HttpListener listener = new HttpListener(
                 "web",
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

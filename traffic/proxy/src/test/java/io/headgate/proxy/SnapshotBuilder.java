@@ -14,6 +14,7 @@ import io.headgate.http.HostTable;
 import io.headgate.http.PathMatch;
 import io.headgate.http.RouteMatch;
 import io.headgate.http.RouteTable;
+import io.headgate.proxy.filter.HttpFilter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -47,7 +48,7 @@ final class SnapshotBuilder {
     private Pool.RetryBudgetPolicy retryBudget = new Pool.RetryBudgetPolicy(20, 10);
 
     private @Nullable Action action;
-    private @Nullable Admission admission;
+    private List<HttpFilter> filters = List.of();
     private @Nullable Duration timeout;
     private @Nullable Duration perTryTimeout;
     private HeaderEdits requestEdits = HeaderEdits.NONE;
@@ -157,8 +158,8 @@ final class SnapshotBuilder {
     }
 
     /** Decides about what goes to the pool. */
-    SnapshotBuilder admission(Admission changed) {
-        admission = changed;
+    SnapshotBuilder filters(HttpFilter... changed) {
+        filters = List.of(changed);
         return this;
     }
 
@@ -295,8 +296,6 @@ final class SnapshotBuilder {
                 timeout,
                 perTryTimeout,
                 retries);
-        return Map.entry(
-                new RouteMatch(special.path(), Set.of(), List.of(), List.of()),
-                admission == null || chosen != null ? route : route.admittedBy(admission));
+        return Map.entry(new RouteMatch(special.path(), Set.of(), List.of(), List.of()), route.withFilters(filters));
     }
 }

@@ -2,6 +2,8 @@ package io.headgate.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.filter.RequestQueue;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -94,8 +96,8 @@ class TunnelTest {
     void anUpgradeWithABodyBecomesATunnelAfterTheBody(String framing, String switches, String admission)
             throws Exception {
         boolean isEarly = switches.equals("before");
-        Admission.Verdict hold = new Admission.Verdict.Hold(
-                new Admission.Queue("held", 1, 1024), System.nanoTime(), /* refusal= */ null, /* ending= */ null);
+        FilterResult hold = new FilterResult.Hold(
+                new RequestQueue("held", 1, 1024), System.nanoTime(), /* rejection= */ null, /* listener= */ null);
         try (ScriptedEndpoint endpoint = new ScriptedEndpoint((self, wire) -> {
             String head = self.receiveHead(wire);
             String switching = SWITCHING.replace("websocket", "tcp");
@@ -105,7 +107,7 @@ class TunnelTest {
             wire.send(body + " then " + wire.readRest());
         })) {
             SnapshotBuilder configuration = SnapshotBuilder.to(endpoint);
-            proxy.serve(admission.equals("held") ? configuration.admission((_, _, _, _, _) -> hold) : configuration);
+            proxy.serve(admission.equals("held") ? configuration.filters(_ -> hold) : configuration);
             try (Wire client = proxy.connect()) {
                 boolean isChunked = framing.equals("chunked");
                 client.send("POST /exec/1/start HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n"

@@ -1,11 +1,13 @@
 package io.headgate.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.http.Method;
-import io.headgate.proxy.Admission.Queue;
-import io.headgate.proxy.Admission.Verdict;
+import io.headgate.proxy.filter.ExchangeListener;
+import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.filter.HttpFilter;
+import io.headgate.proxy.filter.QueueTurn;
+import io.headgate.proxy.filter.RequestQueue;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -14,20 +16,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What stands between a route and its endpoints, for clients of either version of HTTP. */
-class AdmissionTest {
-    private static final Queue QUEUE = new Queue("door", /* requests= */ 2, /* contentBytes= */ 1 << 20);
+/** Requests that a filter rejects or holds, for clients of either version of HTTP. */
+class HeldRequestsTest {
+    private static final RequestQueue QUEUE = new RequestQueue("door", /* requests= */ 2, /* contentBytes= */ 1 << 20);
     private static final long HOUR_NANOS = 3_600_000_000_000L;
     private static final LocalResponse TOO_LATE =
             LocalResponse.error(503, "held-too-long").with("Retry-After", "7");
 
-    /** How a request has ended, as its admission is told. */
+    /** How a request has ended, as its filter is told. */
     private record Ended(int status, long endpointNanos) {}
 
     @AutoClose
@@ -36,16 +37,26 @@ class AdmissionTest {
     private final BlockingQueue<Ended> ends = new LinkedBlockingQueue<>();
     private final BlockingQueue<Long> arrivals = new LinkedBlockingQueue<>();
 
-    /** Holds every request until it is let go on, or for so long. */
-    private Admission holdFor(long nanos, @Nullable LocalResponse refusal) {
-        return (request, path, client, pool, nowNanos) -> {
-            arrivals.add(nowNanos);
-            return new Verdict.Hold(
-                    QUEUE, nowNanos + nanos, refusal, (status, took) -> ends.add(new Ended(status, took)));
+    private ExchangeListener recordingEnd(Runnable then) {
+        return new ExchangeListener() {
+            @Override
+            public void onComplete(int status, long endpointNanos) {
+                ends.add(new Ended(status, endpointNanos));
+                then.run();
+            }
         };
     }
 
-    private Admission hold() {
+    /** Holds every request until it is let go on, or for so long. */
+    private HttpFilter holdFor(long nanos, @Nullable LocalResponse refusal) {
+        return request -> {
+            long nowNanos = request.nowNanos();
+            arrivals.add(nowNanos);
+            return new FilterResult.Hold(QUEUE, nowNanos + nanos, refusal, recordingEnd(() -> {}));
+        };
+    }
+
+    private HttpFilter hold() {
         return holdFor(HOUR_NANOS, TOO_LATE);
     }
 
@@ -53,7 +64,7 @@ class AdmissionTest {
         return version.connect(proxy.proxy().localAddress(SnapshotBuilder.LISTENER));
     }
 
-    /** The next request that has come to the admission: it is held by the time that a task for its loop runs. */
+    /** The next request that has come to the filter: it is held by the time that a task for its loop runs. */
     private long awaitArrival() throws InterruptedException {
         return await(arrivals);
     }
@@ -74,12 +85,13 @@ class AdmissionTest {
     void whoPassesIsDecidedByTheHeadAndTheRefusedGetItsFields(TestClient.Version version) throws Exception {
         LocalResponse refusal =
                 LocalResponse.error(429, "limit").with("Retry-After", "3").with("RateLimit", "\"api\";r=0;t=3");
-        Admission whoHasAKey = (request, path, client, pool, nowNanos) -> {
-            boolean isLocal = client.address()[0] == 127;
-            boolean isForMe = pool.name().equals(SnapshotBuilder.POOL) && request.method() == Method.POST;
-            return isLocal && isForMe && Fields.find(request, "x-key") >= 0
-                    ? new Verdict.Pass((status, took) -> ends.add(new Ended(status, took)))
-                    : new Verdict.Refuse(refusal);
+        HttpFilter whoHasAKey = request -> {
+            boolean isLocal = request.clientAddress()[0] == 127;
+            boolean isForMe = SnapshotBuilder.POOL.equals(request.poolName())
+                    && request.head().method() == Method.POST;
+            return isLocal && isForMe && Fields.find(request.head(), "x-key") >= 0
+                    ? new FilterResult.Continue(recordingEnd(() -> {}))
+                    : new FilterResult.Respond(refusal);
         };
         try (ScriptedEndpoint endpoint =
                         ScriptedEndpoint.answering(request -> ScriptedEndpoint.ok("got " + request.body()));
@@ -100,26 +112,10 @@ class AdmissionTest {
         assertThat(ends).isEmpty();
     }
 
-    private TestClient connectTo(TestClient.Version version, ScriptedEndpoint endpoint, Admission admission)
+    private TestClient connectTo(TestClient.Version version, ScriptedEndpoint endpoint, HttpFilter filter)
             throws Exception {
-        proxy.serve(SnapshotBuilder.to(endpoint).admission(admission));
+        proxy.serve(SnapshotBuilder.to(endpoint).filters(filter));
         return connect(version);
-    }
-
-    @Test
-    void onlyRoutesToEndpointsHaveAnAdmission() {
-        Route route = new Route(
-                "*",
-                "text",
-                new Action.Respond(200, "text/plain", new byte[0]),
-                /* matchedPrefixLength= */ 0,
-                /* rewrite= */ null,
-                HeaderEdits.NONE,
-                HeaderEdits.NONE,
-                /* timeout= */ null,
-                /* perTryTimeout= */ null,
-                Route.RetryPolicy.DEFAULT);
-        assertThatThrownBy(() -> route.admittedBy(hold())).hasMessageContaining("expected: to a pool");
     }
 
     // -----------------------------------------------------------------------------------------------------------------
@@ -136,7 +132,7 @@ class AdmissionTest {
             awaitArrival();
             second.post("second");
             awaitArrival();
-            proxy.serve(SnapshotBuilder.to(newest).admission(hold()));
+            proxy.serve(SnapshotBuilder.to(newest).filters(hold()));
             proxy.proxy().admit(QUEUE.name(), /* most= */ 1);
             assertThat(first.answer().body()).isEqualTo("first");
             assertThat(newest.requests()).hasSize(1);
@@ -174,7 +170,7 @@ class AdmissionTest {
             proxy.serve(new SnapshotBuilder()
                     .endpoint(http2.address(), /* draining= */ false)
                     .protocol(Pool.Protocol.HTTP2)
-                    .admission(hold()));
+                    .filters(hold()));
             proxy.proxy().admit(QUEUE.name(), /* most= */ 1);
             TestClient.Answer answer = client.answer();
             assertThat(answer.status()).isEqualTo(200);
@@ -203,7 +199,7 @@ class AdmissionTest {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.saying("delayed")) {
             proxy.serve(SnapshotBuilder.to(endpoint)
                     .poolTimeouts(shorter)
-                    .admission(holdFor(heldNanos, /* refusal= */ null)));
+                    .filters(holdFor(heldNanos, /* refusal= */ null)));
             try (TestClient client = connect(version)) {
                 assertThat(client.post("").answer().body()).isEqualTo("delayed");
                 long tookNanos = System.nanoTime() - awaitArrival();
@@ -219,7 +215,7 @@ class AdmissionTest {
     void theTimeHeldCountsTowardsTheTimeoutOfTheWhole(TestClient.Version version) throws Exception {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.saying("served")) {
             proxy.serve(
-                    SnapshotBuilder.to(endpoint).timeout(Duration.ofMillis(100)).admission(hold()));
+                    SnapshotBuilder.to(endpoint).timeout(Duration.ofMillis(100)).filters(hold()));
             try (TestClient client = connect(version)) {
                 assertThat(client.post("held").answer().status()).isEqualTo(504);
                 assertThat(await(ends)).isEqualTo(new Ended(504, 0));
@@ -230,29 +226,23 @@ class AdmissionTest {
     }
 
     /** Lets one request at a time go on. */
-    private Admission oneAtATime(AtomicBoolean isFree) {
-        return (request, path, client, pool, nowNanos) -> {
+    private HttpFilter oneAtATime(AtomicBoolean isFree) {
+        return request -> {
+            long nowNanos = request.nowNanos();
             arrivals.add(nowNanos);
-            Admission.Turn turn = new Admission.Turn() {
+            QueueTurn turn = new QueueTurn() {
                 @Override
                 public int rank() {
                     return 0;
                 }
 
                 @Override
-                public Answer ask(long now) {
+                public Answer poll(long now) {
                     return isFree.compareAndSet(true, false) ? Answer.GO : Answer.ALL_WAIT;
                 }
             };
-            return new Verdict.Hold(
-                    QUEUE,
-                    nowNanos + HOUR_NANOS,
-                    TOO_LATE,
-                    (status, took) -> {
-                        ends.add(new Ended(status, took));
-                        isFree.set(true);
-                    },
-                    turn);
+            return new FilterResult.Hold(
+                    QUEUE, nowNanos + HOUR_NANOS, TOO_LATE, recordingEnd(() -> isFree.set(true)), turn);
         };
     }
 
@@ -280,20 +270,20 @@ class AdmissionTest {
     @CsvSource({"7, 7", "'Sun, 06 Nov 1994 08:49:37 GMT', 0", "soon, 0", "'', 0", "99999999999999999999, 86400"})
     void anEndpointSaysForHowLongItWantsFewerRequests(String value, long seconds) throws Exception {
         BlockingQueue<Long> rests = new LinkedBlockingQueue<>();
-        Admission admission = (request, path, client, pool, nowNanos) -> new Verdict.Pass(new Admission.Ending() {
+        HttpFilter filter = request -> new FilterResult.Continue(new ExchangeListener() {
             @Override
-            public void ended(int status, long endpointNanos) {
+            public void onComplete(int status, long endpointNanos) {
                 ends.add(new Ended(status, endpointNanos));
             }
 
             @Override
-            public void refused(int status, long restNanos) {
-                rests.add(restNanos / 1_000_000_000L);
+            public void onRetryAfter(int status, long delayNanos) {
+                rests.add(delayNanos / 1_000_000_000L);
             }
         });
         String busy = "HTTP/1.1 503 Busy\r\nRetry-After: " + value + "\r\nContent-Length: 0\r\n\r\n";
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.answering(_ -> busy);
-                TestClient client = connectTo(TestClient.Version.HTTP1, endpoint, admission)) {
+                TestClient client = connectTo(TestClient.Version.HTTP1, endpoint, filter)) {
             assertThat(client.post("").answer().status()).isEqualTo(503);
             assertThat(await(ends).status()).isEqualTo(503);
             assertThat(List.copyOf(rests)).isEqualTo(seconds == 0 ? List.of() : List.of(seconds));
@@ -332,7 +322,7 @@ class AdmissionTest {
     @ValueSource(ints = {0, 10, 50_000})
     void whoLeavesInTheMiddleOfAnUploadIsNotLetGoOn(int sentBytes) throws Exception {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.saying("served")) {
-            proxy.serve(SnapshotBuilder.to(endpoint).admission(hold()));
+            proxy.serve(SnapshotBuilder.to(endpoint).filters(hold()));
             try (Wire client = proxy.connect()) {
                 client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 1000000\r\n\r\n" + "x".repeat(sentBytes));
                 awaitArrival();
@@ -367,13 +357,14 @@ class AdmissionTest {
     @ParameterizedTest
     @EnumSource
     void contentThatDoesNotFitGets503(TestClient.Version version) throws Exception {
-        Queue small = new Queue("small", /* requests= */ 10, /* contentBytes= */ 8);
-        Admission admission = (request, path, client, pool, nowNanos) -> {
+        RequestQueue small = new RequestQueue("small", /* requests= */ 10, /* contentBytes= */ 8);
+        HttpFilter filter = request -> {
+            long nowNanos = request.nowNanos();
             arrivals.add(nowNanos);
-            return new Verdict.Hold(small, nowNanos + HOUR_NANOS, TOO_LATE, /* ending= */ null);
+            return new FilterResult.Hold(small, nowNanos + HOUR_NANOS, TOO_LATE, /* listener= */ null);
         };
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.answering(request -> ScriptedEndpoint.ok(request.body()));
-                TestClient tooMuch = connectTo(version, endpoint, admission);
+                TestClient tooMuch = connectTo(version, endpoint, filter);
                 TestClient enough = connect(version)) {
             TestClient.Answer refused = tooMuch.post("123456789").answer();
             assertThat(refused.status()).isEqualTo(503);

@@ -1,0 +1,61 @@
+package io.headgate.configuration.filter;
+
+import io.headgate.configuration.FrontDoor;
+import io.headgate.configuration.ObjectKind;
+import io.headgate.configuration.filter.spi.FilterProvider;
+import io.headgate.configuration.filter.spi.FilterType;
+import io.headgate.configuration.filter.spi.NodeFilterType;
+import io.headgate.configuration.filter.spi.RouteFilterType;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The registry of HTTP filter types, which fixes their order in every route's chain. */
+public final class FilterTypes {
+    /** All types, in the order of the request phase. */
+    private static final List<FilterType> ALL = List.of(
+            new NodeFilterType(ObjectKind.LIMITS),
+            // After the limits, so that a rejected request wakes no pool.
+            new NodeFilterType(ObjectKind.SCALING));
+
+    /** The types that a key of a route configures, in the same order. */
+    public static final List<RouteFilterType<?>> OF_ROUTES = routeTypes();
+
+    private FilterTypes() {}
+
+    private static List<RouteFilterType<?>> routeTypes() {
+        List<RouteFilterType<?>> types = new ArrayList<>();
+        for (FilterType type : ALL) {
+            if (type instanceof RouteFilterType<?> ofRoutes) {
+                types.add(ofRoutes);
+            }
+        }
+        return List.copyOf(types);
+    }
+
+    /**
+     * Returns the filter factories for a configuration, in chain order.
+     *
+     * @param providers the node's, in any order; a {@link NodeFilterType} without one gives no route a filter
+     */
+    public static List<FilterProvider.Factory> factories(FrontDoor frontDoor, List<FilterProvider> providers) {
+        List<FilterProvider.Factory> factories = new ArrayList<>();
+        for (FilterType type : ALL) {
+            switch (type) {
+                case RouteFilterType<?> ofRoutes -> factories.add(factory(ofRoutes));
+                case NodeFilterType(var kind) -> {
+                    for (FilterProvider provider : providers) {
+                        if (provider.kind().equals(kind)) {
+                            factories.add(provider.prepare(frontDoor));
+                        }
+                    }
+                }
+            }
+        }
+        return factories;
+    }
+
+    private static <S extends Record> FilterProvider.Factory factory(RouteFilterType<S> type) {
+        return (_, route) ->
+                route.filter(type.settingsType()).map(type::compile).orElse(null);
+    }
+}

@@ -1,0 +1,31 @@
+package io.headgate.configuration.filter.spi;
+
+import io.headgate.configuration.FrontDoor;
+import io.headgate.configuration.HostConfig;
+import io.headgate.configuration.ObjectKind;
+import io.headgate.configuration.RouteConfig;
+import io.headgate.proxy.filter.HttpFilter;
+import org.jspecify.annotations.Nullable;
+
+/** Compiles the filters of a {@link NodeFilterType} for one node. Called on the thread that compiles configurations. */
+public interface FilterProvider {
+    /** Returns the {@link NodeFilterType#kind} of the type that this provider implements. */
+    ObjectKind<?> kind();
+
+    /** Prepares the filters of a configuration, which may still be rejected. */
+    Factory prepare(FrontDoor frontDoor);
+
+    /** Creates the filters of one type for the routes of one configuration. */
+    @FunctionalInterface
+    interface Factory {
+        /** Gives no route a filter. */
+        Factory NONE = (_, _) -> null;
+
+        /**
+         * Returns the route's filter, or null if it needs none. The filter stays in use until a route of the host, one
+         * of their pools, a scaling object or the kind of a named limit changes.
+         */
+        @Nullable
+        HttpFilter create(HostConfig host, RouteConfig route);
+    }
+}

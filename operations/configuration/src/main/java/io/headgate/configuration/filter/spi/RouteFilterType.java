@@ -1,0 +1,37 @@
+package io.headgate.configuration.filter.spi;
+
+import io.headgate.configuration.MatchConfig;
+import io.headgate.configuration.Value;
+import io.headgate.proxy.filter.HttpFilter;
+import io.headgate.view.Column;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A filter type that one key of a route configures: its key, reader, schema, compiler, status and metrics. Stateless.
+ *
+ * @param <S> the record of one route's settings; no other type uses it
+ */
+public non-sealed interface RouteFilterType<S extends Record> extends FilterType {
+    /** Returns the key in a route. It also names the schema definition, the list in the status and the SQL table. */
+    String key();
+
+    Class<S> settingsType();
+
+    /**
+     * Reads the key's value. Returns null if it is invalid, after reporting each problem to {@code value}.
+     *
+     * @param match the route's conditions; null if they are invalid
+     */
+    @Nullable
+    S read(Value value, @Nullable MatchConfig match);
+
+    /** Returns the JSON Schema of the key's value. {@code SchemaTest} copies it into {@code front.schema.json}. */
+    String schema();
+
+    /** Creates the filter of one route. */
+    HttpFilter compile(S settings);
+
+    /** Returns the status columns and metrics of each route that has the key, apart from its host and name. */
+    List<Column<FilterRow>> columns();
+}

@@ -1,0 +1,43 @@
+package io.headgate.proxy.filter;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A filter's callbacks for the rest of an exchange: the response phase, retries and completion. They run on the
+ * request's event loop, the last filter's first, and must neither block nor throw.
+ */
+public interface ExchangeListener {
+    /**
+     * Called before the head of the final response is written, whether it comes from an endpoint, a filter, the route
+     * or an error. Not called for interim responses, for responses that are retried, or if the client has left.
+     */
+    default void onResponse(ResponseContext response) {}
+
+    /**
+     * Called exactly once, however the exchange has ended.
+     *
+     * @param status the status that the client got; 0 if it left before
+     * @param endpointNanos the last endpoint's time to the head of its response; 0 if no endpoint has responded
+     */
+    default void onComplete(int status, long endpointNanos) {}
+
+    /**
+     * Called when an endpoint responds with 429 or 503 and {@code Retry-After}, even if the request is then retried.
+     *
+     * @param delayNanos the value of the header, above 0
+     */
+    default void onRetryAfter(int status, long delayNanos) {}
+
+    /** Called when a held request leaves its queue for an endpoint. One that completes without this was never sent. */
+    default void onDequeued() {}
+
+    /** Returns whether a request that an endpoint may have received may be sent again, and counts it if so. */
+    default boolean admitsRetry(long nowNanos) {
+        return true;
+    }
+
+    /** Returns a listener that calls {@code first} and then {@code second}. Allocates only if there are two. */
+    static ExchangeListener both(ExchangeListener first, @Nullable ExchangeListener second) {
+        return second == null ? first : new ListenerPair(first, second);
+    }
+}

@@ -1,0 +1,19 @@
+package io.headgate.proxy.filter;
+
+import io.headgate.proxy.LocalResponse;
+
+/**
+ * One step of a route's filter chain, which runs after routing and before an endpoint is picked.
+ *
+ * <p>All event loops call the same instance concurrently, so a filter must be thread-safe and must not block. State
+ * that belongs to one request goes into the {@link ExchangeListener} that the filter returns. If {@link #onRequest}
+ * throws, the client gets 500.
+ */
+@FunctionalInterface
+public interface HttpFilter {
+    /** Processes the head of a request. Called at most once per request, however often the request is retried. */
+    FilterResult onRequest(FilterContext request);
+
+    /** Called instead of {@link #onRequest} when an earlier filter has returned {@link FilterResult.Respond}. */
+    default void onSkipped(FilterContext request, LocalResponse response) {}
+}

@@ -1,0 +1,33 @@
+package io.headgate.proxy.filter;
+
+/** Two {@link ExchangeListener}s of one request, called in order. */
+record ListenerPair(ExchangeListener first, ExchangeListener second) implements ExchangeListener {
+    @Override
+    public void onResponse(ResponseContext response) {
+        first.onResponse(response);
+        second.onResponse(response);
+    }
+
+    @Override
+    public void onComplete(int status, long endpointNanos) {
+        first.onComplete(status, endpointNanos);
+        second.onComplete(status, endpointNanos);
+    }
+
+    @Override
+    public void onRetryAfter(int status, long delayNanos) {
+        first.onRetryAfter(status, delayNanos);
+        second.onRetryAfter(status, delayNanos);
+    }
+
+    @Override
+    public void onDequeued() {
+        first.onDequeued();
+        second.onDequeued();
+    }
+
+    @Override
+    public boolean admitsRetry(long nowNanos) {
+        return first.admitsRetry(nowNanos) && second.admitsRetry(nowNanos);
+    }
+}
