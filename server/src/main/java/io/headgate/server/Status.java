@@ -17,6 +17,9 @@ import static io.headgate.view.Column.word;
 import io.headgate.admission.ConcurrencyRow;
 import io.headgate.admission.LimitRow;
 import io.headgate.capacity.ScalingRow;
+import io.headgate.configuration.filter.FilterTypes;
+import io.headgate.configuration.filter.spi.FilterRow;
+import io.headgate.configuration.filter.spi.RouteFilterType;
 import io.headgate.drill.ReadyRow;
 import io.headgate.envoy.InquiriesRow;
 import io.headgate.fleet.SharedRow;
@@ -197,8 +200,11 @@ record Status(
                     reportedRows(
                             "drills", "Plans of failovers whose readiness somebody has looked at.", ReadyRow.RELATION),
                     reportedPart("dns", "Null: none is served.", DnsRow.RELATION),
-                    reportedPart("sql", "Null: no clients of PostgreSQL are answered.", SqlRow.RELATION),
-                    rows("events", "The newest, oldest first.", EventRow.RELATION, Status::events));
+                    reportedPart("sql", "Null: no clients of PostgreSQL are answered.", SqlRow.RELATION))
+            .withAll(FilterTypes.OF_ROUTES.stream()
+                    .map(type -> FilterRow.<Status>column(type, status -> status.filters(type)))
+                    .toList())
+            .with(rows("events", "The newest, oldest first.", EventRow.RELATION, Status::events));
 
     /** A list whose rows a component reports with {@link StatusRows#putAll}. */
     private static <R> Column<Status> reportedRows(String name, String help, Relation<R> relation) {
@@ -225,6 +231,11 @@ record Status(
     private List<PoolRow> pools() {
         NodeState.InForce inForce = state.inForce();
         return inForce == null ? List.of() : PoolRow.of(inForce.frontDoor(), stats);
+    }
+
+    private List<FilterRow> filters(RouteFilterType<?> type) {
+        NodeState.InForce inForce = state.inForce();
+        return inForce == null ? List.of() : FilterRow.of(type, inForce.frontDoor(), stats);
     }
 
     private List<RouteRow> routes() {

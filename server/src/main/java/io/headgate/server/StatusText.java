@@ -1,5 +1,7 @@
 package io.headgate.server;
 
+import io.headgate.configuration.filter.FilterTypes;
+import io.headgate.configuration.filter.spi.RouteFilterType;
 import io.headgate.fleet.NodeSecrets;
 import io.headgate.view.Cells;
 import io.headgate.view.Shown;
@@ -8,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** What a node answers at {@code /status}, for people: a few lines and a table for each kind of object. Stateless. */
@@ -28,6 +31,9 @@ final class StatusText {
                 .toList();
         section(text, "ENDPOINTS", TextTable.of(endpoints));
         section(text, "ROUTES", TextTable.of(status.rows("routes")));
+        for (RouteFilterType<?> type : FilterTypes.OF_ROUTES) {
+            section(text, type.key().toUpperCase(Locale.ROOT), TextTable.of(status.rows(type.key())));
+        }
         section(text, "LIMITS", TextTable.of(status.rows("limits")));
         section(text, "ASKED BY ENVOYS", TextTable.of(status.rows("inquiries")));
         section(text, "LIMITS ON CONCURRENCY", TextTable.of(status.rows("concurrencyLimits")));

@@ -18,11 +18,11 @@ public record TextRule(Pattern pattern, int maxLength, String expected) {
             "[A-Za-z0-9][A-Za-z0-9_.-]*", 63, "letters, digits, '-', '_' and '.', at most 63, a letter or digit first");
 
     /** RFC 9110, 5.6.2. */
-    static final TextRule TOKEN =
+    public static final TextRule TOKEN =
             rule("[!#$%&'*+.^_`|~0-9A-Za-z-]+", 128, "letters, digits and !#$%&'*+-.^_`|~, at most 128");
 
     /** RFC 9110, 9.1; as it is sent, since methods are case-sensitive. */
-    static final TextRule METHOD = rule("[A-Z][A-Z-]*", 32, "a method in upper case such as GET or POST");
+    public static final TextRule METHOD = rule("[A-Z][A-Z-]*", 32, "a method in upper case such as GET or POST");
 
     /** RFC 9110, 5.5, without obs-text: nothing that could end the field. */
     static final TextRule FIELD_VALUE = rule(

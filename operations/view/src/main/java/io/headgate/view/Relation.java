@@ -73,6 +73,13 @@ public final class Relation<R> {
         return new Relation<>(name, labels, isScraped, all);
     }
 
+    /** Returns the same relation with a list of further columns. */
+    public Relation<R> withAll(List<Column<R>> more) {
+        var all = new ArrayList<>(columns);
+        all.addAll(more);
+        return new Relation<>(name, labels, isScraped, all);
+    }
+
     /** A row as maps and lists, for any JSON writer. */
     public Map<String, @Nullable Object> json(R row) {
         return new JsonRow<>(this, row);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.headgate.http.HeaderId;
 import io.headgate.http.RequestHead;
+import org.jspecify.annotations.Nullable;
 
 /** Looks up single fields of a request head. Stateless. */
 public final class Fields {
@@ -20,6 +21,20 @@ public final class Fields {
             }
         }
         return -1;
+    }
+
+    /** Returns the values of all lines of a header, joined by commas (RFC 9110, section 5.3), or null if absent. */
+    public static @Nullable String value(RequestHead head, String lowerCaseName) {
+        byte[] name = lowerCaseName.getBytes(ISO_8859_1);
+        String joined = null;
+        for (int i = 0; i < head.headerCount(); i++) {
+            if (HeaderEdits.equalsIgnoreCase(name, head.bytes(), head.nameStart(i), head.nameEnd(i))) {
+                int from = head.valueStart(i);
+                String value = new String(head.bytes(), from, head.valueEnd(i) - from, ISO_8859_1);
+                joined = joined == null ? value : joined + ", " + value;
+            }
+        }
+        return joined;
     }
 
     /** Whether the request is a call of gRPC. */

@@ -18,7 +18,9 @@ public record LocalResponse(int status, String reason, String contentType, byte[
     private static final byte[] NOTHING = {};
 
     private static final String REDIRECT = "redirect";
-    private static final String RESPOND = "respond";
+
+    /** The reason of a response that the configuration asks for, and that is no rejection or failure. */
+    public static final String RESPOND = "respond";
 
     /** A response whose text says what it is: {@code 404 Not Found: no-route}. */
     public static LocalResponse error(int status, String reason) {

@@ -27,10 +27,8 @@ public record FilterRow(String host, String route, RouteStats counters) {
                 .labelled("route", FilterRow::route)
                 .with(
                         text("host", "The pattern of the host.", FilterRow::host, shown("HOST")),
-                        text("route", "The name of the route.", FilterRow::route, shown("ROUTE")));
-        for (Column<FilterRow> column : type.columns()) {
-            relation = relation.with(column);
-        }
+                        text("route", "The name of the route.", FilterRow::route, shown("ROUTE")))
+                .withAll(type.columns());
         return rows(
                 type.key(), "Routes that have the key " + type.key() + ", in the order of the file.", relation, rows);
     }
