@@ -57,7 +57,10 @@ final class MetricsTest {
           shop.example.com:
             dns: { ttl: 5s }
             routes:
-              - { name: hello, match: { path: /hello }, respond: { status: 200, body: hello } }
+              - name: hello
+                match: { path: /hello }
+                respond: { status: 200, body: hello }
+                cors: { allow-origins: ["*"] }
               - { name: all, pool: api, limits: [all, live] }
         limits: { all: { rate: 10/s }, shared: { rate: 10/s, scope: global }, live: { concurrency: 10 } }
         pools:

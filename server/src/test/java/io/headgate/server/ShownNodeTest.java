@@ -63,7 +63,7 @@ final class ShownNodeTest {
         hosts:
           "*":
             routes:
-              - { name: hello, match: { path: /hello }, respond: { body: hello } }
+              - { name: hello, match: { path: /hello }, respond: { body: hello }, cors: { allow-origins: ["*"] } }
               - { name: fails, match: { path: /fails }, respond: { status: 500 } }
               - { name: moved, match: { path: /moved }, redirect: { location: /hello } }
               - { name: split, match: { path: /split }, split: { web: 1, ejecting: 3 } }

@@ -23,6 +23,20 @@ class LimitedRequestsTest {
 
     @ParameterizedTest
     @EnumSource
+    void aRejectionHasCorsHeaders(HttpClient.Version version) throws Exception {
+        try (LimitedFront front = front(version)) {
+            front.serve("a: { rate: 1/h, burst: 1 }", "limits: [a], cors: { allow-origins: ['https://a.test'] }", "");
+            front.get("/");
+            HttpResponse<String> rejected = front.get("/", "Origin", "https://a.test");
+            assertThat(rejected.statusCode()).isEqualTo(429);
+            assertThat(rejected.headers().map())
+                    .containsEntry("access-control-allow-origin", List.of("https://a.test"))
+                    .containsKey("retry-after");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void whoExceedsAQuotaIsToldWhenToComeBack(HttpClient.Version version) throws Exception {
         try (LimitedFront front = front(version)) {
             front.serve("a: { rate: 1/h, burst: 3 }", "limits: [a]", "");

@@ -113,6 +113,13 @@ hosts:
         pool: api
         rewrite: { path: /versions }
         retries: 2
+        cors:
+          allow-origins: ["https://app.example.com", "https://*.example.org"]
+          allow-methods: [GET, PUT]
+          allow-headers: [authorization, content-type]
+          expose-headers: [retry-after]
+          allow-credentials: true
+          max-age: 10m
       - match: { path: /healthz }
         respond: { status: 200, body: ok, content-type: text/plain }
   db.example.com: { dns: { policy: failover, sites: [west, east] }, pools: [postgres] }

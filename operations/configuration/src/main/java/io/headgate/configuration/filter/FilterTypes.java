@@ -2,6 +2,7 @@ package io.headgate.configuration.filter;
 
 import io.headgate.configuration.FrontDoor;
 import io.headgate.configuration.ObjectKind;
+import io.headgate.configuration.filter.cors.CorsFilterType;
 import io.headgate.configuration.filter.spi.FilterProvider;
 import io.headgate.configuration.filter.spi.FilterType;
 import io.headgate.configuration.filter.spi.NodeFilterType;
@@ -13,6 +14,7 @@ import java.util.List;
 public final class FilterTypes {
     /** All types, in the order of the request phase. */
     private static final List<FilterType> ALL = List.of(
+            new CorsFilterType(), // first, so that the rejections of later filters have CORS headers
             new NodeFilterType(ObjectKind.LIMITS),
             // After the limits, so that a rejected request wakes no pool.
             new NodeFilterType(ObjectKind.SCALING));

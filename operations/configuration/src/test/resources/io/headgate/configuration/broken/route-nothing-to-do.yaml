@@ -10,4 +10,4 @@ pools:
   api:
     endpoints: ["127.0.0.1:9000"]
 #> 7:9 hosts.*.routes[0]: incomplete (expected: one of pool, split, redirect, respond)
-#> 8:9 hosts.*.routes[1].pol: unknown key, did you mean pool? (expected: name, match, limits, priority, rewrite, timeout, per-try-timeout, retries, headers, pool, split, redirect, respond)
+#> 8:9 hosts.*.routes[1].pol: unknown key, did you mean pool? (expected: name, match, limits, priority, rewrite, timeout, per-try-timeout, retries, cors, headers, pool, split, redirect, respond)

@@ -1,0 +1,182 @@
+package io.headgate.configuration.filter.cors;
+
+import static io.headgate.configuration.filter.cors.CorsPolicy.ANY;
+
+import io.headgate.http.HeaderId;
+import io.headgate.http.Method;
+import io.headgate.http.RequestHead;
+import io.headgate.proxy.Fields;
+import io.headgate.proxy.HeaderEdits;
+import io.headgate.proxy.LocalResponse;
+import io.headgate.proxy.filter.ExchangeListener;
+import io.headgate.proxy.filter.FilterContext;
+import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.filter.HttpFilter;
+import io.headgate.proxy.filter.ResponseContext;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Responds to the CORS preflights of one route, and sets the CORS headers of all its other responses. Immutable; the
+ * results for origins without a wildcard are built once.
+ */
+final class CorsFilter implements HttpFilter {
+    /** The route's counters. Requests without {@code Origin} are not counted. */
+    enum Counter {
+        ALLOWED,
+        DISALLOWED,
+        PREFLIGHT_ALLOWED,
+        PREFLIGHT_REJECTED
+    }
+
+    private static final String ALLOW_ORIGIN = "access-control-allow-origin";
+    private static final String ALLOW_CREDENTIALS = "access-control-allow-credentials";
+    private static final String ALLOW_METHODS = "access-control-allow-methods";
+    private static final String ALLOW_HEADERS = "access-control-allow-headers";
+    private static final String EXPOSE_HEADERS = "access-control-expose-headers";
+    private static final String MAX_AGE = "access-control-max-age";
+    private static final String REQUEST_METHOD = "access-control-request-method";
+    private static final String REQUEST_HEADERS = "access-control-request-headers";
+
+    /** Removes the endpoint's own CORS headers: browsers reject duplicates, and they could widen the policy. */
+    private static final HeaderEdits NO_CORS_HEADERS = new HeaderEdits(
+            Map.of(),
+            List.of(),
+            List.of(ALLOW_ORIGIN, ALLOW_CREDENTIALS, ALLOW_METHODS, ALLOW_HEADERS, EXPOSE_HEADERS, MAX_AGE));
+
+    private static final String PREFLIGHT_VARY =
+            "Origin, Access-Control-Request-Method, Access-Control-Request-Headers";
+
+    private final CorsPolicy policy;
+    private final boolean allowsAnyOrigin;
+    private final Map<String, FilterResult> exactOrigins = new HashMap<>();
+    private final List<OriginPattern> patterns = new ArrayList<>();
+    /** The result for a request without an allowed origin, or for every request if all origins are allowed. */
+    private final FilterResult otherwise;
+
+    CorsFilter(CorsPolicy policy) {
+        this.policy = policy;
+        allowsAnyOrigin = policy.origins().contains(ANY);
+        if (allowsAnyOrigin) {
+            // The same headers on every response need no Vary (Fetch, "CORS protocol and HTTP caches").
+            otherwise = new FilterResult.Continue(new FixedHeaders(responseHeaders(ANY)));
+        } else {
+            otherwise = new FilterResult.Continue(new HeadersByOrigin(NO_CORS_HEADERS));
+            for (String origin : policy.origins()) {
+                if (origin.contains(ANY)) {
+                    patterns.add(OriginPattern.of(origin));
+                } else {
+                    exactOrigins.put(origin, allow(origin));
+                }
+            }
+        }
+    }
+
+    @Override
+    public FilterResult onRequest(FilterContext request) {
+        RequestHead head = request.head();
+        String origin = head.find(HeaderId.ORIGIN) < 0 ? null : Fields.value(head, "origin");
+        if (origin == null) {
+            return otherwise;
+        }
+        String method = head.method() == Method.OPTIONS ? Fields.value(head, REQUEST_METHOD) : null;
+        if (method != null) {
+            return preflight(request, origin, method, Fields.value(head, REQUEST_HEADERS));
+        }
+        if (!allowsOrigin(origin)) {
+            request.count(Counter.DISALLOWED);
+            return otherwise;
+        }
+        request.count(Counter.ALLOWED);
+        FilterResult prebuilt = allowsAnyOrigin ? otherwise : exactOrigins.get(origin);
+        return prebuilt == null ? allow(origin) : prebuilt;
+    }
+
+    private boolean allowsOrigin(String origin) {
+        return allowsAnyOrigin
+                || exactOrigins.containsKey(origin)
+                || patterns.stream().anyMatch(pattern -> pattern.matches(origin));
+    }
+
+    private FilterResult allow(String origin) {
+        return new FilterResult.Continue(new HeadersByOrigin(responseHeaders(origin)));
+    }
+
+    private HeaderEdits originHeaders(String origin) {
+        HeaderEdits edits = NO_CORS_HEADERS.add(ALLOW_ORIGIN, allowsAnyOrigin ? ANY : origin);
+        return policy.allowsCredentials() ? edits.add(ALLOW_CREDENTIALS, "true") : edits;
+    }
+
+    private HeaderEdits responseHeaders(String origin) {
+        return addList(originHeaders(origin), EXPOSE_HEADERS, policy.exposedHeaders());
+    }
+
+    private static HeaderEdits addList(HeaderEdits edits, String name, List<String> values) {
+        return values.isEmpty() ? edits : edits.add(name, String.join(", ", values));
+    }
+
+    private FilterResult preflight(FilterContext request, String origin, String method, @Nullable String headerList) {
+        List<String> methods = policy.methods().contains(ANY) ? List.of(method) : policy.methods();
+        List<String> requested = headerList == null ? List.of() : names(headerList);
+        List<String> headers = policy.headers().contains(ANY) ? requested : policy.headers();
+        if (!allowsOrigin(origin)) {
+            return reject(request, "cors-origin");
+        }
+        if (!methods.contains(method) && !CorsPolicy.SAFELISTED_METHODS.contains(method)) {
+            return reject(request, "cors-method");
+        }
+        if (!policy.headers().contains(ANY) && !headers.containsAll(requested)) {
+            return reject(request, "cors-header");
+        }
+        request.count(Counter.PREFLIGHT_ALLOWED);
+        HeaderEdits edits = addList(addList(originHeaders(origin), ALLOW_METHODS, methods), ALLOW_HEADERS, headers);
+        if (policy.maxAge() != null) {
+            edits = edits.add(MAX_AGE, Long.toString(policy.maxAge().toSeconds()));
+        }
+        return respond(LocalResponse.empty(204, LocalResponse.RESPOND), edits);
+    }
+
+    private static FilterResult reject(FilterContext request, String reason) {
+        request.count(Counter.PREFLIGHT_REJECTED);
+        return respond(LocalResponse.error(403, reason), NO_CORS_HEADERS);
+    }
+
+    private static FilterResult respond(LocalResponse response, HeaderEdits edits) {
+        return new FilterResult.Respond(response, new FixedHeaders(edits.add("vary", PREFLIGHT_VARY)));
+    }
+
+    /** Splits a comma-separated list of header names, and converts them to lower case. */
+    private static List<String> names(String list) {
+        List<String> names = new ArrayList<>();
+        for (String name : list.split(",", -1)) {
+            if (!name.isBlank()) {
+                names.add(name.strip().toLowerCase(Locale.ROOT));
+            }
+        }
+        return names;
+    }
+
+    private record FixedHeaders(HeaderEdits edits) implements ExchangeListener {
+        @Override
+        public void onResponse(ResponseContext response) {
+            response.editHeaders(edits);
+        }
+    }
+
+    /** Edits that depend on the request's origin, so that caches have to keep the responses apart. */
+    private record HeadersByOrigin(HeaderEdits edits, HeaderEdits withVary) implements ExchangeListener {
+        HeadersByOrigin(HeaderEdits edits) {
+            this(edits, edits.add("vary", "Origin"));
+        }
+
+        @Override
+        public void onResponse(ResponseContext response) {
+            List<String> vary = names(String.join(",", response.headers("vary")));
+            response.editHeaders(vary.contains("origin") || vary.contains("*") ? edits : withVary);
+        }
+    }
+}

@@ -1,0 +1,189 @@
+package io.headgate.configuration.filter.cors;
+
+import static io.headgate.configuration.filter.cors.CorsPolicy.ANY;
+import static io.headgate.view.Appearance.counter;
+import static io.headgate.view.Appearance.shown;
+
+import io.headgate.configuration.DurationRange;
+import io.headgate.configuration.MatchConfig;
+import io.headgate.configuration.Problem.Kind;
+import io.headgate.configuration.Section;
+import io.headgate.configuration.TextRule;
+import io.headgate.configuration.Value;
+import io.headgate.configuration.filter.cors.CorsFilter.Counter;
+import io.headgate.configuration.filter.spi.FilterRow;
+import io.headgate.configuration.filter.spi.RouteFilterType;
+import io.headgate.proxy.filter.HttpFilter;
+import io.headgate.view.Column;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** Declares the route key {@code cors}: its reader, schema, filter, status and metrics. */
+public final class CorsFilterType implements RouteFilterType<CorsPolicy> {
+    /** No browser caches a preflight for longer. */
+    private static final DurationRange MAX_AGE = new DurationRange(Duration.ZERO, Duration.ofHours(24));
+
+    @Override
+    public String key() {
+        return "cors";
+    }
+
+    @Override
+    public Class<CorsPolicy> settingsType() {
+        return CorsPolicy.class;
+    }
+
+    @Override
+    public HttpFilter compile(CorsPolicy policy) {
+        return new CorsFilter(policy);
+    }
+
+    @Override
+    public @Nullable CorsPolicy read(Value value, @Nullable MatchConfig match) {
+        if (match != null && !match.methods().isEmpty() && !match.methods().contains("OPTIONS")) {
+            value.warning(Kind.CONFLICT, "preflight requests do not match this route. Add OPTIONS to match.method.");
+        }
+        if (match != null
+                && !match.headers().stream().allMatch(header -> header.name().equals("origin"))) {
+            value.warning(
+                    Kind.CONFLICT,
+                    "preflight requests lack the headers of a page's request, and may not match this route. Add cors"
+                            + " to a route that matches them.");
+        }
+        return value.object(CorsFilterType::policy);
+    }
+
+    private static @Nullable CorsPolicy policy(Section section) {
+        List<String> origins = section.require(
+                "allow-origins",
+                value ->
+                        value.isEmptyList() ? value.wrong("at least one origin") : list(value, CorsFilterType::origin));
+        List<String> methods = section.read(
+                "allow-methods",
+                CorsPolicy.SAFELISTED_METHODS,
+                value -> list(value, item -> item.text(TextRule.METHOD)));
+        List<String> headers = section.read("allow-headers", List.of(), value -> list(value, CorsFilterType::header));
+        List<String> exposed = section.read("expose-headers", List.of(), value -> list(value, CorsFilterType::header));
+        boolean credentials = section.flag("allow-credentials", false);
+        Duration maxAge = section.read("max-age", CorsFilterType::maxAge);
+        if (credentials && origins != null && origins.contains(ANY)) {
+            section.conflict(
+                    "allow-origins",
+                    "* with allow-credentials (expected: a list of origins). Any site could read your users' data.");
+        }
+        if (credentials && exposed.contains(ANY)) {
+            section.conflict(
+                    "expose-headers",
+                    "* with allow-credentials (expected: a list of header names). Browsers would expose none.");
+        }
+        return origins == null ? null : new CorsPolicy(origins, methods, headers, exposed, credentials, maxAge);
+    }
+
+    /** Reads a list of items, or of the wildcard alone. */
+    private static @Nullable List<String> list(Value value, Value.Reader<Value, String> reader) {
+        List<String> items = value.list(item -> item.isWord(ANY) ? ANY : reader.read(item));
+        if (items != null && items.size() > 1 && items.contains(ANY)) {
+            return value.error(Kind.CONFLICT, "* beside other entries (expected: * alone, or a list without it)");
+        }
+        return items;
+    }
+
+    private static @Nullable String origin(Value value) {
+        String text = value.text(TextRule.ANY);
+        if (text == null) {
+            return null;
+        }
+        String origin = OriginPattern.normalize(text);
+        return origin != null
+                ? origin
+                : value.wrong("*, or SCHEME://HOST[:PORT] in ASCII without a path or a final slash, such as"
+                        + " https://app.example.com or https://*.example.com");
+    }
+
+    private static @Nullable String header(Value value) {
+        String name = value.text(TextRule.TOKEN);
+        if (name != null && name.contains(ANY)) {
+            return value.wrong("a whole header name, or * alone");
+        }
+        return name == null ? null : name.toLowerCase(Locale.ROOT);
+    }
+
+    private static @Nullable Duration maxAge(Value value) {
+        Duration maxAge = value.duration(MAX_AGE);
+        return maxAge == null || maxAge.toMillisPart() == 0 ? maxAge : value.wrong("whole seconds, " + MAX_AGE);
+    }
+
+    @Override
+    public String schema() {
+        return """
+                {
+                  "title": "hosts.PATTERN.routes[].cors",
+                  "description": "Cross-origin resource sharing (CORS): which other sites may read the responses.",
+                  "type": "object",
+                  "additionalProperties": false,
+                  "required": ["allow-origins"],
+                  "properties": {
+                    "allow-origins": {
+                      "description": "Origins such as https://app.example.com or https://*.example.com, or * alone.",
+                      "type": "array", "items": { "type": "string" }, "minItems": 1
+                    },
+                    "allow-methods": {
+                      "description": "Methods that a preflight may ask for, or * alone.",
+                      "default": ["GET", "HEAD", "POST"], "type": "array", "items": { "type": "string" }
+                    },
+                    "allow-headers": {
+                      "description": "Request headers that a preflight may ask for, or * alone.",
+                      "default": [], "type": "array", "items": { "type": "string" }
+                    },
+                    "expose-headers": {
+                      "description": "Response headers that scripts may read besides the safelisted ones, or * alone.",
+                      "default": [], "type": "array", "items": { "type": "string" }
+                    },
+                    "allow-credentials": {
+                      "description": "Whether scripts may read the responses to requests with cookies.",
+                      "default": false, "type": "boolean"
+                    },
+                    "max-age": {
+                      "description": "How long browsers may cache the response to a preflight.",
+                      "$ref": "#/$defs/duration"
+                    }
+                  }
+                }
+                """;
+    }
+
+    @Override
+    public List<Column<FilterRow>> columns() {
+        return List.of(
+                column(
+                        Counter.ALLOWED,
+                        "allowed",
+                        "Requests from an allowed origin, apart from preflights.",
+                        "headgate_cors_allowed_total",
+                        "ALLOWED"),
+                column(
+                        Counter.DISALLOWED,
+                        "disallowed",
+                        "Requests from any other origin, apart from preflights. They are served without CORS headers.",
+                        "headgate_cors_disallowed_total",
+                        "DISALLOWED"),
+                column(
+                        Counter.PREFLIGHT_ALLOWED,
+                        "preflightsAllowed",
+                        "Preflight requests that got 204.",
+                        "headgate_cors_preflights_allowed_total",
+                        "PREFLIGHTS ALLOWED"),
+                column(
+                        Counter.PREFLIGHT_REJECTED,
+                        "preflightsRejected",
+                        "Preflight requests that got 403 for their origin, method or headers.",
+                        "headgate_cors_preflights_rejected_total",
+                        "PREFLIGHTS REJECTED"));
+    }
+
+    private static Column<FilterRow> column(Counter counter, String name, String help, String metric, String heading) {
+        return Column.count(name, help, row -> row.counters().count(counter), counter(metric), shown(heading));
+    }
+}

@@ -1,0 +1,63 @@
+package io.headgate.configuration.filter.cors;
+
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An origin with wildcard subdomains, such as {@code https://*.example.com}. The wildcard stands for one or more
+ * labels; the scheme and the port must be equal.
+ *
+ * @param prefix the text before the wildcard
+ * @param suffix the text after it, beginning with a dot
+ */
+record OriginPattern(String prefix, String suffix) {
+    private static final String LABEL = "[a-z0-9_-]+";
+    /** A wildcard needs two labels after it, because {@code *.com} would admit untrusted sites. */
+    private static final String HOST =
+            "%1$s(?:\\.%1$s)*|\\*(?:\\.%1$s){2,}|\\*\\.localhost|\\[[0-9a-f:]+]".formatted(LABEL);
+
+    private static final Pattern SYNTAX =
+            Pattern.compile("([a-z][a-z0-9+.-]*)://(" + HOST + ")(?::([1-9][0-9]{0,4}))?");
+    private static final int MAX_LENGTH = 300;
+    private static final int MAX_PORT = 65_535;
+
+    /**
+     * Returns a configured origin or pattern as browsers write it, in lower case and without a default port (RFC 6454,
+     * section 6.2). Returns null if it is malformed.
+     */
+    static @Nullable String normalize(String text) {
+        Matcher parts = SYNTAX.matcher(text.toLowerCase(Locale.ROOT));
+        if (text.length() > MAX_LENGTH || !parts.matches()) {
+            return null;
+        }
+        String scheme = parts.group(1);
+        int port = parts.group(3) == null ? 0 : Integer.parseInt(parts.group(3));
+        boolean isDefault = (scheme.equals("http") && port == 80) || (scheme.equals("https") && port == 443);
+        if (port > MAX_PORT) {
+            return null;
+        }
+        return isDefault ? scheme + "://" + parts.group(2) : parts.group();
+    }
+
+    /** Splits a normalized pattern at its wildcard. */
+    static OriginPattern of(String pattern) {
+        int wildcard = pattern.indexOf('*');
+        return new OriginPattern(pattern.substring(0, wildcard), pattern.substring(wildcard + 1));
+    }
+
+    boolean matches(String origin) {
+        int end = origin.length() - suffix.length();
+        if (end <= prefix.length() || !origin.startsWith(prefix) || !origin.endsWith(suffix)) {
+            return false;
+        }
+        for (int i = prefix.length(); i < end; i++) {
+            char c = origin.charAt(i);
+            if (!((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '_' || c == '.')) {
+                return false;
+            }
+        }
+        return true;
+    }
+}
