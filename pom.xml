@@ -17,11 +17,10 @@
     </license>
   </licenses>
 
-  <!-- The house, ground floor first. ARCHITECTURE.md says what each folder is for. -->
+  <!-- Lowest layer first. ARCHITECTURE.md describes each module. -->
   <modules>
     <module>proof/property</module>
     <module>proof/history</module>
-    <module>proof/pages</module>
     <module>proof/testkit</module>
     <module>proof/disk</module>
     <module>proof/simulation</module>
@@ -29,39 +28,41 @@
     <module>proof/specs</module>
     <module>platform/libc</module>
     <module>platform/report</module>
-    <module>identity</module>
+    <module>platform/pki</module>
+    <module>platform/telemetry</module>
     <module>state/consensus</module>
     <module>state/log</module>
     <module>state/store</module>
     <module>state/replica</module>
-    <module>state/gateway</module>
+    <module>state/grpc-json</module>
     <module>state/bbolt</module>
     <module>state/etcd</module>
     <module>state/sql</module>
-    <module>state/postgres</module>
+    <module>state/pgwire</module>
     <module>traffic/http</module>
-    <module>traffic/greeting</module>
+    <module>traffic/preamble</module>
     <module>traffic/handover</module>
     <module>traffic/balance</module>
     <module>traffic/gossip</module>
     <module>traffic/limit</module>
-    <module>traffic/kernel</module>
+    <module>traffic/nftables</module>
     <module>traffic/dns</module>
     <module>traffic/proxy</module>
-    <module>operations/view</module>
     <module>operations/configuration</module>
-    <module>operations/admission</module>
+    <module>operations/ratelimit</module>
     <module>operations/fleet</module>
-    <module>operations/envoy</module>
-    <module>operations/scale</module>
-    <module>operations/usage</module>
-    <module>operations/kubernetes</module>
-    <module>operations/capacity</module>
-    <module>operations/tables</module>
-    <module>operations/datastore</module>
-    <module>operations/bubble</module>
-    <module>operations/canary</module>
-    <module>operations/drill</module>
+    <module>operations/autoscale</module>
+    <module>operations/systables</module>
+    <module>recovery/failover</module>
+    <module>recovery/sandbox</module>
+    <module>recovery/probe</module>
+    <module>recovery/drill</module>
+    <module>runtime/process</module>
+    <module>runtime/admin</module>
+    <module>runtime/member</module>
+    <module>runtime/node</module>
+    <module>cli</module>
+    <module>demo</module>
     <module>server</module>
     <module>server/simulation</module>
     <module>release</module>
@@ -132,45 +133,47 @@
     <dependencies>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-history</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.headgate</groupId><artifactId>headgate-coordination</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-disk</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-simulation</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-coordination</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-libc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-report</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.headgate</groupId><artifactId>headgate-identity</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-pki</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-telemetry</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-consensus</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-log</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-replica</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.headgate</groupId><artifactId>headgate-gateway</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-grpc-json</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-bbolt</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-etcd</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-sql</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-pgwire</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-http</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.headgate</groupId><artifactId>headgate-greeting</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-preamble</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-handover</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-balance</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-gossip</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-limit</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.headgate</groupId><artifactId>headgate-kernel</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-nftables</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-dns</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-proxy</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.headgate</groupId><artifactId>headgate-view</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-configuration</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.headgate</groupId><artifactId>headgate-admission</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-ratelimit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-fleet</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.headgate</groupId><artifactId>headgate-envoy</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.headgate</groupId><artifactId>headgate-capacity</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.headgate</groupId><artifactId>headgate-scale</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.headgate</groupId><artifactId>headgate-usage</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.headgate</groupId><artifactId>headgate-kubernetes</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.headgate</groupId><artifactId>headgate-sql</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.headgate</groupId><artifactId>headgate-postgres</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.headgate</groupId><artifactId>headgate-tables</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.headgate</groupId><artifactId>headgate-datastore</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.headgate</groupId><artifactId>headgate-bubble</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.headgate</groupId><artifactId>headgate-canary</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-autoscale</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-systables</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-failover</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-sandbox</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-probe</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-drill</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-process</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-admin</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-member</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-node</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-cli</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-demo</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>tools.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>

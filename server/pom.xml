@@ -10,52 +10,29 @@
     <relativePath>../pom.xml</relativePath>
   </parent>
   <artifactId>headgate-server</artifactId>
-  <name>Headgate: command line, admin, wiring</name>
+  <name>Headgate: main class and system tests</name>
 
   <properties>
     <tests.at-a-time>3</tests.at-a-time>
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-report</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-libc</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-identity</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-view</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-configuration</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-fleet</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-capacity</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-proxy</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-dns</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-handover</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-admission</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-envoy</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-scale</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-usage</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-kubernetes</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-gossip</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-kernel</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-coordination</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-pki</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-store</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-replica</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-etcd</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-sql</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-postgres</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-tables</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-datastore</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-bubble</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-canary</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-drill</artifactId></dependency>
-    <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
-    <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
-    <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-proxy</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-telemetry</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-configuration</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-fleet</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-process</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-member</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-cli</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-demo</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
-    <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId></dependency>
-    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><scope>test</scope></dependency>
-    <!-- Here only so that ArchitectureTest sees all there is. -->
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-history</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-simulation</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><scope>test</scope></dependency>
     <!-- Judges what the admin API says of itself. -->
     <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
@@ -87,8 +64,6 @@
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <outputDirectory>${project.build.directory}/headgate/lib</outputDirectory>
-          <!-- `headgate version`, /status and headgate_build_info read the version from here. -->
-          <archive><manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest></archive>
         </configuration>
       </plugin>
       <plugin>
@@ -129,7 +104,7 @@
       <id>tested</id>
       <activation><property><name>!maven.test.skip</name></property></activation>
       <dependencies>
-        <dependency><groupId>io.headgate</groupId><artifactId>headgate-datastore</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.headgate</groupId><artifactId>headgate-failover</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

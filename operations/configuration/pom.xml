@@ -10,14 +10,14 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>headgate-configuration</artifactId>
-  <name>Headgate: the configuration that a person writes</name>
+  <name>Headgate: configuration</name>
 
   <dependencies>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-view</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-identity</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-telemetry</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-pki</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-proxy</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-dns</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-kernel</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-nftables</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <!-- Brings snakeyaml-engine, whose events YamlReader reads. -->
     <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>

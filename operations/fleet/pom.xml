@@ -10,11 +10,11 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>headgate-fleet</artifactId>
-  <name>Headgate: nodes that share a configuration</name>
+  <name>Headgate: fleet coordination</name>
 
   <dependencies>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-view</artifactId></dependency>
-    <dependency><groupId>io.headgate</groupId><artifactId>headgate-identity</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-telemetry</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-pki</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-configuration</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-gossip</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-limit</artifactId></dependency>

@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>headgate-handover</artifactId>
-  <name>Headgate: sockets from one process to the next</name>
+  <name>Headgate: socket handover</name>
 
   <dependencies>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-libc</artifactId></dependency>

@@ -1,5 +1,6 @@
 package io.headgate.bench;
 
+import io.headgate.bench.harness.Spread;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,5 +1,13 @@
 package io.headgate.bench;
 
+import io.headgate.bench.harness.Arguments;
+import io.headgate.bench.harness.Benchmark;
+import io.headgate.bench.harness.Measurement;
+import io.headgate.bench.harness.Output;
+import io.headgate.bench.harness.Progress;
+import io.headgate.bench.harness.Table;
+import io.headgate.bench.process.BenchFailure;
+import io.headgate.bench.process.TemporaryFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

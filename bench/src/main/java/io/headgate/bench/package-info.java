@@ -2,10 +2,10 @@
  * Side-by-side benchmarks: Headgate and what a user would pick instead, on one machine, in one run. {@code README.md}
  * in this module says how to run them and what the columns mean.
  *
- * <p>{@link io.headgate.bench.L7}, {@link io.headgate.bench.L4}, {@link io.headgate.bench.Dns}, {@link
- * io.headgate.bench.IdleMemory}, {@link io.headgate.bench.Start}, {@link io.headgate.bench.Store} and {@link
- * io.headgate.bench.Sql} are the commands. What they compare is a {@code Contender}. {@link io.headgate.bench.Sizes}
- * compares Headgate with itself.
+ * <p>{@link io.headgate.bench.proxy.L7}, {@link io.headgate.bench.proxy.L4}, {@link io.headgate.bench.dns.Dns}, {@link
+ * io.headgate.bench.proxy.IdleMemory}, {@link io.headgate.bench.proxy.Start}, {@link io.headgate.bench.store.Store} and
+ * {@link io.headgate.bench.sql.Sql} are the commands. What they compare is a {@code Contender}. {@link
+ * io.headgate.bench.sizes.Sizes} compares Headgate with itself.
  *
  * <p>For proxies a {@code Workbench} holds the backend and starts each {@code Subject}; a {@code Round} puts the {@code
  * Load} of a {@code Row} on one, in {@code Turns}, and takes its time from the {@code CpuClock}; a {@code Report} makes

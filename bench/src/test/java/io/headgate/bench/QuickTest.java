@@ -3,6 +3,9 @@ package io.headgate.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.bench.Bar.Cost;
+import io.headgate.bench.harness.Measurement;
+import io.headgate.bench.load.LoadResult;
+import io.headgate.bench.process.CpuTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.DoubleStream;

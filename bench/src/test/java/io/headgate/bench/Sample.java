@@ -9,10 +9,10 @@ import java.nio.file.Path;
  * Output of load generators, recorded; figures in it are edited where a test needs a unit or an error that was not
  * seen.
  */
-final class Sample {
+public final class Sample {
     private Sample() {}
 
-    static String text(String name) throws IOException {
+    public static String text(String name) throws IOException {
         try (var input = Sample.class.getResourceAsStream(name)) {
             if (input == null) {
                 throw new IOException(name + ": no such resource");
@@ -21,7 +21,7 @@ final class Sample {
         }
     }
 
-    static Path copy(String name, Path folder) throws IOException {
+    public static Path copy(String name, Path folder) throws IOException {
         return Files.writeString(folder.resolve(name), text(name));
     }
 }

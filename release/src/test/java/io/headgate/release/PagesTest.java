@@ -23,7 +23,7 @@ final class PagesTest {
     void everyBlockOfCommandsIsTypedOrListedWithAReason() throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 JAVA_HOME + "/bin/java",
-                "proof/pages/src/main/java/io/headgate/pages/TryPages.java",
+                "proof/testkit/src/main/java/io/headgate/testkit/pages/TryPages.java",
                 "-",
                 "docs/tried/untried",
                 "",

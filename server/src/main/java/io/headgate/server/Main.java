@@ -2,6 +2,37 @@ package io.headgate.server;
 
 import static java.util.Map.entry;
 
+import io.headgate.cli.ContextCommand;
+import io.headgate.cli.Described;
+import io.headgate.cli.config.ApplyCommand;
+import io.headgate.cli.config.CheckCommand;
+import io.headgate.cli.config.ConfigDiffCommand;
+import io.headgate.cli.config.ConfigGetCommand;
+import io.headgate.cli.config.ConfigHistoryCommand;
+import io.headgate.cli.config.NodesCommand;
+import io.headgate.cli.config.RollbackCommand;
+import io.headgate.cli.config.SiteDrainCommand;
+import io.headgate.cli.config.WaitCommand;
+import io.headgate.cli.config.WhyCommand;
+import io.headgate.cli.coordination.CoordinationCommand;
+import io.headgate.cli.dns.DnsCommand;
+import io.headgate.cli.drill.CanaryCommand;
+import io.headgate.cli.drill.DrillCommand;
+import io.headgate.cli.limit.LimitCommand;
+import io.headgate.cli.node.CertsCommand;
+import io.headgate.cli.node.HandoverCommand;
+import io.headgate.cli.node.L4Command;
+import io.headgate.cli.node.RunCommand;
+import io.headgate.cli.node.SecretCommand;
+import io.headgate.cli.node.StatusCommand;
+import io.headgate.cli.node.TokenCommand;
+import io.headgate.cli.scale.ScaleCommand;
+import io.headgate.cli.sql.SqlCommand;
+import io.headgate.cli.store.StoreCommand;
+import io.headgate.demo.DemoCommand;
+import io.headgate.demo.DemoNodeCommand;
+import io.headgate.demo.DemoShopCommand;
+import io.headgate.process.ServiceSearches;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -60,7 +91,7 @@ public final class Main {
     }
 
     /** With the command that is named, if there is one: every start would pay for the description of all. */
-    static CommandLine commandLine(String[] arguments) {
+    public static CommandLine commandLine(String[] arguments) {
         String name = arguments.length == 0 ? HelpCommand.NAME : arguments[0];
         Supplier<CommandLine> named = COMMANDS.get(name);
         if (named == null || name.equals(HelpCommand.NAME)) {

@@ -1,14 +1,17 @@
 package io.headgate.server;
 
-import io.headgate.configuration.ConfigFiles;
-import io.headgate.configuration.ConfigObjects;
-import io.headgate.configuration.Problems;
-import io.headgate.configuration.YamlNode.Mapping;
-import io.headgate.configuration.YamlReader;
-import io.headgate.fleet.ConfigEditor;
-import io.headgate.fleet.ConfigEditor.Signature;
-import io.headgate.fleet.ConfigEditor.Wish;
-import io.headgate.fleet.SharedConfiguration;
+import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.configuration.objects.ConfigObjects;
+import io.headgate.configuration.yaml.Problems;
+import io.headgate.configuration.yaml.YamlNode.Mapping;
+import io.headgate.configuration.yaml.YamlReader;
+import io.headgate.fleet.config.ConfigEditor;
+import io.headgate.fleet.config.ConfigEditor.Signature;
+import io.headgate.fleet.config.ConfigEditor.Wish;
+import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.member.StoreAccess;
+import io.headgate.member.StoreEndpoint;
+import io.headgate.process.Signals;
 import io.headgate.store.Store;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,7 +1,7 @@
 package io.headgate.server;
 
-import io.headgate.identity.CertifiedKey;
-import io.headgate.identity.Issuer;
+import io.headgate.pki.CertifiedKey;
+import io.headgate.pki.Issuer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.List;
 
 /** A certificate to try TLS with, good for a day and trusted by nobody. */
-final class SelfSigned {
+public final class SelfSigned {
     private SelfSigned() {}
 
     /**
@@ -20,7 +20,8 @@ final class SelfSigned {
      *
      * @param names DNS names and IP addresses it is for, at least one
      */
-    static X509Certificate write(Path cert, Path key, String... names) throws IOException, GeneralSecurityException {
+    public static X509Certificate write(Path cert, Path key, String... names)
+            throws IOException, GeneralSecurityException {
         CertifiedKey made = Issuer.selfSigned(names[0], List.of(names), Instant.now(), Duration.ofDays(1));
         Files.writeString(cert, made.certificatesPem());
         Files.writeString(key, made.keyPem());

@@ -1,6 +1,8 @@
 package io.headgate.server;
 
 import com.google.protobuf.ByteString;
+import io.headgate.cli.StoreClient;
+import io.headgate.cli.store.StoreStream;
 import io.headgate.etcd.EtcdConnection;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.Compare;
@@ -13,6 +15,9 @@ import io.headgate.etcd.EtcdProto.WatchCreateRequest;
 import io.headgate.etcd.EtcdProto.WatchRequest;
 import io.headgate.etcd.EtcdProto.WatchResponse;
 import io.headgate.etcd.EtcdServerSettings;
+import io.headgate.member.Founding;
+import io.headgate.member.StoreMember;
+import io.headgate.process.Signals;
 import io.headgate.replica.ReplicaSettings;
 import java.io.IOException;
 import java.io.PrintWriter;

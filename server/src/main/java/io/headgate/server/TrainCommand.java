@@ -2,7 +2,10 @@ package io.headgate.server;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.headgate.proxy.Transport;
+import io.headgate.demo.LoopbackHttpServer;
+import io.headgate.process.ScratchFolder;
+import io.headgate.process.Signals;
+import io.headgate.proxy.io.Transport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.DatagramPacket;

@@ -1,6 +1,6 @@
 package io.headgate.server;
 
-import io.headgate.view.Shown;
+import io.headgate.telemetry.Shown;
 import java.io.PrintWriter;
 import picocli.CommandLine;
 import picocli.CommandLine.IParameterExceptionHandler;

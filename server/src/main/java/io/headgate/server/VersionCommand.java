@@ -1,5 +1,6 @@
 package io.headgate.server;
 
+import io.headgate.process.BuildInfo;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -12,12 +12,12 @@
  * <h2>What a node shows of itself</h2>
  *
  * <p>{@code Status} is the relation of all that {@code /status}, {@code headgate status} and {@code /metrics} show of a
- * node; the classes named {@code ...Row} have the relations inside it. {@code io.headgate.view} says how to add a
+ * node; the classes named {@code ...Row} have the relations inside it. {@code io.headgate.telemetry} says how to add a
  * figure.
  *
  * <p>{@code DnsNode}, {@code KernelListeners} and the event log learn from the data plane's {@link
- * io.headgate.proxy.HealthFeed} how endpoints stand. A control loop that has to know listens there, too: the event log
- * is for people.
+ * io.headgate.proxy.health.HealthFeed} how endpoints stand. A control loop that has to know listens there, too: the
+ * event log is for people.
  *
  * <h2>A member of the store</h2>
  *

@@ -2,6 +2,7 @@ package io.headgate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.server.testing.RunningStore;
 import io.headgate.testkit.Counterparts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -27,9 +27,9 @@ class LibrariesTest {
             "proof/history",
             "proof/disk",
             "proof/simulation",
-            "identity",
+            "platform/pki",
             "state/store",
-            "state/gateway",
+            "state/grpc-json",
             "state/etcd");
 
     private static final Pattern EXAMPLE =

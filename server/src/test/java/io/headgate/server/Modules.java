@@ -23,6 +23,16 @@ final class Modules {
                 .toList();
     }
 
+    /** Returns the fully qualified names of a module's top-level production classes. */
+    static List<String> classNames(String module) throws IOException {
+        return sources(module, "src/main/java").stream()
+                .map(file -> file.toString()
+                        .replaceAll(".*/src/main/java/|\\.java$", "")
+                        .replace('/', '.'))
+                .filter(name -> !name.endsWith("package-info"))
+                .toList();
+    }
+
     /** Returns the Java files in one source directory, such as {@code src/main/java}, of all modules. */
     static List<Path> sources(String directory) throws IOException {
         List<Path> sources = new ArrayList<>();

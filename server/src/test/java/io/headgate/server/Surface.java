@@ -7,6 +7,10 @@ import io.headgate.configuration.ConfigReader;
 import io.headgate.etcd.EtcdProto;
 import io.headgate.etcd.KvProto;
 import io.headgate.etcd.TransactionsProto;
+import io.headgate.member.MemberRow;
+import io.headgate.node.status.Status;
+import io.headgate.process.JvmRow;
+import io.headgate.server.testing.LiveCommand;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -164,7 +168,8 @@ final class Surface {
     // A node: its file, its admin endpoint, its metrics.
 
     private void configuration() throws IOException {
-        try (InputStream schema = ConfigReader.class.getResourceAsStream("front.schema.json")) {
+        try (InputStream schema =
+                ConfigReader.class.getResourceAsStream("/io/headgate/configuration/front.schema.json")) {
             JsonNode root = JSON.readTree(Objects.requireNonNull(schema));
             schema("configuration", "", root, root, new ArrayDeque<>());
         }

@@ -35,7 +35,7 @@ class SelectionTest {
 
     @Test
     void aChangeSelectsItsModuleItsDependentsAndOnlyItsOwnSubjects() throws IOException {
-        Selection selection = afterChanging("traffic/dns/src/main/java/io/headgate/dns/Zone.java");
+        Selection selection = afterChanging("traffic/dns/src/main/java/io/headgate/dns/zone/Zone.java");
 
         assertThat(selection.directories())
                 .contains("traffic/dns", "traffic/proxy", "operations/fleet", "server", "release")
@@ -98,8 +98,7 @@ class SelectionTest {
     void everyModuleHasARowOfSubjectsAndEveryModuleOfTheProgramHasASubject() {
         assertThat(subjects.byModule().keySet()).containsExactlyInAnyOrderElementsOf(with().directories());
         assertThat(reactor.projects())
-                .filteredOn(
-                        project -> project.directory().matches("(state|traffic|operations)/.*|identity|server|release"))
+                .filteredOn(project -> project.directory().matches("(?!proof/|bench|tools).*"))
                 .isNotEmpty()
                 .allSatisfy(project ->
                         assertThat(subjects.of(project)).as(project.directory()).isNotEmpty());

@@ -1,6 +1,17 @@
 package io.headgate.configuration;
 
-import io.headgate.configuration.Problem.Kind;
+import io.headgate.configuration.error.Attempt;
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.read.AcceptedParts;
+import io.headgate.configuration.read.FileReader;
+import io.headgate.configuration.read.FrontDoorReader;
+import io.headgate.configuration.yaml.Problem.Kind;
+import io.headgate.configuration.yaml.Problems;
+import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.yaml.TextFile;
+import io.headgate.configuration.yaml.Value;
+import io.headgate.configuration.yaml.YamlNode;
+import io.headgate.configuration.yaml.YamlReader;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.concurrent.Callable;
@@ -71,7 +82,7 @@ public final class ConfigReader {
      * @param folder absolute; relative names of other files are taken from it
      * @param now certificates have to be valid at this time
      */
-    static ConfigResult read(String name, String text, Path folder, Instant now) {
+    public static ConfigResult read(String name, String text, Path folder, Instant now) {
         return read(name, text, new FileReader(folder, now, _ -> {}, new AcceptedParts()));
     }
 

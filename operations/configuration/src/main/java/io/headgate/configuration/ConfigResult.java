@@ -1,5 +1,7 @@
 package io.headgate.configuration;
 
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.yaml.Problem;
 import java.util.List;
 
 /** What came of reading a configuration: a whole model or none. */

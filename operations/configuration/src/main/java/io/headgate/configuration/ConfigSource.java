@@ -1,5 +1,6 @@
 package io.headgate.configuration;
 
+import io.headgate.configuration.read.AcceptedParts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;

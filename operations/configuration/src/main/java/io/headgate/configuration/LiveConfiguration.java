@@ -1,7 +1,14 @@
 package io.headgate.configuration;
 
+import io.headgate.configuration.compile.PersistenceSecret;
+import io.headgate.configuration.compile.SnapshotCompiler;
+import io.headgate.configuration.error.Attempt;
+import io.headgate.configuration.file.SeenFiles;
 import io.headgate.configuration.filter.spi.FilterProvider;
-import io.headgate.proxy.Snapshot;
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.read.AcceptedParts;
+import io.headgate.configuration.yaml.Problem;
+import io.headgate.proxy.route.Snapshot;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

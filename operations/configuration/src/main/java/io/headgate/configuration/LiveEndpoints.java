@@ -1,5 +1,8 @@
 package io.headgate.configuration;
 
+import io.headgate.configuration.model.EndpointConfig;
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.PoolConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,8 @@
 package io.headgate.configuration;
 
+import io.headgate.configuration.error.Attempt;
+import io.headgate.configuration.file.SeenFiles;
+import io.headgate.configuration.read.AcceptedParts;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.Set;

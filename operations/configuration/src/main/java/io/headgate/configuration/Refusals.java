@@ -1,5 +1,6 @@
 package io.headgate.configuration;
 
+import io.headgate.configuration.yaml.Problem;
 import java.util.List;
 
 /** Whoever is told what is wrong with a file that is read while the node runs. */

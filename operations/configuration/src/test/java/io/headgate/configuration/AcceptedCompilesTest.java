@@ -6,6 +6,9 @@ import static io.headgate.property.Generators.sampledFrom;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.headgate.configuration.compile.PersistenceSecret;
+import io.headgate.configuration.compile.SnapshotCompiler;
+import io.headgate.configuration.read.Places;
 import io.headgate.property.Generator;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;

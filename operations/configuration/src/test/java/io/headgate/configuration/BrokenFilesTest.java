@@ -2,6 +2,7 @@ package io.headgate.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.configuration.yaml.Problem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Every file in {@code broken/} ends with the problems it has, one {@code #>} line each, all of them and nothing else.
  * Run with the environment variable {@code HEADGATE_REWRITE} set to rewrite them, and review the difference.
  */
-final class BrokenFilesTest {
+public final class BrokenFilesTest {
 
     private static final String MARK = "#> ";
 
@@ -58,7 +59,7 @@ final class BrokenFilesTest {
         assertThat(actual).as("problems of %s", file.getFileName()).isEqualTo(expected);
     }
 
-    static List<Problem> problems(ConfigResult result) {
+    public static List<Problem> problems(ConfigResult result) {
         return switch (result) {
             case ConfigResult.Valid(var _, var warnings) -> warnings;
             case ConfigResult.Invalid(var problems) -> problems;

@@ -2,7 +2,11 @@ package io.headgate.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.proxy.Snapshot;
+import io.headgate.configuration.compile.PersistenceSecret;
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.read.AcceptedParts;
+import io.headgate.configuration.yaml.Problem;
+import io.headgate.proxy.route.Snapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

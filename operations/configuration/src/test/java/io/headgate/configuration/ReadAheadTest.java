@@ -2,6 +2,9 @@ package io.headgate.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.configuration.read.AcceptedParts;
+import io.headgate.configuration.yaml.Problem;
+import io.headgate.configuration.yaml.Source;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

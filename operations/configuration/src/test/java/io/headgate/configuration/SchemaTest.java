@@ -9,10 +9,15 @@ import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import com.networknt.schema.dialect.Dialects;
-import io.headgate.configuration.Problem.Kind;
-import io.headgate.configuration.Problem.Severity;
 import io.headgate.configuration.filter.FilterTypes;
 import io.headgate.configuration.filter.spi.RouteFilterType;
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.ObjectKind;
+import io.headgate.configuration.read.Places;
+import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.Problem;
+import io.headgate.configuration.yaml.Problem.Kind;
+import io.headgate.configuration.yaml.Problem.Severity;
 import io.headgate.property.Hegel;
 import io.headgate.property.Settings;
 import io.headgate.property.TestCase;
@@ -59,7 +64,8 @@ final class SchemaTest {
 
     private static JsonNode source() {
         try (InputStream in = Objects.requireNonNull(
-                ConfigReader.class.getResourceAsStream("front.schema.json"), "front.schema.json")) {
+                ConfigReader.class.getResourceAsStream("/io/headgate/configuration/front.schema.json"),
+                "front.schema.json")) {
             return JSON.readTree(in);
         } catch (IOException e) {
             throw new AssertionError(e);

@@ -1,8 +1,9 @@
 package io.headgate.fleet;
 
-import io.headgate.configuration.Background;
-import io.headgate.view.Event;
-import io.headgate.view.EventLog;
+import io.headgate.configuration.error.Background;
+import io.headgate.fleet.membership.SharedCopy;
+import io.headgate.telemetry.Event;
+import io.headgate.telemetry.EventLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

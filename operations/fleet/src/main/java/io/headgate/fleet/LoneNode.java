@@ -1,9 +1,14 @@
 package io.headgate.fleet;
 
-import io.headgate.configuration.Attempt;
-import io.headgate.configuration.Background;
-import io.headgate.configuration.Json;
-import io.headgate.identity.PrivateFiles;
+import io.headgate.configuration.error.Attempt;
+import io.headgate.configuration.error.Background;
+import io.headgate.configuration.yaml.Json;
+import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.leader.FleetLoop;
+import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.membership.SharedCopy;
+import io.headgate.fleet.secrets.NodeSecrets;
+import io.headgate.pki.PrivateFiles;
 import io.headgate.store.Bytes;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.KeyRange;

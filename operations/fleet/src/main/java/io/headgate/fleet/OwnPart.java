@@ -1,7 +1,7 @@
 package io.headgate.fleet;
 
-import io.headgate.configuration.FileBounds;
-import io.headgate.configuration.YamlNode.Mapping;
+import io.headgate.configuration.file.FileBounds;
+import io.headgate.configuration.yaml.YamlNode.Mapping;
 import org.jspecify.annotations.Nullable;
 
 /** What a node says itself of the configuration that it shares: what cannot be the same on all of them. */

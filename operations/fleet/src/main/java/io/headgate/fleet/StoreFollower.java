@@ -1,5 +1,11 @@
 package io.headgate.fleet;
 
+import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.fleet.leader.FleetLoop;
+import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.membership.SharedCopy;
+import io.headgate.fleet.secrets.NodeSecrets;
+import io.headgate.fleet.secrets.SharedSecrets;
 import io.headgate.store.AbortedException;
 import io.headgate.store.KeyRange;
 import io.headgate.store.RefusedException;
@@ -8,8 +14,8 @@ import io.headgate.store.Subscription;
 import io.headgate.store.Unavailable;
 import io.headgate.store.Watch;
 import io.headgate.store.WatchRequest;
-import io.headgate.view.Event;
-import io.headgate.view.EventLog;
+import io.headgate.telemetry.Event;
+import io.headgate.telemetry.EventLog;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;

@@ -1,6 +1,16 @@
 package io.headgate.fleet;
 
-import io.headgate.configuration.ObjectId;
+import io.headgate.configuration.objects.ObjectId;
+import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.fleet.leader.FleetLoop;
+import io.headgate.fleet.leader.LoopRunner;
+import io.headgate.fleet.leader.Sight;
+import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.membership.NodeRoster;
+import io.headgate.fleet.membership.SharedCopy;
+import io.headgate.fleet.secrets.NodeSecrets;
+import io.headgate.fleet.secrets.SharedSecrets;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.LeaseHold;
 import io.headgate.store.Store;

@@ -4,14 +4,14 @@
  *
  * <p>Two sides stand on it. A node has a {@link io.headgate.fleet.SharedSource}, which follows the store and goes on
  * with what it has when the store is away. Whoever changes the configuration has a {@link
- * io.headgate.fleet.ConfigEditor}, which checks the whole of it as a node would.
+ * io.headgate.fleet.config.ConfigEditor}, which checks the whole of it as a node would.
  *
  * <h2>How to add a loop</h2>
  *
  * <p>Something that one node has to do for all, such as replacing servers that have died, is a {@link
- * io.headgate.fleet.FleetLoop}. Give it a name of its own, and hand it to {@code SharedSource} where a node is put
- * together. Put the decision into a class without I/O, and ask that in {@code look}: {@link
- * io.headgate.fleet.SiteKeeper} is such a loop, and {@code SiteLoop} decides for it.
+ * io.headgate.fleet.leader.FleetLoop}. Give it a name of its own, and hand it to {@code SharedSource} where a node is
+ * put together. Put the decision into a class without I/O, and ask that in {@code look}: {@link
+ * io.headgate.fleet.leader.SiteKeeper} is such a loop, and {@code SiteLoop} decides for it.
  *
  * {@snippet lang=java :
  * public final class Replacement implements FleetLoop<Dead> {
@@ -38,8 +38,8 @@
  *
  * <h2>How to add a change</h2>
  *
- * <p>Programs change the configuration by {@link io.headgate.fleet.ConfigChange}s: a site is drained, a pool has other
- * endpoints, an object is put or removed. What a change does not name stays as its author wrote it. A new sort of
+ * <p>Programs change the configuration by {@link io.headgate.fleet.config.ConfigChange}s: a site is drained, a pool has
+ * other endpoints, an object is put or removed. What a change does not name stays as its author wrote it. A new sort of
  * change is one more record there, and one more case in {@code ChangedObject}. Build no YAML elsewhere.
  *
  * <h2>How to add keys</h2>
@@ -67,7 +67,7 @@
  * <ul>
  *   <li>{@code head}: the number of the newest revision, and its id. Written last: who follows the configuration waits
  *       for this key.
- *   <li>{@code revisions/NUMBER}: a {@link io.headgate.fleet.StoredRevision}.
+ *   <li>{@code revisions/NUMBER}: a {@link io.headgate.fleet.config.StoredRevision}.
  *   <li>{@code objects/BATCH/KIND/NAME}: an object, never changed once it is there. A batch is what was written at
  *       once.
  *   <li>{@code all/BATCH/PART}: the list of all objects of the revision with that id, where it has one of its own.
@@ -83,9 +83,9 @@
  *
  * <p>With the list of all objects in each revision, one changed host of ten thousand wrote 0.6 MB. So a revision of
  * many says what it has changed, and stands on those before it, up to one with a list: {@link
- * io.headgate.fleet.RevisionWriter} says when that is written. A tree of lists that revisions share would do as well,
- * but each change would write a part on each level, some KiB, and nodes would have to ask for them; what has changed
- * comes to them with the revision itself.
+ * io.headgate.fleet.config.RevisionWriter} says when that is written. A tree of lists that revisions share would do as
+ * well, but each change would write a part on each level, some KiB, and nodes would have to ask for them; what has
+ * changed comes to them with the revision itself.
  *
  * <p>Releases that know whole lists only can follow as long as there are few objects, or a node of such a release is
  * there.

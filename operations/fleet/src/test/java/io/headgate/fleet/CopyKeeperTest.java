@@ -2,8 +2,11 @@ package io.headgate.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.view.Event;
-import io.headgate.view.EventLog;
+import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.membership.SharedCopy;
+import io.headgate.fleet.secrets.NodeSecrets;
+import io.headgate.telemetry.Event;
+import io.headgate.telemetry.EventLog;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

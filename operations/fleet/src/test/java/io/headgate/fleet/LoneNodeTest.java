@@ -2,6 +2,9 @@ package io.headgate.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.fleet.leader.FleetLoop;
+import io.headgate.fleet.leader.Sight;
+import io.headgate.fleet.leader.Turn;
 import io.headgate.store.Bytes;
 import io.headgate.store.KeyRange;
 import java.nio.file.Files;

@@ -2,9 +2,11 @@ package io.headgate.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.configuration.ObjectId;
-import io.headgate.fleet.SharedConfiguration.Difference;
-import io.headgate.fleet.SharedConfiguration.News;
+import io.headgate.configuration.objects.ObjectId;
+import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.fleet.config.SharedConfiguration.Difference;
+import io.headgate.fleet.config.SharedConfiguration.News;
+import io.headgate.fleet.membership.SharedCopy;
 import io.headgate.store.Bytes;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.KeyRange;

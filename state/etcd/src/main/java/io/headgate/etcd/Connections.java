@@ -1,6 +1,6 @@
 package io.headgate.etcd;
 
-import io.headgate.gateway.Http1Connection;
+import io.headgate.grpcjson.Http1Connection;
 import io.netty.channel.Channel;
 import java.net.SocketAddress;
 import java.util.Set;

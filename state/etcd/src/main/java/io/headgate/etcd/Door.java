@@ -1,6 +1,6 @@
 package io.headgate.etcd;
 
-import io.headgate.gateway.HttpService;
+import io.headgate.grpcjson.HttpService;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandler.Sharable;

@@ -1,9 +1,9 @@
 package io.headgate.etcd;
 
 import io.grpc.netty.GrpcSslContexts;
-import io.headgate.identity.Authorities;
-import io.headgate.identity.CertifiedKey;
-import io.headgate.identity.Renewed;
+import io.headgate.pki.Authorities;
+import io.headgate.pki.CertifiedKey;
+import io.headgate.pki.Renewed;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;

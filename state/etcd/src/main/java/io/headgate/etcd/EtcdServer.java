@@ -7,7 +7,7 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import io.headgate.identity.Renewed;
+import io.headgate.pki.Renewed;
 import io.headgate.store.Member;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;

@@ -1,6 +1,6 @@
 package io.headgate.etcd;
 
-import io.headgate.identity.Authorities;
+import io.headgate.pki.Authorities;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.headgate.etcd;
 
-import io.headgate.gateway.Http1Connection;
-import io.headgate.gateway.Http2Requests;
-import io.headgate.gateway.HttpService;
+import io.headgate.grpcjson.Http1Connection;
+import io.headgate.grpcjson.Http2Requests;
+import io.headgate.grpcjson.HttpService;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;

@@ -1,6 +1,6 @@
 package io.headgate.etcd;
 
-import io.headgate.gateway.HttpExchange;
+import io.headgate.grpcjson.HttpExchange;
 import io.headgate.store.Alarm;
 import io.headgate.store.Member;
 import io.headgate.store.MemberStatus;

@@ -1,6 +1,6 @@
 package io.headgate.etcd;
 
-import io.headgate.gateway.HttpExchange;
+import io.headgate.grpcjson.HttpExchange;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.List;

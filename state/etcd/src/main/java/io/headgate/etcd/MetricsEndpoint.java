@@ -1,7 +1,7 @@
 package io.headgate.etcd;
 
 import io.grpc.Status;
-import io.headgate.gateway.HttpExchange;
+import io.headgate.grpcjson.HttpExchange;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;

@@ -14,8 +14,8 @@
  *   <li><b>gRPC shares its port with HTTP.</b> etcd's users expect {@code /health}, {@code /metrics} and {@code
  *       /v3/...} there. A handler before gRPC's looks at the first bytes of a connection and leaves, so that calls of
  *       gRPC pay nothing for it.
- *   <li><b>JSON goes to the handlers that gRPC calls</b> ({@code state/gateway}): limits, errors and forwarding are the
- *       same by construction.
+ *   <li><b>JSON goes to the handlers that gRPC calls</b> ({@code state/grpc-json}): limits, errors and forwarding are
+ *       the same by construction.
  *   <li><b>A backup is a state of ours in etcd's envelope.</b> {@code etcdctl snapshot save} writes one, too. Pages of
  *       etcd's would name its members and a place in its log.
  * </ul>

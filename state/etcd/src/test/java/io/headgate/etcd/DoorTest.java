@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.headgate.etcd.EtcdProto.StatusRequest;
-import io.headgate.gateway.HttpExchange;
+import io.headgate.grpcjson.HttpExchange;
 import io.headgate.store.Alarm;
 import io.headgate.store.Bytes;
 import io.headgate.store.Command;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.headgate.etcd.EtcdProto.StatusRequest;
-import io.headgate.identity.Authorities;
+import io.headgate.pki.Authorities;
 import io.headgate.store.Bytes;
 import io.headgate.store.Unavailable;
 import io.headgate.testkit.FreePorts;

@@ -46,11 +46,13 @@
  * <table>
  *   <caption>Files</caption>
  *   <tr><th>name</th><th>holds</th></tr>
- *   <tr><td>{@code log-<10 digits>}</td><td>a segment: header, then batches, then zeros; numbers from 1 on, without gaps</td></tr>
+ *   <tr><td>{@code log-<10 digits>}</td><td>a segment: header, then batches, then zeros; numbers from 1 on, without
+ *   gaps</td></tr>
  *   <tr><td>{@code log-spare}</td><td>zeros: the next segment</td></tr>
  *   <tr><td>{@code checkpoint}</td><td>the newest checkpoint</td></tr>
  *   <tr><td>{@code checkpoint-unfinished}</td><td>one that is being made; deleted at the start</td></tr>
- *   <tr><td>{@code <name>-renewed}</td><td>a segment or the checkpoint while its name is renewed at the start; stands for it</td></tr>
+ *   <tr><td>{@code <name>-renewed}</td><td>a segment or the checkpoint while its name is renewed at the start; stands
+ *   for it</td></tr>
  * </table>
  *
  * <table>
@@ -104,9 +106,11 @@
  *   <tr><td>10</td><td>2</td><td>how many records of the batch stand before it</td></tr>
  *   <tr><td>12</td><td>2</td><td>how many stand after it</td></tr>
  *   <tr><td>14</td><td>2</td><td>0</td></tr>
- *   <tr><td>16</td><td>8</td><td>slot; of a discard the first one; of hard state its name, 15 for what the log is truncated through</td></tr>
+ *   <tr><td>16</td><td>8</td><td>slot; of a discard the first one; of hard state its name, 15 for what the log is
+ *   truncated through</td></tr>
  *   <tr><td>24</td><td>8</td><td>ballot; of a discard the last slot</td></tr>
- *   <tr><td>32</td><td></td><td>payload; of hard state 15: the slot truncated through and the first segment needed, 8 bytes each</td></tr>
+ *   <tr><td>32</td><td></td><td>payload; of hard state 15: the slot truncated through and the first segment needed, 8
+ *   bytes each</td></tr>
  * </table>
  *
  * <table>

@@ -5,7 +5,7 @@ import io.headgate.disk.DiskException;
 import io.headgate.disk.DiskException.Reason;
 import io.headgate.disk.DiskFile;
 import io.headgate.disk.SyncOutcome;
-import io.headgate.identity.PrivateFiles;
+import io.headgate.pki.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

@@ -1,8 +1,8 @@
 package io.headgate.replica;
 
-import io.headgate.identity.AddressText;
-import io.headgate.identity.CertifiedNames;
-import io.headgate.identity.ConnectionFailure;
+import io.headgate.pki.AddressText;
+import io.headgate.pki.CertifiedNames;
+import io.headgate.pki.ConnectionFailure;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;

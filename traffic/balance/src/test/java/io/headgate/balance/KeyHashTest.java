@@ -91,7 +91,7 @@ class KeyHashTest {
     }
 
     /**
-     * Judged against the kernel by the tests of {@code traffic/kernel}; here: the slot is that of the 32-bit hash
+     * Judged against the kernel by the tests of {@code traffic/nftables}; here: the slot is that of the 32-bit hash
      * alone.
      */
     @HegelTest

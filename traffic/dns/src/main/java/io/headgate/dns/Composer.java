@@ -1,5 +1,16 @@
 package io.headgate.dns;
 
+import io.headgate.dns.steering.ClientAddress;
+import io.headgate.dns.steering.NetworkKey;
+import io.headgate.dns.steering.PrefixTable;
+import io.headgate.dns.steering.SiteStates;
+import io.headgate.dns.wire.DnsName;
+import io.headgate.dns.wire.LookupName;
+import io.headgate.dns.wire.Pointers;
+import io.headgate.dns.wire.Query;
+import io.headgate.dns.wire.RecordType;
+import io.headgate.dns.zone.TemplateWriter;
+import io.headgate.dns.zone.Zone;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package io.headgate.dns;
 
+import io.headgate.dns.wire.Octets;
 import org.jspecify.annotations.Nullable;
 
 /**

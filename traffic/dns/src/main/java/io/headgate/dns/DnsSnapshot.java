@@ -1,5 +1,9 @@
 package io.headgate.dns;
 
+import io.headgate.dns.steering.SiteHost;
+import io.headgate.dns.steering.SiteStates;
+import io.headgate.dns.zone.Zone;
+import io.headgate.dns.zone.ZoneSet;
 import java.util.List;
 
 /**

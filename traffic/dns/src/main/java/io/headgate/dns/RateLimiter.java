@@ -1,5 +1,6 @@
 package io.headgate.dns;
 
+import io.headgate.dns.steering.ClientAddress;
 import java.util.Arrays;
 
 /**
@@ -19,8 +20,8 @@ import java.util.Arrays;
  * <p>Worked number: 10 per second and a burst of 3: responses at 0, 0, 0 are allowed, a fourth at 0 is not, one at 100
  * ms is.
  */
-final class RateLimiter {
-    static final int WAYS = 4;
+public final class RateLimiter {
+    public static final int WAYS = 4;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 

@@ -1,5 +1,8 @@
 package io.headgate.dns;
 
+import io.headgate.dns.steering.SiteHost;
+import io.headgate.dns.steering.SiteStates;
+import io.headgate.dns.wire.RecordType;
 import org.jspecify.annotations.Nullable;
 
 /**

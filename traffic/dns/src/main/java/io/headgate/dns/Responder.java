@@ -1,5 +1,11 @@
 package io.headgate.dns;
 
+import io.headgate.dns.steering.ClientAddress;
+import io.headgate.dns.wire.ExtendedError;
+import io.headgate.dns.wire.Octets;
+import io.headgate.dns.wire.Query;
+import io.headgate.dns.wire.RecordType;
+import io.headgate.dns.zone.ZoneSet;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

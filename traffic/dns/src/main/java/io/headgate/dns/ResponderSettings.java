@@ -1,5 +1,7 @@
 package io.headgate.dns;
 
+import io.headgate.dns.wire.Octets;
+import io.headgate.dns.wire.Query;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +22,7 @@ public record ResponderSettings(
      */
     public static final int DEFAULT_UDP_OCTETS = 1_232;
 
-    static final int MOST_UDP_OCTETS = 4_096;
+    public static final int MOST_UDP_OCTETS = 4_096;
 
     /** No cookies, no rate limit, 1,232 octets. */
     public static final ResponderSettings PLAIN = new ResponderSettings(DEFAULT_UDP_OCTETS, null, null);

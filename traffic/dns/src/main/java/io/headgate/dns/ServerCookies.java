@@ -1,5 +1,8 @@
 package io.headgate.dns;
 
+import io.headgate.dns.steering.ClientAddress;
+import io.headgate.dns.wire.Octets;
+import io.headgate.dns.wire.Query;
 import org.jspecify.annotations.Nullable;
 
 /**

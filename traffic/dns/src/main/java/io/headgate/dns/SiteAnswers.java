@@ -1,5 +1,14 @@
 package io.headgate.dns;
 
+import io.headgate.dns.steering.PrefixTable;
+import io.headgate.dns.steering.SiteHost;
+import io.headgate.dns.steering.SiteMap;
+import io.headgate.dns.steering.SitePolicy;
+import io.headgate.dns.steering.SiteStates;
+import io.headgate.dns.wire.IpAddress;
+import io.headgate.dns.wire.RecordData;
+import io.headgate.dns.wire.RecordType;
+import io.headgate.dns.zone.TemplateWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

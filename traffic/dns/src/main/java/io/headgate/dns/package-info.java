@@ -1,5 +1,5 @@
 /**
- * Authoritative DNS. {@link io.headgate.dns.DnsServer} is it on real sockets; all it knows of answers is {@link
+ * Authoritative DNS. {@link io.headgate.dns.server.DnsServer} is it on real sockets; all it knows of answers is {@link
  * io.headgate.dns.Responder}: a query's octets in, a response's octets out, with no socket, thread, clock or random
  * source; times and random bits are arguments.
  *
@@ -9,8 +9,8 @@
  *   <li><b>Answers are right.</b> Aliases within a zone, DNAME (RFC 6672), wildcards (RFC 4592), empty
  *       non-terminals, delegations with all their glue (RFC 9471), DS records from the parent zone, denials with the
  *       SOA record (RFC 2308). What is not ours is refused; nothing is looked up elsewhere.
- *   <li><b>Answers suit who asks.</b> A {@link io.headgate.dns.SiteHost}'s addresses depend on the client's network, if
- *       its resolver tells it (RFC 7871, with the widest scope that is true), and on which sites are up.
+ *   <li><b>Answers suit who asks.</b> A {@link io.headgate.dns.steering.SiteHost}'s addresses depend on the client's
+ *       network, if its resolver tells it (RFC 7871, with the widest scope that is true), and on which sites are up.
  *   <li><b>Nothing allocated.</b> Records are rendered when a zone is compiled or a site changes its state; an answer
  *       is looked up, copied, and gets its pointers. Responses are minimal: no addresses beside MX and SRV records, one
  *       set of records for ANY (RFC 8482).
@@ -25,14 +25,14 @@
  * <h2>What the caller of a server does, in this order</h2>
  *
  * <ol>
- *   <li>On a control thread makes a {@link io.headgate.dns.Zone} for each apex, of records ({@link
- *       io.headgate.dns.RecordData#parse} reads their text) or a {@link io.headgate.dns.ZoneFile}, and hosts; a {@link
- *       io.headgate.dns.ZoneSet} of the zones, and a {@link io.headgate.dns.DnsSnapshot} of both the set and the states
- *       of the sites.
- *   <li>Makes a {@link io.headgate.dns.DnsService} of the snapshot, addresses and limits, {@link
- *       io.headgate.dns.DnsServer#prepare prepares} it, does what else may fail, and commits the change. Again whenever
- *       something of it changes.
- *   <li>When a site goes up or down, {@link io.headgate.dns.DnsServer#publish publishes} the states: no zone is
+ *   <li>On a control thread makes a {@link io.headgate.dns.zone.Zone} for each apex, of records ({@link
+ *       io.headgate.dns.wire.RecordData#parse} reads their text) or a {@link io.headgate.dns.zone.ZoneFile}, and hosts;
+ *       a {@link io.headgate.dns.zone.ZoneSet} of the zones, and a {@link io.headgate.dns.DnsSnapshot} of both the set
+ *       and the states of the sites.
+ *   <li>Makes a {@link io.headgate.dns.server.DnsService} of the snapshot, addresses and limits, {@link
+ *       io.headgate.dns.server.DnsServer#prepare prepares} it, does what else may fail, and commits the change. Again
+ *       whenever something of it changes.
+ *   <li>When a site goes up or down, {@link io.headgate.dns.server.DnsServer#publish publishes} the states: no zone is
  *       compiled again. Hysteresis comes before that. Clients follow within the host's time to live.
  * </ol>
  *
@@ -51,10 +51,10 @@
  *
  * <h2>Maps of sites</h2>
  *
- * {@link io.headgate.dns.SitePolicy.Nearest} answers by a {@link io.headgate.dns.SiteMap}. {@link
- * io.headgate.dns.MapSolver} makes the next one of a {@link io.headgate.dns.MapProblem}: where clients are, what they
- * ask for and what sites can bear. {@link io.headgate.dns.RoundTrips} collects that on a node, {@link
- * io.headgate.dns.Measurements} puts the reports of all nodes together.
+ * {@link io.headgate.dns.steering.SitePolicy.Nearest} answers by a {@link io.headgate.dns.steering.SiteMap}. {@link
+ * io.headgate.dns.map.MapSolver} makes the next one of a {@link io.headgate.dns.map.MapProblem}: where clients are,
+ * what they ask for and what sites can bear. {@link io.headgate.dns.map.RoundTrips} collects that on a node, {@link
+ * io.headgate.dns.map.Measurements} puts the reports of all nodes together.
  *
  * <h2>Why it is so</h2>
  *
@@ -77,9 +77,9 @@
  * {@snippet :
  * DnsName apex = DnsName.parse("example.com");
  * var records = List.of(
- *         new ResourceRecord(apex, 3600, RecordData.parse(RecordType.SOA, "ns1.example.com. admin.example.com. 1 7200 900 1209600 300")),
- *         new ResourceRecord(apex, 3600, RecordData.parse(RecordType.NS, "ns1.example.com.")),
- *         new ResourceRecord(DnsName.parse("ns1.example.com"), 3600, RecordData.parse(RecordType.A, "192.0.2.53")));
+ *         new ResourceRecord(apex, 3600, RecordData.parse(RecordType.SOA, "ns1.example.com. admin.example.com. 1 7200
+ *         900 1209600 300")), new ResourceRecord(apex, 3600, RecordData.parse(RecordType.NS, "ns1.example.com.")), new
+ *         ResourceRecord(DnsName.parse("ns1.example.com"), 3600, RecordData.parse(RecordType.A, "192.0.2.53")));
  * var shop = new SiteHost(
  *         DnsName.parse("shop.example.com"),
  *         20,

@@ -1,5 +1,10 @@
 package io.headgate.dns;
 
+import io.headgate.dns.steering.ClientAddress;
+import io.headgate.dns.steering.SiteStates;
+import io.headgate.dns.wire.Octets;
+import io.headgate.dns.zone.Zone;
+import io.headgate.dns.zone.ZoneSet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -20,19 +25,19 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.TextParseException;
 
 /** A responder under test, asked and read by another implementation of the protocol. */
-final class Asked {
+public final class Asked {
     static final Octets SECRET = Octets.of(new byte[16]);
 
     /** What stands around messages, so that reading or writing beside them shows. */
     private static final int MARGIN = 7;
 
-    final ClientAddress client = new ClientAddress();
-    final Responder responder;
+    public final ClientAddress client = new ClientAddress();
+    public final Responder responder;
     private final int maxUdpOctets;
     private DnsSnapshot snapshot;
     long nowNanos;
     long nowEpochSecond = 1_700_000_000;
-    long random;
+    public long random;
 
     Asked(ResponderSettings settings, DnsSnapshot snapshot) {
         responder = new Responder(settings, SECRET);
@@ -40,20 +45,20 @@ final class Asked {
         this.snapshot = snapshot;
     }
 
-    static Asked plain(Zone... zones) {
+    public static Asked plain(Zone... zones) {
         return new Asked(ResponderSettings.PLAIN, DnsSnapshot.of(ZoneSet.of(List.of(zones)), SiteStates.ALL_UP));
     }
 
-    void set(DnsSnapshot changed) {
+    public void set(DnsSnapshot changed) {
         snapshot = changed;
     }
 
-    DnsSnapshot snapshot() {
+    public DnsSnapshot snapshot() {
         return snapshot;
     }
 
     /** The response over UDP, of no octets if there is none. */
-    byte[] udp(byte[] message) {
+    public byte[] udp(byte[] message) {
         return respond(message, /* tcp= */ false);
     }
 
@@ -83,11 +88,11 @@ final class Asked {
     }
 
     /** Asks over TCP without EDNS. */
-    Message ask(String name, int type) {
+    public Message ask(String name, int type) {
         return read(tcp(question(name, type).toWire()));
     }
 
-    static Message question(String name, int type) {
+    public static Message question(String name, int type) {
         try {
             return Message.newQuery(Record.newRecord(Name.fromString(name, Name.root), type, DClass.IN));
         } catch (TextParseException e) {
@@ -95,14 +100,14 @@ final class Asked {
         }
     }
 
-    static Message question(String name, int type, int udpOctets, EDNSOption... options) {
+    public static Message question(String name, int type, int udpOctets, EDNSOption... options) {
         Message message = question(name, type);
         message.addRecord(new OPTRecord(udpOctets, 0, 0, 0, List.of(options)), Section.ADDITIONAL);
         return message;
     }
 
     /** Reads a response, which has to be one that is read to its last octet. */
-    static Message read(byte[] response) {
+    public static Message read(byte[] response) {
         try {
             var message = new Message(response);
             if (message.numBytes() != response.length) {
@@ -115,7 +120,7 @@ final class Asked {
     }
 
     /** What matters of a response as text: names in lower case, records of a section in order, without OPT. */
-    static String describe(Message message) {
+    public static String describe(Message message) {
         Header header = message.getHeader();
         var text = new StringBuilder(Rcode.string(message.getRcode()));
         for (int flag : new int[] {Flags.AA, Flags.TC}) {
@@ -130,7 +135,7 @@ final class Asked {
         return text.toString();
     }
 
-    static Set<String> records(Message message, int section) {
+    public static Set<String> records(Message message, int section) {
         var records = new TreeSet<String>();
         for (Record record : message.getSection(section)) {
             if (!(record instanceof OPTRecord)) {

@@ -2,6 +2,12 @@ package io.headgate.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.dns.steering.SiteStates;
+import io.headgate.dns.wire.DnsName;
+import io.headgate.dns.wire.Query;
+import io.headgate.dns.wire.Zones;
+import io.headgate.dns.zone.Zone;
+import io.headgate.dns.zone.ZoneSet;
 import io.headgate.testkit.Counterparts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -35,7 +41,8 @@ class CorpusTest {
     private record Vector(String expected, String text) {}
 
     private static List<Vector> read() {
-        try (InputStream in = Objects.requireNonNull(CorpusTest.class.getResourceAsStream("messages.txt"))) {
+        try (InputStream in =
+                Objects.requireNonNull(CorpusTest.class.getResourceAsStream("/io/headgate/dns/messages.txt"))) {
             var vectors = new ArrayList<Vector>();
             for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n", -1)) {
                 if (!line.isBlank() && !line.startsWith("#")) {

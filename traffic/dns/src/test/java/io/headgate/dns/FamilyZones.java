@@ -1,5 +1,9 @@
 package io.headgate.dns;
 
+import io.headgate.dns.wire.DnsName;
+import io.headgate.dns.zone.Zone;
+import io.headgate.dns.zone.ZoneFile;
+import io.headgate.dns.zone.ZoneFileTest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

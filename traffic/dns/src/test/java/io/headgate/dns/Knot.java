@@ -1,5 +1,6 @@
 package io.headgate.dns;
 
+import io.headgate.dns.wire.Zones;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.DatagramPacket;

@@ -3,6 +3,10 @@ package io.headgate.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.headgate.dns.wire.DnsName;
+import io.headgate.dns.wire.WrittenZone;
+import io.headgate.dns.wire.Zones;
+import io.headgate.dns.zone.ZoneFileTest;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import io.headgate.testkit.Counterparts;
@@ -32,8 +36,8 @@ import org.xbill.DNS.Type;
  * Zone files that are drawn are served by Knot and by us; every question of interest gets the same answer from both.
  */
 @Tag("system-dns")
-class KnotTest {
-    static final int[] TYPES = {
+public class KnotTest {
+    public static final int[] TYPES = {
         Type.A,
         Type.AAAA,
         Type.NS,
@@ -203,7 +207,7 @@ class KnotTest {
     }
 
     /** Owners and targets, what is above and below them, and what is next to them. */
-    static Set<String> interesting(List<String> lines) {
+    public static Set<String> interesting(List<String> lines) {
         var names = new LinkedHashSet<String>();
         names.add(Zones.APEX);
         names.add("nothing." + Zones.APEX);

@@ -3,6 +3,7 @@ package io.headgate.dns;
 import static io.headgate.property.Generators.integers;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.dns.steering.ClientAddress;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import java.util.HashMap;

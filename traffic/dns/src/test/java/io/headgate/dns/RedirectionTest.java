@@ -3,6 +3,14 @@ package io.headgate.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.headgate.dns.steering.SiteHost;
+import io.headgate.dns.steering.SitePolicy;
+import io.headgate.dns.steering.WhenAllDown;
+import io.headgate.dns.wire.DnsName;
+import io.headgate.dns.wire.IpAddress;
+import io.headgate.dns.wire.Zones;
+import io.headgate.dns.zone.InvalidZoneException;
+import io.headgate.dns.zone.Zone;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,17 @@ package io.headgate.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.headgate.dns.steering.SiteHost;
+import io.headgate.dns.steering.SiteMap;
+import io.headgate.dns.steering.SitePolicy;
+import io.headgate.dns.steering.SiteStates;
+import io.headgate.dns.steering.WhenAllDown;
+import io.headgate.dns.wire.DnsName;
+import io.headgate.dns.wire.IpAddress;
+import io.headgate.dns.wire.IpPrefix;
+import io.headgate.dns.wire.Zones;
+import io.headgate.dns.zone.Zone;
+import io.headgate.dns.zone.ZoneSet;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;

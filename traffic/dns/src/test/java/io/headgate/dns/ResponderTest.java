@@ -8,6 +8,18 @@ import static io.headgate.property.Generators.sampledFrom;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.headgate.dns.steering.ClientAddress;
+import io.headgate.dns.steering.SiteHost;
+import io.headgate.dns.steering.SiteMap;
+import io.headgate.dns.steering.SitePolicy;
+import io.headgate.dns.steering.SiteStates;
+import io.headgate.dns.steering.WhenAllDown;
+import io.headgate.dns.wire.DnsName;
+import io.headgate.dns.wire.Octets;
+import io.headgate.dns.wire.Query;
+import io.headgate.dns.wire.Zones;
+import io.headgate.dns.zone.Zone;
+import io.headgate.dns.zone.ZoneSet;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import java.lang.management.ManagementFactory;

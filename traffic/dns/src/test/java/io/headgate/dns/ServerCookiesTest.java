@@ -2,6 +2,9 @@ package io.headgate.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.dns.steering.ClientAddress;
+import io.headgate.dns.wire.IpAddress;
+import io.headgate.dns.wire.Octets;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

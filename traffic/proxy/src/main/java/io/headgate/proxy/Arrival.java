@@ -1,5 +1,6 @@
 package io.headgate.proxy;
 
+import io.headgate.proxy.worker.Worker;
 import io.netty.channel.Channel;
 
 /**

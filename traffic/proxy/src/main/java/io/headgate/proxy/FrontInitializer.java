@@ -1,5 +1,15 @@
 package io.headgate.proxy;
 
+import io.headgate.proxy.http1.Http1Front;
+import io.headgate.proxy.http2.Http2Front;
+import io.headgate.proxy.io.HttpChannelOptions;
+import io.headgate.proxy.route.HttpListener;
+import io.headgate.proxy.stats.ListenerStats;
+import io.headgate.proxy.tls.ClientHelloHandler;
+import io.headgate.proxy.tls.ServerTls;
+import io.headgate.proxy.worker.ClientConnection;
+import io.headgate.proxy.worker.Worker;
+import io.headgate.proxy.worker.WorkerListener;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

@@ -2,7 +2,17 @@ package io.headgate.proxy;
 
 import io.headgate.handover.Binding;
 import io.headgate.handover.BoundSockets;
-import io.headgate.identity.AddressText;
+import io.headgate.pki.AddressText;
+import io.headgate.proxy.io.Transport;
+import io.headgate.proxy.l4.Layer4Listeners;
+import io.headgate.proxy.l4.TcpAcceptor;
+import io.headgate.proxy.l4.UdpEntrance;
+import io.headgate.proxy.route.HttpListener;
+import io.headgate.proxy.route.Listener;
+import io.headgate.proxy.route.TcpListener;
+import io.headgate.proxy.route.UdpListener;
+import io.headgate.proxy.worker.Entrance;
+import io.headgate.proxy.worker.Worker;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;

@@ -1,6 +1,10 @@
 package io.headgate.proxy;
 
-import io.headgate.greeting.ProxyHeader;
+import io.headgate.preamble.ProxyHeader;
+import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.stats.Cut;
+import io.headgate.proxy.worker.Worker;
+import io.headgate.proxy.worker.WorkerListener;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
@@ -29,7 +33,7 @@ final class ProxyHeaderHandler extends ChannelInboundHandlerAdapter {
         }
 
         @Override
-        void expired(long nowNanos) {
+        public void expired(long nowNanos) {
             listener.stats().headTimeouts++;
             context.close();
         }

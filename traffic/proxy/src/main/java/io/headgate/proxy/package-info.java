@@ -2,7 +2,7 @@
  * The data plane at layers 4 and 7: event loops, connections of clients and to endpoints, TLS, health probes.
  *
  * <p>A {@code Worker} is one event loop with everything that it owns: listeners, pools, connections, timers, counters.
- * Workers share nothing that changes. What they serve is a {@link io.headgate.proxy.Snapshot}, a whole compiled
+ * Workers share nothing that changes. What they serve is a {@link io.headgate.proxy.route.Snapshot}, a whole compiled
  * configuration; {@link io.headgate.proxy.Proxy#swap} hands it to each loop as a task, so that it changes between two
  * events.
  *
@@ -46,8 +46,8 @@
  *
  * <h2>Who learns how endpoints stand</h2>
  *
- * <p>{@link io.headgate.proxy.Proxy#health} is the one {@link io.headgate.proxy.HealthFeed} of a node. Whoever goes by
- * the health of endpoints listens there, as the workers do:
+ * <p>{@link io.headgate.proxy.Proxy#health} is the one {@link io.headgate.proxy.health.HealthFeed} of a node. Whoever
+ * goes by the health of endpoints listens there, as the workers do:
  *
  * <pre>{@code
  * try (HealthFeed.Subscription _ = proxy.health().listen(ownThread, verdicts -> verdicts.forEach(this::follow))) {
@@ -58,13 +58,13 @@
  * <ul>
  *   <li>A listener is first told all verdicts that stand, and then each change. Those on endpoints that it does not
  *       know are of a configuration that it has not adopted yet: when it does, it asks {@link
- *       io.headgate.proxy.HealthFeed#health}, on the same thread.
- *   <li>It may be told what it knows. Only a {@linkplain io.headgate.proxy.Verdict#isNews verdict that is news} is
- *       worth an event.
+ *       io.headgate.proxy.health.HealthFeed#health}, on the same thread.
+ *   <li>It may be told what it knows. Only a {@linkplain io.headgate.proxy.health.Verdict#isNews verdict that is news}
+ *       is worth an event.
  *   <li>It hears nothing old after something new. One that is slow hears only the newest of each endpoint, so nothing
  *       piles up for it.
- *   <li>{@link io.headgate.proxy.Proxy#awaitFirstHealth} and {@link io.headgate.proxy.HealthFeed#awaitHeard} wait for
- *       every listener, so a node is not ready before all of them know who lives.
+ *   <li>{@link io.headgate.proxy.Proxy#awaitFirstHealth} and {@link io.headgate.proxy.health.HealthFeed#awaitHeard}
+ *       wait for every listener, so a node is not ready before all of them know who lives.
  * </ul>
  *
  * <h2>Why it is so</h2>

@@ -3,6 +3,10 @@ package io.headgate.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.balance.Ejection;
+import io.headgate.proxy.testing.RunningProxy;
+import io.headgate.proxy.testing.ScriptedEndpoint;
+import io.headgate.proxy.testing.SnapshotBuilder;
+import io.headgate.proxy.testing.Wire;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,6 +3,11 @@ package io.headgate.proxy;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.proxy.testing.RunningProxy;
+import io.headgate.proxy.testing.ScriptedEndpoint;
+import io.headgate.proxy.testing.SnapshotBuilder;
+import io.headgate.proxy.testing.TestClient;
+import io.headgate.proxy.testing.Wire;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;

@@ -1,12 +1,12 @@
 package io.headgate.configuration.filter;
 
-import io.headgate.configuration.FrontDoor;
-import io.headgate.configuration.ObjectKind;
 import io.headgate.configuration.filter.cors.CorsFilterType;
 import io.headgate.configuration.filter.spi.FilterProvider;
 import io.headgate.configuration.filter.spi.FilterType;
 import io.headgate.configuration.filter.spi.NodeFilterType;
 import io.headgate.configuration.filter.spi.RouteFilterType;
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.ObjectKind;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,7 +2,7 @@ package io.headgate.proxy.filter;
 
 import io.headgate.http.RequestHead;
 import io.headgate.http.RequestPath;
-import io.headgate.proxy.HeaderEdits;
+import io.headgate.proxy.message.HeaderEdits;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package io.headgate.proxy.filter;
 
-import io.headgate.proxy.LocalResponse;
+import io.headgate.proxy.message.LocalResponse;
 import org.jspecify.annotations.Nullable;
 
 /** The decision of an {@link HttpFilter} about a request. Immutable, so one instance can serve many requests. */

@@ -1,6 +1,6 @@
 package io.headgate.proxy.filter;
 
-import io.headgate.proxy.LocalResponse;
+import io.headgate.proxy.message.LocalResponse;
 
 /**
  * One step of a route's filter chain, which runs after routing and before an endpoint is picked.

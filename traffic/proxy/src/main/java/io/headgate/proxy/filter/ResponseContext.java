@@ -1,6 +1,6 @@
 package io.headgate.proxy.filter;
 
-import io.headgate.proxy.HeaderEdits;
+import io.headgate.proxy.message.HeaderEdits;
 import java.util.List;
 
 /**

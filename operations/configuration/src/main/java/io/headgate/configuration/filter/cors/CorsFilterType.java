@@ -1,20 +1,20 @@
 package io.headgate.configuration.filter.cors;
 
 import static io.headgate.configuration.filter.cors.CorsPolicy.ANY;
-import static io.headgate.view.Appearance.counter;
-import static io.headgate.view.Appearance.shown;
+import static io.headgate.telemetry.Appearance.counter;
+import static io.headgate.telemetry.Appearance.shown;
 
-import io.headgate.configuration.DurationRange;
-import io.headgate.configuration.MatchConfig;
-import io.headgate.configuration.Problem.Kind;
-import io.headgate.configuration.Section;
-import io.headgate.configuration.TextRule;
-import io.headgate.configuration.Value;
 import io.headgate.configuration.filter.cors.CorsFilter.Counter;
 import io.headgate.configuration.filter.spi.FilterRow;
 import io.headgate.configuration.filter.spi.RouteFilterType;
+import io.headgate.configuration.model.MatchConfig;
+import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.Problem.Kind;
+import io.headgate.configuration.yaml.Section;
+import io.headgate.configuration.yaml.TextRule;
+import io.headgate.configuration.yaml.Value;
 import io.headgate.proxy.filter.HttpFilter;
-import io.headgate.view.Column;
+import io.headgate.telemetry.Column;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

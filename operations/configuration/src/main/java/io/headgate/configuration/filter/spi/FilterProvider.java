@@ -1,9 +1,9 @@
 package io.headgate.configuration.filter.spi;
 
-import io.headgate.configuration.FrontDoor;
-import io.headgate.configuration.HostConfig;
-import io.headgate.configuration.ObjectKind;
-import io.headgate.configuration.RouteConfig;
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.ObjectKind;
+import io.headgate.configuration.model.RouteConfig;
 import io.headgate.proxy.filter.HttpFilter;
 import org.jspecify.annotations.Nullable;
 

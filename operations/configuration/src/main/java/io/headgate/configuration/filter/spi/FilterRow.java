@@ -1,16 +1,16 @@
 package io.headgate.configuration.filter.spi;
 
-import static io.headgate.view.Appearance.shown;
-import static io.headgate.view.Column.rows;
-import static io.headgate.view.Column.text;
+import static io.headgate.telemetry.Appearance.shown;
+import static io.headgate.telemetry.Column.rows;
+import static io.headgate.telemetry.Column.text;
 
-import io.headgate.configuration.FrontDoor;
-import io.headgate.configuration.HostConfig;
-import io.headgate.configuration.RouteConfig;
-import io.headgate.proxy.ProxyStats;
-import io.headgate.proxy.RouteStats;
-import io.headgate.view.Column;
-import io.headgate.view.Relation;
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.RouteConfig;
+import io.headgate.proxy.stats.ProxyStats;
+import io.headgate.proxy.stats.RouteStats;
+import io.headgate.telemetry.Column;
+import io.headgate.telemetry.Relation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.headgate.configuration.filter.spi;
 
-import io.headgate.configuration.ObjectKind;
+import io.headgate.configuration.model.ObjectKind;
 
 /**
  * A filter type whose state belongs to the node and is shared by routes, such as rate limits. Named top-level objects

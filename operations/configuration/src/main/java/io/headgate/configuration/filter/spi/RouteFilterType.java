@@ -1,9 +1,9 @@
 package io.headgate.configuration.filter.spi;
 
-import io.headgate.configuration.MatchConfig;
-import io.headgate.configuration.Value;
+import io.headgate.configuration.model.MatchConfig;
+import io.headgate.configuration.yaml.Value;
 import io.headgate.proxy.filter.HttpFilter;
-import io.headgate.view.Column;
+import io.headgate.telemetry.Column;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

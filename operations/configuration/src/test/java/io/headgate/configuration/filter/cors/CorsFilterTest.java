@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
-import io.headgate.configuration.FrontDoor;
-import io.headgate.configuration.PersistenceSecret;
-import io.headgate.configuration.SnapshotCompiler;
+import io.headgate.configuration.compile.PersistenceSecret;
+import io.headgate.configuration.compile.SnapshotCompiler;
 import io.headgate.configuration.filter.spi.FilterRow;
+import io.headgate.configuration.model.FrontDoor;
 import io.headgate.proxy.Proxy;
-import io.headgate.proxy.Transport;
+import io.headgate.proxy.io.Transport;
 import io.headgate.testkit.FreePorts;
 import java.net.Socket;
 import java.net.URI;

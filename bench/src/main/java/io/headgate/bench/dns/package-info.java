@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.bench.dns;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,33 @@
+package io.headgate.bench.harness;
+
+import io.headgate.bench.process.BenchFailure;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** The programs that benchmarks run. {@code bench/run} puts the cache of {@code tools/counterparts} on the PATH. */
+public final class Prerequisites {
+    private Prerequisites() {}
+
+    /**
+     * Installs the current versions of the programs.
+     *
+     * @throws BenchFailure if one cannot be installed
+     */
+    public static void require(Set<String> programs) throws IOException, InterruptedException {
+        if (programs.isEmpty()) {
+            return;
+        }
+        var command = new ArrayList<>(
+                List.of(Output.root().resolve("tools/counterparts").toString(), "install", "--unstable"));
+        command.addAll(programs);
+        Process install = new ProcessBuilder(command)
+                .inheritIO()
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        if (install.waitFor() != 0) {
+            throw new BenchFailure("a program that this benchmark needs is missing");
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.headgate.bench.harness;
+
+import io.headgate.bench.load.TurnLoad;
+import io.headgate.bench.process.CpuClock;
+import io.headgate.bench.process.CpuTime;
+import io.headgate.bench.process.Kernel;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A load on a server, with what its turns have cost that server. */
+public final class TimedLoad implements AutoCloseable {
+    private final TurnLoad load;
+    private final List<Long> pids;
+    private final CpuClock clock;
+    private final List<String> failures = new ArrayList<>();
+    private CpuTime cpu = CpuTime.NONE;
+
+    /** Owns the load from now on. */
+    public TimedLoad(TurnLoad load, List<Long> pids, CpuClock clock) {
+        this.load = load;
+        this.pids = List.copyOf(pids);
+        this.clock = clock;
+    }
+
+    public void takeTurn(long nanos) throws IOException, InterruptedException {
+        if (!failures.isEmpty() || load.hasErrors()) {
+            return; // The round is void, and each turn might wait for what is lost.
+        }
+        var before = clock.sample(pids);
+        try {
+            load.go(nanos);
+        } catch (IOException failure) {
+            failures.add(String.valueOf(failure.getMessage()).replaceAll("\\s+", " "));
+        }
+        cpu = cpu.plus(before.until(clock.sample(pids)));
+    }
+
+    /** Of all turns, with the problems that the load knows of. */
+    public Measurement measurement(String row, String subject, int round) throws IOException {
+        var result = load.result();
+        var problems = new ArrayList<>(failures);
+        if (result.completed() == 0) {
+            problems.add("nothing completed");
+        }
+        if (result.errors() > 0) {
+            problems.add(result.errors() + " lost or answered wrongly");
+        }
+        return new Measurement(row, subject, round, result, cpu, Kernel.residentBytes(pids), problems);
+    }
+
+    @Override
+    public void close() throws IOException {
+        load.close();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.bench.harness;
+
+import org.jspecify.annotations.NullMarked;

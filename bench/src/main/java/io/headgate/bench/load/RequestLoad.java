@@ -1,0 +1,201 @@
+package io.headgate.bench.load;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * HTTP/1.1 requests of clients that have one under way at most. With a rate, no answer slows them down, as with clients
+ * that know nothing of one another: each request counts from when it was due, whether a client was free then or not.
+ * Without one, a request is due whenever a client is free. Confined to one thread.
+ */
+public final class RequestLoad implements TurnLoad {
+    private static final long ANSWER_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /**
+     * How late a request may be sent, and an answer noticed. To fall asleep and to wake costs a virtual machine as much
+     * as a request: with naps of 50 µs this load and the backend were overloaded before any proxy was.
+     */
+    private static final long NAP_NANOS = 250_000;
+
+    private enum Manner {
+        /** Each answer wakes the load. */
+        EAGER,
+        /** The same, with a new connection for each request. */
+        RECONNECTING,
+        /** The load looks for answers after each nap. */
+        NAPPING
+    }
+
+    private final Selector selector = Selector.open();
+    private final List<Client> clients = new ArrayList<>();
+    private final Queue<Client> idle = new ArrayDeque<>();
+    private final InetSocketAddress address;
+    private final ByteBuffer request;
+    private final Manner manner;
+    private final Pace pace;
+    private final SplittableRandom random;
+    private final Latencies latencies = new Latencies();
+    private int inFlight;
+    private long neverAsked;
+    private long loadedNanos;
+
+    private RequestLoad(URI url, Manner manner, Pace pace, long seed) throws IOException {
+        address = new InetSocketAddress(InetAddress.getLoopbackAddress(), url.getPort());
+        var head = "GET " + url.getPath() + " HTTP/1.1\r\nHost: " + url.getAuthority()
+                + (manner == Manner.RECONNECTING ? "\r\nConnection: close\r\n\r\n" : "\r\n\r\n");
+        request = ByteBuffer.allocateDirect(head.length()).put(head.getBytes(StandardCharsets.US_ASCII));
+        this.manner = manner;
+        this.pace = pace;
+        this.random = new SplittableRandom(seed);
+    }
+
+    private static final class Client {
+        private final HttpAnswer answer = new HttpAnswer();
+        private SocketChannel channel = SocketChannel.open();
+        private long dueNanos;
+
+        Client() throws IOException {}
+    }
+
+    /** Clients that keep their connections, and ask again at once. */
+    public static RequestLoad eager(URI url, int clients) throws IOException {
+        return new RequestLoad(url, Manner.EAGER, new Pace.Closed(), /* seed= */ 0).with(clients);
+    }
+
+    /** Clients that ask again at once, on a new connection. The time of a request includes connecting. */
+    public static RequestLoad reconnecting(URI url, int clients) throws IOException {
+        return new RequestLoad(url, Manner.RECONNECTING, new Pace.Closed(), /* seed= */ 0).with(clients);
+    }
+
+    /** Clients that keep their connections, and ask at that pace. */
+    public static RequestLoad napping(URI url, int clients, Pace pace, long seed) throws IOException {
+        return new RequestLoad(url, Manner.NAPPING, pace, seed).with(clients);
+    }
+
+    /** Each of them has had an answer then. */
+    private RequestLoad with(int count) throws IOException {
+        try {
+            while (clients.size() < count) {
+                var client = new Client();
+                clients.add(client);
+                client.channel.connect(address);
+                client.channel.write(request.rewind());
+                while (!client.answer.read(client.channel)) {
+                    // The channel blocks until there is more.
+                }
+                listenTo(client);
+                answered(client);
+            }
+            return this;
+        } catch (IOException | RuntimeException failure) {
+            close();
+            throw failure;
+        }
+    }
+
+    private void listenTo(Client client) throws IOException {
+        client.channel.configureBlocking(false).register(selector, SelectionKey.OP_READ, client);
+    }
+
+    @Override
+    public void go(long durationNanos) throws IOException {
+        long begin = System.nanoTime();
+        long end = begin + durationNanos;
+        long due = next(begin);
+        while (true) {
+            while (due - System.nanoTime() <= 0 && due - end < 0 && !idle.isEmpty()) {
+                send(pace instanceof Pace.Closed ? System.nanoTime() : due);
+                due = next(due);
+            }
+            if ((due - end >= 0 && inFlight == 0) || System.nanoTime() - end > ANSWER_LIMIT_NANOS) {
+                break;
+            }
+            awaitAnswers();
+        }
+        for (; due - end < 0; due = next(due)) {
+            neverAsked++;
+        }
+        loadedNanos += Math.max(durationNanos, System.nanoTime() - begin);
+    }
+
+    /** When the request after one is due: many clients by themselves make a Poisson process. */
+    private long next(long dueNanos) {
+        return switch (pace) {
+            case Pace.Fixed fixed -> dueNanos + (long) (-Math.log(1 - random.nextDouble()) * fixed.periodNanos());
+            case Pace.Closed _ -> System.nanoTime();
+        };
+    }
+
+    private void send(long dueNanos) throws IOException {
+        var client = idle.remove();
+        if (manner == Manner.RECONNECTING) {
+            client.channel = SocketChannel.open(address);
+            listenTo(client);
+        }
+        client.dueNanos = dueNanos;
+        inFlight++;
+        client.channel.write(request.rewind());
+    }
+
+    private void awaitAnswers() throws IOException {
+        if (manner == Manner.NAPPING) {
+            LockSupport.parkNanos(NAP_NANOS);
+            selector.selectNow(this::receive);
+        } else {
+            selector.select(this::receive, TimeUnit.NANOSECONDS.toMillis(ANSWER_LIMIT_NANOS));
+        }
+    }
+
+    private void receive(SelectionKey key) {
+        var client = (Client) key.attachment();
+        try {
+            if (client.answer.read(client.channel)) {
+                latencies.add(System.nanoTime() - client.dueNanos);
+                answered(client);
+                inFlight--;
+            }
+        } catch (IOException _) {
+            // Its request stays under way, which is an error at the end.
+            key.cancel();
+        }
+    }
+
+    private void answered(Client client) throws IOException {
+        if (manner == Manner.RECONNECTING) {
+            client.channel.close();
+        }
+        idle.add(client);
+    }
+
+    @Override
+    public boolean hasErrors() {
+        return neverAsked + inFlight > 0;
+    }
+
+    @Override
+    public LoadResult result() {
+        return latencies.result(neverAsked + inFlight, loadedNanos);
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (var client : clients) {
+            client.channel.close();
+        }
+        selector.close();
+    }
+}

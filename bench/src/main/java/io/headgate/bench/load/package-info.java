@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.bench.load;
+
+import org.jspecify.annotations.NullMarked;

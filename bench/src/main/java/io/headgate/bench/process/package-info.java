@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.bench.process;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,73 @@
+package io.headgate.bench.proxy;
+
+import io.headgate.bench.process.Launch;
+import io.headgate.bench.process.Loopback;
+import java.io.IOException;
+import java.nio.file.Files;
+
+/**
+ * HAProxy in TCP mode, one thread. It does not forward UDP.
+ *
+ * @param splices whether it may pass bytes on without copying them, which it does not by default
+ */
+record HaproxyTcp(boolean splices) implements Subject {
+
+    @Override
+    public String name() {
+        return splices ? "haproxy-splice" : "haproxy";
+    }
+
+    @Override
+    public String version() throws IOException, InterruptedException {
+        return new Haproxy().version();
+    }
+
+    @Override
+    public int warmUpSeconds() {
+        return 3;
+    }
+
+    @Override
+    public boolean isPeer() {
+        return true;
+    }
+
+    @Override
+    public boolean readsRequests() {
+        return false;
+    }
+
+    @Override
+    public boolean serves(Row row) {
+        return row.transport() != Row.Transport.DATAGRAMS;
+    }
+
+    @Override
+    public Launch configure(Site site) throws IOException {
+        var file = site.folder().resolve("haproxy.cfg");
+        Files.writeString(file, """
+                global
+                  nbthread 1
+                  maxconn %d
+                  no strict-limits
+                  tune.pipesize %d
+                defaults
+                  mode tcp
+                  %s
+                  timeout connect 5s
+                  timeout client 10m
+                  timeout server 10m
+                frontend front
+                  bind 127.0.0.1:%d
+                  default_backend back
+                backend back
+                  %s
+                """.formatted(
+                        site.connections(),
+                        splices ? 256 * 1024 : 0,
+                        splices ? "option splice-auto" : "",
+                        site.httpPort(),
+                        Loopback.list(site.connections(), site.backendPort(), "server %1$s %1$s", "\n  ")));
+        return Launch.of("haproxy", "-db", "-f", file.toString());
+    }
+}

@@ -1,0 +1,78 @@
+package io.headgate.bench.proxy;
+
+import io.headgate.bench.harness.Headgate;
+import io.headgate.bench.harness.Output;
+import io.headgate.bench.process.Launch;
+import java.io.IOException;
+import java.nio.file.Files;
+
+/** Starts Headgate as an HTTP proxy under test. */
+public record HeadgateHttp(Headgate headgate) implements Subject {
+
+    @Override
+    public String name() {
+        return headgate.name();
+    }
+
+    @Override
+    public String version() throws IOException, InterruptedException {
+        return headgate.version();
+    }
+
+    @Override
+    public int warmUpSeconds() {
+        return headgate.warmUpSeconds();
+    }
+
+    @Override
+    public boolean isPeer() {
+        return false;
+    }
+
+    @Override
+    public Launch configure(Site site) throws IOException {
+        var file = site.folder().resolve("front.yaml");
+        Files.writeString(file, """
+                listeners:
+                  web: { bind: "127.0.0.1:%d", protocol: http }
+                  tls: { bind: "127.0.0.1:%d", protocol: https, certificates: [{ cert: %s, key: %s }] }
+                %s
+                pools:
+                  b: { policy: round-robin, endpoints: ["127.0.0.1:%d"] }
+                  b2: { policy: round-robin, protocol: http2, endpoints: ["127.0.0.1:%d"] }
+                """.formatted(
+                        site.httpPort(),
+                        site.tlsPort(),
+                        site.certificate().chain(),
+                        site.certificate().key(),
+                        routes(),
+                        site.backendPort(),
+                        site.backendHttp2Port()));
+        return headgate.launch(file);
+    }
+
+    private String routes() {
+        return """
+                %s
+                hosts:
+                  "*":
+                    routes:
+                      - { match: { path: { exact: %s } }, pool: b%s }
+                      - { match: { path: { exact: %s } }, pool: b2 }
+                      - { match: { path: / }, pool: b }""".formatted(
+                        knowsLimits() ? "limits: { clients: { rate: 1000000/s, burst: 1000000 } }" : "",
+                        Backend.Body.LIMITED.path(),
+                        knowsLimits() ? ", limits: [clients]" : "",
+                        Backend.Body.BY_HTTP2.path());
+    }
+
+    /** Another checkout may be an older one that rejects rate limits. */
+    private boolean knowsLimits() {
+        return headgate.root().equals(Output.root());
+    }
+
+    @Override
+    public boolean serves(Row row) {
+        return row.body() != Backend.Body.LIMITED || knowsLimits();
+    }
+}

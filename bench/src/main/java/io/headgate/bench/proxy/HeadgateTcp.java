@@ -1,0 +1,56 @@
+package io.headgate.bench.proxy;
+
+import io.headgate.bench.harness.Headgate;
+import io.headgate.bench.process.Launch;
+import io.headgate.bench.process.Loopback;
+import java.io.IOException;
+import java.nio.file.Files;
+
+/** Headgate forwarding TCP and UDP. */
+record HeadgateTcp(Headgate headgate) implements Subject {
+
+    @Override
+    public String name() {
+        return headgate.name();
+    }
+
+    @Override
+    public String version() throws IOException, InterruptedException {
+        return headgate.version();
+    }
+
+    /** What is done once for a connection is done seldom, and compiled late. */
+    @Override
+    public int warmUpSeconds() {
+        return 2 * headgate.warmUpSeconds();
+    }
+
+    @Override
+    public boolean isPeer() {
+        return false;
+    }
+
+    @Override
+    public boolean readsRequests() {
+        return false;
+    }
+
+    @Override
+    public Launch configure(Site site) throws IOException {
+        var file = site.folder().resolve("front.yaml");
+        Files.writeString(file, """
+                listeners:
+                  tcp: { bind: "127.0.0.1:%1$d", protocol: tcp, pool: b, limits: { connections: %2$d } }
+                  udp: { bind: "127.0.0.1:%1$d", protocol: udp, pool: b, limits: { connections: %2$d } }
+                pools:
+                  b:
+                    policy: round-robin
+                    limits: { connections: %2$d, requests: %2$d }
+                    endpoints: [%3$s]
+                """.formatted(
+                        site.httpPort(),
+                        site.connections(),
+                        Loopback.list(site.connections(), site.backendPort(), "\"%s\"", ", ")));
+        return headgate.launch(file);
+    }
+}

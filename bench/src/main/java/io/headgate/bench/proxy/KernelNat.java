@@ -1,0 +1,58 @@
+package io.headgate.bench.proxy;
+
+import io.headgate.bench.harness.Headgate;
+import io.headgate.bench.process.Launch;
+import java.io.IOException;
+import java.nio.file.Files;
+
+/**
+ * Headgate with its listener forwarded by the kernel. Connections do not come by: what it costs shows in the time of
+ * the whole machine, beside that of {@link Direct}.
+ */
+record KernelNat(Headgate headgate) implements Subject {
+
+    @Override
+    public String name() {
+        return "kernel-nat";
+    }
+
+    @Override
+    public String version() throws IOException, InterruptedException {
+        return headgate.version();
+    }
+
+    @Override
+    public int warmUpSeconds() {
+        return 3;
+    }
+
+    @Override
+    public boolean isPeer() {
+        return false;
+    }
+
+    @Override
+    public boolean readsRequests() {
+        return false;
+    }
+
+    @Override
+    public boolean endsConnections() {
+        return false;
+    }
+
+    @Override
+    public boolean serves(Row row) {
+        return row.transport() != Row.Transport.DATAGRAMS;
+    }
+
+    @Override
+    public Launch configure(Site site) throws IOException {
+        var file = site.folder().resolve("front.yaml");
+        Files.writeString(file, """
+                listeners: { tcp: { bind: "127.0.0.1:%d", protocol: tcp, data-plane: nat, pool: b } }
+                pools: { b: { policy: round-robin, endpoints: ["127.0.0.1:%d"] } }
+                """.formatted(site.httpPort(), site.backendPort()));
+        return headgate.launch(file);
+    }
+}

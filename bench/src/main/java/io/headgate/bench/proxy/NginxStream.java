@@ -1,0 +1,77 @@
+package io.headgate.bench.proxy;
+
+import io.headgate.bench.process.Command;
+import io.headgate.bench.process.Launch;
+import io.headgate.bench.process.Loopback;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+
+/** nginx forwarding TCP and UDP, one worker. */
+record NginxStream() implements Subject {
+    private static final Pattern PREFIX = Pattern.compile("--prefix=(\\S+)");
+    private static final Pattern MODULES_PATH = Pattern.compile("--modules-path=(\\S+)");
+
+    @Override
+    public String name() {
+        return "nginx";
+    }
+
+    @Override
+    public String version() throws IOException, InterruptedException {
+        return new Nginx().version();
+    }
+
+    @Override
+    public int warmUpSeconds() {
+        return 3;
+    }
+
+    @Override
+    public boolean isPeer() {
+        return true;
+    }
+
+    @Override
+    public boolean readsRequests() {
+        return false;
+    }
+
+    @Override
+    public Launch configure(Site site) throws IOException, InterruptedException {
+        return Nginx.foreground(site.folder(), 2 * site.connections() + 1024, loadStreamModule(), """
+                stream {
+                  proxy_timeout 10m;
+                  upstream back { %2$s }
+                  server {
+                    listen 127.0.0.1:%1$d backlog=4096;
+                    proxy_pass back;
+                  }
+                  server {
+                    listen 127.0.0.1:%1$d udp;
+                    proxy_pass back;
+                  }
+                }
+                """.formatted(
+                        site.httpPort(), Loopback.list(site.connections(), site.backendPort(), "server %s;", " ")));
+    }
+
+    /** Returns the directive that loads the stream module; empty if this nginx has it built in. */
+    private static String loadStreamModule() throws IOException, InterruptedException {
+        String build = Command.output("nginx", "-V");
+        if (!build.contains("--with-stream=dynamic")) {
+            return "";
+        }
+        Path modules =
+                Path.of(option(PREFIX, build, "/usr/local/nginx")).resolve(option(MODULES_PATH, build, "modules"));
+        return "load_module " + modules.resolve("ngx_stream_module.so") + ";";
+    }
+
+    private static String option(Pattern option, String build, String otherwise) {
+        return option.matcher(build)
+                .results()
+                .map(match -> match.group(1))
+                .findFirst()
+                .orElse(otherwise);
+    }
+}

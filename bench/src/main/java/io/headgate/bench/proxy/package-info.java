@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.bench.proxy;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,44 @@
+package io.headgate.bench.sizes;
+
+import io.headgate.bench.process.AdminClient;
+import io.headgate.bench.process.Ports;
+import io.headgate.bench.sizes.SizeFigure.Work;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+
+/**
+ * What a node with so many hosts answers whoever watches over it: one answer of {@code /status}, one of {@code
+ * /metrics}.
+ */
+final class AdminTrial implements SizeTrial {
+
+    @Override
+    public List<SizeRow> rows() {
+        return List.of(
+                SizeRow.of("status", "hosts, an answer of /status", Work.LINEAR, Work.LINEAR),
+                SizeRow.of("metrics", "hosts, an answer of /metrics", Work.LINEAR, Work.LINEAR));
+    }
+
+    @Override
+    public List<Integer> sizes() {
+        return List.of(1, 1_000, 10_000, 100_000);
+    }
+
+    @Override
+    public List<SizeCost> measure(int size, SizeBench bench) throws IOException, InterruptedException {
+        var ports = Ports.free(2);
+        var file = Files.writeString(
+                bench.newFolder().resolve("front.yaml"),
+                "admin: { bind: \"127.0.0.1:" + ports.get(1) + "\" }\n"
+                        + StartTrial.at(ports.get(0), StartTrial.hosts(size)));
+        try (var node = bench.start("run", file.toString());
+                var admin = AdminClient.of(ports.get(1))) {
+            node.awaitAnswer(ports.get(0));
+            double status = node.secondsEach(() -> admin.read("/status"));
+            var first = SizeCost.of(status, node.residentMebibytes());
+            double metrics = node.secondsEach(() -> admin.read("/metrics"));
+            return List.of(first, SizeCost.of(metrics, node.residentMebibytes()));
+        }
+    }
+}

@@ -1,0 +1,19 @@
+package io.headgate.bench.sizes;
+
+import java.io.IOException;
+import java.util.List;
+
+/** Brings so much of something to a Headgate, or to a command, and tells what that takes. */
+interface SizeTrial {
+
+    /** The lines that it fills; several where they need the same servers. */
+    List<SizeRow> rows();
+
+    /**
+     * Ascending, four of them. What the first costs is what everybody pays; {@code --quick} leaves the last one out.
+     */
+    List<Integer> sizes();
+
+    /** Measures one size, and leaves nothing running; a cost for each row, in their order. */
+    List<SizeCost> measure(int size, SizeBench bench) throws IOException, InterruptedException;
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.bench.sizes;
+
+import org.jspecify.annotations.NullMarked;

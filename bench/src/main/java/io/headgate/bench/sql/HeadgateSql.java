@@ -1,0 +1,116 @@
+package io.headgate.bench.sql;
+
+import io.headgate.bench.harness.Headgate;
+import io.headgate.bench.process.AdminClient;
+import io.headgate.bench.process.Command;
+import io.headgate.bench.process.Launch;
+import io.headgate.bench.process.Ports;
+import io.headgate.bench.process.Server;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+
+/** Headgate as one node that keeps the store alone, on the disk, and answers clients of PostgreSQL. */
+record HeadgateSql(Headgate headgate) implements SqlSubject {
+    /** Who may look only may not make tables. */
+    private static final String TOKEN = "bench-sql";
+
+    @Override
+    public String name() {
+        return headgate.name();
+    }
+
+    @Override
+    public String version() throws IOException, InterruptedException {
+        return headgate.version();
+    }
+
+    /**
+     * A node that asks an endpoint, too.
+     *
+     * @param port where it answers HTTP
+     */
+    record Door(SqlServer sql, int port) implements AutoCloseable {
+        @Override
+        public void close() {
+            sql.close();
+        }
+    }
+
+    @Override
+    public SqlServer start(Path folder) throws IOException, InterruptedException {
+        return start(folder, Ports.free(1).getFirst()).sql();
+    }
+
+    /** @param endpoint port of whoever answers the requests that come to it */
+    Door start(Path folder, int endpoint) throws IOException, InterruptedException {
+        var own = Files.createDirectory(folder.resolve(name()));
+        var ports = Ports.free(5);
+        int client = ports.get(0);
+        int admin = ports.get(2);
+        int sql = ports.get(3);
+        var node = Files.writeString(own.resolve("node.yaml"), """
+                node: { name: n1 }
+                member: { client: "http://127.0.0.1:%d", peer: "http://127.0.0.1:%d" }
+                store: {}
+                admin: { bind: "127.0.0.1:%d", tokens: { bench: { role: operate, sha256: %s } } }
+                sql: { bind: "127.0.0.1:%d" }
+                """.formatted(client, ports.get(1), admin, hash(), sql));
+        var front = Files.writeString(own.resolve("front.yaml"), """
+                listeners: { web: { bind: "127.0.0.1:%d", protocol: http } }
+                hosts: { "*": { routes: [{ match: { path: / }, pool: web }] } }
+                pools: { web: { endpoints: ["127.0.0.1:%d"] } }
+                """.formatted(ports.get(4), endpoint));
+        var run = headgate.launch(node);
+        var command = new ArrayList<>(run.command());
+        command.addAll(List.of("--data", own.resolve("data").toString()));
+        var server = Server.start(name(), new Launch(command, run.environment()), own.resolve("log"));
+        try {
+            server.awaitWords("serves the store's clients", SqlServer.READY_LIMIT);
+            Command.output(
+                    headgate.launcher().toString(),
+                    "apply",
+                    front.toString(),
+                    "--wait",
+                    "0s",
+                    "--endpoints",
+                    "127.0.0.1:" + client);
+            server.awaitWords("ready:", SqlServer.READY_LIMIT);
+            return new Door(
+                    new SqlServer(
+                            "jdbc:postgresql://127.0.0.1:" + sql + "/headgate?user=bench&sslmode=disable&password="
+                                    + TOKEN,
+                            server,
+                            AdminClient.of(admin, TOKEN)),
+                    ports.get(4));
+        } catch (IOException | InterruptedException | RuntimeException failure) {
+            server.close();
+            throw failure;
+        }
+    }
+
+    private static String hash() {
+        try {
+            var hash = MessageDigest.getInstance("SHA-256").digest(TOKEN.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(hash);
+        } catch (NoSuchAlgorithmException missing) {
+            throw new IllegalStateException(missing);
+        }
+    }
+
+    @Override
+    public int warmUpSeconds() {
+        return 15;
+    }
+
+    @Override
+    public boolean isPeer() {
+        return false;
+    }
+}

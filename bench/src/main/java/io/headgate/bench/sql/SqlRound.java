@@ -1,0 +1,43 @@
+package io.headgate.bench.sql;
+
+import io.headgate.bench.harness.Measurement;
+import io.headgate.bench.load.LoadResult;
+import io.headgate.bench.process.CpuClock;
+import io.headgate.bench.process.Kernel;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Puts one load on one database and accounts for it. That every acknowledged row is there is part of being a figure.
+ */
+record SqlRound(CpuClock clock) {
+
+    Measurement measure(String subject, SqlServer server, SqlRow row, SqlContent content, int number, int seconds)
+            throws IOException, InterruptedException {
+        var problems = new ArrayList<String>();
+        var load = new LoadResult(0, 0, 0, Double.NaN, Double.NaN);
+        var before = clock.sample(server.pids());
+        var after = before;
+        try (var clients = SqlLoad.open(server, row, content)) {
+            long numbered = content.made().get();
+            long inserted = SqlContent.inserted(server);
+            before = clock.sample(server.pids());
+            load = clients.run(TimeUnit.SECONDS.toNanos(seconds));
+            after = clock.sample(server.pids());
+            problems.addAll(clients.problems());
+            long missing = content.made().get() - numbered - (SqlContent.inserted(server) - inserted);
+            if (missing != 0) {
+                problems.add(missing + " rows are not there");
+            }
+        } catch (SQLException failure) {
+            problems.add(String.valueOf(failure.getMessage()));
+        }
+        if (load.completed() == 0) {
+            problems.add("nothing completed");
+        }
+        long resident = Kernel.residentBytes(server.pids());
+        return new Measurement(row.title(), subject, number, load, before.until(after), resident, problems);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.bench.sql;
+
+import org.jspecify.annotations.NullMarked;

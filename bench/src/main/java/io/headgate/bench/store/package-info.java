@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.bench.store;
+
+import org.jspecify.annotations.NullMarked;

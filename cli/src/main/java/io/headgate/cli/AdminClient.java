@@ -1,0 +1,186 @@
+package io.headgate.cli;
+
+import io.headgate.configuration.error.Attempt;
+import io.headgate.configuration.model.Address;
+import io.headgate.configuration.yaml.Json;
+import io.headgate.pki.AddressText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.Proxy;
+import java.net.SocketException;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.function.Function;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** Asks a node's admin endpoint. One request at a time, each on a connection of its own. Immutable. */
+public final class AdminClient {
+    private static final int TIMEOUT_MILLIS = (int) Duration.ofSeconds(10).toMillis();
+    /** Whatever listens there may be something else; a node with ten thousand routes stays below this. */
+    private static final int MAX_BYTES = 64 << 20;
+
+    private final Address address;
+    private final @Nullable SSLContext tls;
+    private final @Nullable String token;
+
+    /**
+     * Asks nobody yet.
+     *
+     * @param tls null: in plain text
+     * @param token null: none is shown
+     * @throws IllegalArgumentException if others could read the token on its way: without TLS it stays on this machine
+     */
+    public AdminClient(Address address, @Nullable SSLContext tls, @Nullable String token) {
+        this.address = token == null || tls != null ? address : onLoopback(address);
+        this.tls = tls;
+        this.token = token;
+    }
+
+    /** By its number, so that the name cannot stand for another machine when it is asked for again. */
+    private static Address onLoopback(Address address) {
+        try {
+            InetAddress found = InetAddress.getByName(address.host());
+            if (found.isLoopbackAddress()) {
+                return new Address(AddressText.of(found), address.port());
+            }
+        } catch (UnknownHostException _) {
+            // It may be known a moment later.
+        }
+        throw new IllegalArgumentException(address + " would be sent the token in plain text (expected: https://"
+                + address + ", or a loopback address)");
+    }
+
+    /** Whom it asks. */
+    public Address address() {
+        return address;
+    }
+
+    /** A status and a body. */
+    @SuppressWarnings("ArrayRecordComponent") // read once
+    public record Reply(int status, byte[] body) {
+        /**
+         * What a node has answered, put into words.
+         *
+         * @throws IOException if it is something else, which may show only when it is looked at
+         */
+        public <T> String told(Class<T> type, Function<T, String> words) throws IOException {
+            return switch (Attempt.at(() -> words.apply(Json.read(body, type)))) {
+                case Attempt.Made<String>(var text) -> text;
+                case Attempt.Failed<String>(var why) -> throw new IOException("no answer of a Headgate node: " + why);
+            };
+        }
+    }
+
+    /**
+     * Gets {@code path}, whatever its status.
+     *
+     * @throws IOException if nobody answers in time, or not in HTTP
+     */
+    public Reply get(String path) throws IOException {
+        return ask("GET", path);
+    }
+
+    /** Has something done, whatever the status of the answer; else as {@link #get}. */
+    public Reply post(String path) throws IOException {
+        return ask("POST", path);
+    }
+
+    private Reply ask(String method, String path) throws IOException {
+        var connection = (HttpURLConnection) URI.create((tls == null ? "http://" : "https://") + address + path)
+                .toURL()
+                .openConnection(Proxy.NO_PROXY);
+        connection.setRequestMethod(method);
+        connection.setConnectTimeout(TIMEOUT_MILLIS);
+        connection.setReadTimeout(TIMEOUT_MILLIS);
+        connection.setRequestProperty("Connection", "close");
+        if (token != null) {
+            connection.setRequestProperty("Authorization", "Bearer " + token);
+        }
+        if (tls != null && connection instanceof HttpsURLConnection secure) {
+            secure.setSSLSocketFactory(tls.getSocketFactory());
+        }
+        try {
+            int status = responseCode(connection);
+            try (InputStream body = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
+                return new Reply(status, body == null ? new byte[0] : limited(body));
+            }
+        } finally {
+            connection.disconnect();
+        }
+    }
+
+    private int responseCode(HttpURLConnection connection) throws IOException {
+        connection.connect();
+        try {
+            return connection.getResponseCode();
+        } catch (SocketException e) {
+            // A node with a certificate closes the connection when it reads plain HTTP.
+            throw tls == null ? new TlsExpectedException(address, e) : e;
+        }
+    }
+
+    /** A plain HTTP request that the server accepted and then dropped. The message is complete. */
+    private static final class TlsExpectedException extends IOException {
+        TlsExpectedException(Address address, IOException cause) {
+            super(
+                    address + " closed the connection without an HTTP response, as an admin port with TLS does. Use"
+                            + " --admin https://" + address
+                            + ", with --cacert FILE if a private CA signed its certificate.",
+                    cause);
+        }
+    }
+
+    /** Returns the error message for a request that failed. */
+    public String describe(IOException failure) {
+        return failure instanceof TlsExpectedException
+                ? String.valueOf(failure.getMessage())
+                : address + ": " + failure.getMessage() + " (expected: a Headgate node's admin address)";
+    }
+
+    /** What is done with a node's status. */
+    @FunctionalInterface
+    public interface StatusWork {
+        /** Gives the exit code. */
+        int with(Reply status) throws IOException;
+    }
+
+    /** Asks a node for its status, and says on the error stream of {@code spec} why there is none. */
+    public int status(CommandSpec spec, StatusWork work) {
+        try {
+            Reply reply = get("/status");
+            return switch (reply.status()) {
+                case 200 -> work.with(reply);
+                case 401 ->
+                    CommandError.say(
+                            spec,
+                            address + " wants a token that it knows (expected: --token-file, or $HEADGATE_TOKEN)");
+                default ->
+                    CommandError.say(
+                            spec,
+                            address + " answers /status with " + reply.status() + " (expected: a Headgate node's 200)");
+            };
+        } catch (ConnectException _) {
+            return CommandError.say(
+                    spec,
+                    "nobody answers on " + address + " (expected: a node that runs with admin: { bind: \"" + address
+                            + "\" })");
+        } catch (IOException e) {
+            return CommandError.say(spec, describe(e));
+        }
+    }
+
+    private static byte[] limited(InputStream body) throws IOException {
+        byte[] bytes = body.readNBytes(MAX_BYTES + 1);
+        if (bytes.length > MAX_BYTES) {
+            throw new IOException("the answer has more than " + MAX_BYTES + " bytes");
+        }
+        return bytes;
+    }
+}

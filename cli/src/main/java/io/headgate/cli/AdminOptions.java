@@ -1,0 +1,155 @@
+package io.headgate.cli;
+
+import io.headgate.admin.AdminIdentity;
+import io.headgate.configuration.ConfigReader;
+import io.headgate.configuration.ConfigResult;
+import io.headgate.configuration.model.Address;
+import io.headgate.configuration.model.AdminConfig;
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.yaml.Problem;
+import io.headgate.configuration.yaml.TextFile;
+import io.headgate.node.config.NodeFile;
+import io.headgate.pki.AddressText;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** The options of commands that ask a running node: where it answers. */
+public final class AdminOptions {
+    private static final Address DEFAULT_ADDRESS = new Address("127.0.0.1", 9901);
+
+    private static final String HTTP = "http://";
+    private static final String HTTPS = "https://";
+
+    /** Whether the file of {@code --config} says so. */
+    private boolean isTlsConfigured;
+
+    private static final Pattern ADDRESS =
+            Pattern.compile("(?:https?://)?([a-zA-Z0-9.-]{1,253}|\\[[0-9a-fA-F:.]+]):([0-9]{1,5})/?");
+
+    @Option(
+            names = "--admin",
+            paramLabel = "HOST:PORT",
+            description = "The node's admin address, optionally after http:// or https:// (default: 127.0.0.1:9901).")
+    private @Nullable String admin;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "Take the admin address from this configuration file.")
+    private @Nullable Path config;
+
+    @Option(
+            names = "--cacert",
+            paramLabel = "FILE",
+            description = "Speak TLS, and trust a node whose certificate this authority signed; system for those that"
+                    + " this machine trusts.")
+    private @Nullable Path authority;
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description = "Where the token is that the node wants to see; what $HEADGATE_TOKEN says unless given.")
+    private @Nullable Path tokenFile;
+
+    /**
+     * Whom to ask, and how.
+     *
+     * @throws ParameterException if an option is not what it should be
+     */
+    public AdminClient client(CommandSpec spec) {
+        Address address = address(spec);
+        if (authority != null && admin != null && admin.startsWith(HTTP)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--admin: " + admin + " with --cacert (expected: https://, or no --cacert)");
+        }
+        boolean isTls = authority != null || isTlsConfigured || (admin != null && admin.startsWith(HTTPS));
+        String token;
+        SSLContext tls;
+        try {
+            token = tokenFile == null
+                    ? System.getenv("HEADGATE_TOKEN")
+                    : TextFile.read(tokenFile).strip();
+            tls = isTls ? AdminIdentity.client(authority) : null;
+        } catch (IOException e) {
+            throw new ParameterException(
+                    spec.commandLine(), "--cacert, --token-file: " + e.getMessage() + " (expected: readable files)", e);
+        }
+        try {
+            return new AdminClient(address, tls, token);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), "--admin: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * The address that was given, in whichever way, or else the usual one.
+     *
+     * @throws ParameterException if it is none
+     */
+    private Address address(CommandSpec spec) {
+        String given = admin;
+        Path file = config;
+        if (given != null && file != null) {
+            throw new ParameterException(spec.commandLine(), "--admin and --config (expected: one of them)");
+        }
+        if (given != null) {
+            return parsed(given)
+                    .orElseThrow(() -> new ParameterException(
+                            spec.commandLine(),
+                            "--admin: " + given + " (expected: host:port, such as 127.0.0.1:9901)"));
+        }
+        return file == null ? DEFAULT_ADDRESS : configured(spec, file);
+    }
+
+    private static Optional<Address> parsed(String text) {
+        Matcher parts = ADDRESS.matcher(text);
+        if (!parts.matches()) {
+            return Optional.empty();
+        }
+        int port = Integer.parseInt(parts.group(2));
+        String host = parts.group(1).replaceAll("[\\[\\]]", "");
+        return Address.PORT.contains(port) ? Optional.of(new Address(host, port)) : Optional.empty();
+    }
+
+    private Address configured(CommandSpec spec, Path file) {
+        AdminConfig there = switch (NodeFile.read(file).orElse(null)) {
+            case NodeFile.Result.Valid(var node, var _) -> node.admin();
+            case NodeFile.Result.Invalid(var problems) -> throw wrong(spec, file, problems);
+            case null -> read(spec, file).admin();
+        };
+        if (there == null) {
+            throw new ParameterException(
+                    spec.commandLine(), file + ": no admin.bind (expected: a file with an admin address)");
+        }
+        isTlsConfigured = there.certificate() != null;
+        InetSocketAddress bind = there.bind();
+        return new Address(AddressText.of(bind.getAddress()), bind.getPort());
+    }
+
+    /**
+     * What a configuration file says.
+     *
+     * @throws ParameterException naming the first thing that is wrong with it
+     */
+    public static FrontDoor read(CommandSpec spec, Path file) {
+        return switch (ConfigReader.read(file)) {
+            case ConfigResult.Valid(var frontDoor, var _) -> frontDoor;
+            case ConfigResult.Invalid(var problems) -> throw wrong(spec, file, problems);
+        };
+    }
+
+    private static ParameterException wrong(CommandSpec spec, Path file, List<Problem> problems) {
+        return new ParameterException(
+                spec.commandLine(), problems.getFirst() + " (all problems: headgate check " + file + ")");
+    }
+}

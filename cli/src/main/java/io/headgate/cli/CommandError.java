@@ -1,0 +1,30 @@
+package io.headgate.cli;
+
+import io.headgate.telemetry.Shown;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.FileSystemException;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** What a command says on its error stream. Stateless. */
+public final class CommandError {
+    private CommandError() {}
+
+    /** Says these, a line each whatever is in them, and gives the exit code of a command that has failed. */
+    public static int say(CommandSpec spec, String... lines) {
+        PrintWriter err = spec.commandLine().getErr();
+        for (String line : lines) {
+            err.println(Shown.text(line));
+        }
+        err.flush();
+        return CommandLine.ExitCode.SOFTWARE;
+    }
+
+    /** Likewise for a file or folder that could not be used, which the system often names without a reason. */
+    public static int say(CommandSpec spec, IOException failure) {
+        return say(
+                spec,
+                failure instanceof FileSystemException ? failure.toString() : String.valueOf(failure.getMessage()));
+    }
+}

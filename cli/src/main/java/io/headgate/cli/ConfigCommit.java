@@ -1,0 +1,160 @@
+package io.headgate.cli;
+
+import io.headgate.configuration.objects.ConfigDiff;
+import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.fleet.config.ConfigEditor;
+import io.headgate.fleet.config.ConfigEditor.Outcome;
+import io.headgate.fleet.config.ConfigEditor.Signature;
+import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.membership.NodeRoster;
+import io.headgate.fleet.membership.RevisionAnswers;
+import io.headgate.process.HostName;
+import io.headgate.store.Store;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * The options, and the course, of commands that change the shared configuration: change it, say what changed, wait for
+ * the nodes.
+ */
+public final class ConfigCommit {
+    private static final DurationRange WAIT = new DurationRange(Duration.ZERO, Duration.ofHours(1));
+    private static final int POLL_MILLIS = 50;
+
+    @Mixin
+    private StoreClient client = new StoreClient();
+
+    @Option(
+            names = {"-m", "--message"},
+            paramLabel = "TEXT",
+            description = "Why; for headgate history.")
+    private String message = "";
+
+    @Option(
+            names = "--force",
+            description = "Also if a host loses its last endpoint for new clients, or the last site is drained.")
+    private boolean force;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "How long to wait until every node serves it; 10s unless given, 0 for not at all.")
+    private Duration wait = Duration.ofSeconds(10);
+
+    public StoreClient client() {
+        return client;
+    }
+
+    public boolean force() {
+        return force;
+    }
+
+    Signature signature(String otherwise) {
+        return signed(message.isEmpty() ? otherwise : message);
+    }
+
+    /** By who runs this, as far as the machine knows. */
+    public static Signature signed(String message) {
+        return new Signature(Instant.now().truncatedTo(ChronoUnit.MILLIS).toString(), user(), message);
+    }
+
+    /** Who runs this program, and where. */
+    public static String user() {
+        return System.getProperty("user.name", "") + "@" + HostName.local();
+    }
+
+    /**
+     * Changes it.
+     *
+     * @param folder where files that the configuration names may be
+     * @param message unless the user gives one
+     */
+    public int run(Path folder, String message, BiFunction<ConfigEditor, Signature, Outcome> change)
+            throws InterruptedException {
+        client.check("--wait", wait, WAIT);
+        return client.withStore(store -> {
+            var shared = new SharedConfiguration(store);
+            var editor = new ConfigEditor(shared, ConfigFiles.elsewhere(folder));
+            Outcome outcome = change.apply(editor, signature(message));
+            outcome.warnings().forEach(warning -> client.warn(warning.toString()));
+            if (outcome.after().number() == outcome.before().number()) {
+                client.print("revision " + outcome.after().number() + ": nothing to change\n", outcome.after());
+                return CommandLine.ExitCode.OK;
+            }
+            client.print(
+                    "revision " + outcome.after().number() + "\n" + ConfigDiff.text(outcome.diffs()), outcome.diffs());
+            int exitCode = await(client, store, outcome.after().number(), wait);
+            shared.tidy(outcome.after());
+            return exitCode;
+        });
+    }
+
+    /**
+     * Says of each node that it serves a revision, or refuses it, until all do either or time is up. Fails unless all
+     * serve it. A lost node is named and not waited for: it may be gone for good, or cut off from the store and serving
+     * what it has.
+     */
+    public static int await(StoreClient client, Store store, long revision, Duration patience)
+            throws InterruptedException {
+        for (NodeRoster.Entry node : NodeRoster.absent(store)) {
+            if (node.state() == NodeRoster.State.LOST) {
+                client.warn(node.node() + " is " + node.words() + ": it takes this over when it is back");
+            }
+        }
+        try (LongWork work = client.waiting(() -> "waiting for the nodes")) {
+            return await(client, new RevisionAnswers(store, revision), patience, work);
+        }
+    }
+
+    private static int await(StoreClient client, RevisionAnswers answers, Duration patience, LongWork work)
+            throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + patience.toNanos();
+        Set<String> told = new HashSet<>();
+        while (true) {
+            boolean isRefused = false;
+            List<String> missing = new ArrayList<>();
+            for (RevisionAnswers.Said said : answers.now()) {
+                NodeReport node = said.node();
+                switch (said.answer()) {
+                    case SERVES -> {
+                        if (told.add(node.node())) {
+                            client.warn(node.node() + " serves it");
+                        }
+                    }
+                    case REFUSES -> {
+                        isRefused = true;
+                        if (told.add(node.node())) {
+                            client.warn(node.node() + " stays at revision " + node.revision() + ": "
+                                    + String.join("; ", node.problems()));
+                        }
+                    }
+                    case NONE -> missing.add(node.node() + " (at " + node.revision() + ")");
+                }
+            }
+            if (missing.isEmpty()) {
+                return isRefused ? CommandLine.ExitCode.SOFTWARE : CommandLine.ExitCode.OK;
+            }
+            work.isAt(() -> "waiting for " + String.join(", ", missing));
+            if (deadlineNanos - System.nanoTime() <= 0) {
+                return patience.isZero()
+                        ? CommandLine.ExitCode.OK
+                        : client.failed("not yet served by " + String.join(", ", missing));
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.headgate.cli;
+
+import io.headgate.configuration.error.ConfigRefused;
+import io.headgate.telemetry.TextTable;
+import io.headgate.telemetry.TextTable.Column;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code headgate context}: which store commands use that are not told. */
+@Command(
+        name = "context",
+        description = "List the stores in your file of contexts, and choose the one that commands use.",
+        subcommands = ContextCommand.Use.class,
+        mixinStandardHelpOptions = true)
+public final class ContextCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    /** Those of who runs this program. */
+    static Contexts own() {
+        return Contexts.read(Contexts.place(System.getenv(), System.getProperty("user.home", "")));
+    }
+
+    @Override
+    public Integer call() {
+        try {
+            Contexts contexts = own();
+            var table = new TextTable(Column.text("NAME"), Column.text("ENDPOINTS"));
+            var shown = new TreeMap<String, String>();
+            contexts.stores().forEach((name, store) -> shown.put(name, store.toString()));
+            contexts.unusable().forEach((name, wrong) -> shown.put(name, "cannot be used: " + wrong.getFirst()));
+            shown.forEach(
+                    (name, where) -> table.row(name.equals(contexts.current()) ? name + ", in use" : name, where));
+            PrintWriter out = spec.commandLine().getOut();
+            out.print(table.isEmpty() ? "no contexts in " + contexts.file() + "\n" : table.render());
+            out.flush();
+            return CommandLine.ExitCode.OK;
+        } catch (ConfigRefused refused) {
+            return CommandError.say(spec, refused.reasons().toArray(String[]::new));
+        }
+    }
+
+    /** {@code headgate context use}. */
+    @Command(
+            name = "use",
+            description = "Have commands use this store, unless they are told another one.",
+            mixinStandardHelpOptions = true)
+    static final class Use implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec = CommandSpec.create();
+
+        @Parameters(index = "0", paramLabel = "NAME", description = "As headgate context lists it.")
+        private String name = "";
+
+        @Override
+        public Integer call() {
+            try {
+                own().use(name);
+                return CommandLine.ExitCode.OK;
+            } catch (ConfigRefused refused) {
+                return CommandError.say(spec, refused.reasons().toArray(String[]::new));
+            } catch (IOException e) {
+                return CommandError.say(spec, e);
+            }
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.headgate.cli;
+
+import io.headgate.configuration.yaml.DurationRange;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.regex.Pattern;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.TypeConversionException;
+
+/** Reads the durations of every option: as configuration files have them, or a number alone, which is seconds. */
+public final class DurationConverter implements ITypeConverter<Duration> {
+    private static final Pattern SECONDS = Pattern.compile("[0-9]{1,12}(\\.[0-9]{1,3})?");
+
+    @Override
+    public Duration convert(String text) {
+        if (SECONDS.matcher(text).matches()) {
+            return Duration.ofMillis(new BigDecimal(text).movePointRight(3).longValueExact());
+        }
+        Duration duration = DurationRange.parse(text);
+        if (duration == null) {
+            throw new TypeConversionException(
+                    "'" + text + "' (expected: " + DurationRange.EXAMPLES + "; a number alone is seconds)");
+        }
+        return duration;
+    }
+
+    /** @throws ParameterException if {@code given} is not in the range */
+    public static void check(CommandSpec spec, String option, Duration given, DurationRange range) {
+        if (!range.contains(given)) {
+            throw new ParameterException(
+                    spec.commandLine(), option + ": " + DurationRange.format(given) + " (expected: " + range + ")");
+        }
+    }
+}

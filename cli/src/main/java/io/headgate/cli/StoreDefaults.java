@@ -1,0 +1,107 @@
+package io.headgate.cli;
+
+import io.headgate.etcd.EtcdClientTls;
+import io.headgate.member.StoreAccess;
+import io.headgate.member.StoreEndpoint;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a store is if a command is not told, or not all of it. Variables of the environment fill in what options leave
+ * out. A {@linkplain Contexts context} says it all: it counts if it is asked for by name, or if neither options nor
+ * variables say where the store is.
+ *
+ * @param environment of the process
+ * @param prefixes of variables, the one that counts more in front
+ * @param contexts read if they are needed
+ */
+public record StoreDefaults(Map<String, String> environment, List<String> prefixes, Supplier<Contexts> contexts) {
+    private static final List<StoreEndpoint> HERE = List.of(new StoreEndpoint("127.0.0.1", 2379, false));
+
+    public StoreDefaults {
+        prefixes = List.copyOf(prefixes);
+    }
+
+    /** What one source says of a store; null for what it does not say. */
+    public record Said(
+            @Nullable List<StoreEndpoint> endpoints,
+            @Nullable Path authority,
+            @Nullable Path certificate,
+            @Nullable Path key) {
+        private static Said of(StoreAccess store) {
+            EtcdClientTls tls = store.tls();
+            return tls == null
+                    ? new Said(store.endpoints(), null, null, null)
+                    : new Said(store.endpoints(), tls.authority(), tls.certificate(), tls.key());
+        }
+
+        /**
+         * With what another one says where this says nothing. A key belongs to the certificate that it was named with.
+         */
+        private Said or(Said other) {
+            return new Said(
+                    endpoints == null ? other.endpoints : endpoints,
+                    authority == null ? other.authority : authority,
+                    certificate == null ? other.certificate : certificate,
+                    certificate == null ? other.key : key);
+        }
+    }
+
+    /**
+     * Where it is.
+     *
+     * @param given by options
+     * @param context by name; null: whichever is current
+     * @throws IllegalArgumentException if a variable is not what it should be
+     * @throws io.headgate.configuration.error.ConfigRefused if there is no such context, or something is wrong with the
+     *     file
+     */
+    public StoreAccess access(Said given, @Nullable String context) {
+        Said said = given;
+        if (context != null) {
+            said = said.or(Said.of(contexts.get().store(context)));
+        } else {
+            for (String prefix : prefixes) {
+                said = said.or(variables(prefix));
+            }
+            if (said.endpoints == null) {
+                Contexts there = contexts.get();
+                String current = there.current();
+                said = current == null ? said : said.or(Said.of(there.store(current)));
+            }
+        }
+        return new StoreAccess(
+                said.endpoints == null ? HERE : said.endpoints,
+                said.authority == null && said.certificate == null
+                        ? null
+                        : new EtcdClientTls(said.authority, said.certificate, said.key));
+    }
+
+    private Said variables(String prefix) {
+        String endpoints = environment.getOrDefault(prefix + "ENDPOINTS", "");
+        return new Said(
+                endpoints.isEmpty()
+                        ? null
+                        : Arrays.stream(endpoints.split(",", -1))
+                                .map(each -> endpoint(prefix, each.strip()))
+                                .toList(),
+                file(prefix + "CACERT"),
+                file(prefix + "CERT"),
+                file(prefix + "KEY"));
+    }
+
+    private static StoreEndpoint endpoint(String prefix, String text) {
+        return StoreEndpoint.parse(text)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "$" + prefix + "ENDPOINTS: " + text + " (expected: " + StoreEndpoint.EXPECTED + ")"));
+    }
+
+    private @Nullable Path file(String variable) {
+        String text = environment.getOrDefault(variable, "");
+        return text.isEmpty() ? null : Path.of(text);
+    }
+}

@@ -1,0 +1,86 @@
+package io.headgate.cli.config;
+
+import io.headgate.cli.ConfigCommit;
+import io.headgate.configuration.error.ConfigRefused;
+import io.headgate.configuration.objects.ConfigDiff;
+import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.configuration.objects.ObjectId;
+import io.headgate.fleet.config.ConfigEditor;
+import io.headgate.fleet.config.ConfigEditor.Outcome;
+import io.headgate.fleet.config.ConfigEditor.Wish;
+import io.headgate.fleet.config.SharedConfiguration;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code headgate apply}: puts objects into the configuration that nodes share. */
+@Command(
+        name = "apply",
+        description = {
+            "Put the objects of files into the configuration that the nodes of a store share: all of them or none."
+                    + " Objects that are in no file stay as they are, unless --prune is given."
+        },
+        mixinStandardHelpOptions = true)
+public final class ApplyCommand implements Callable<Integer> {
+    @Mixin
+    private ConfigCommit commit = new ConfigCommit();
+
+    @Parameters(arity = "0..*", paramLabel = "FILE", description = "Configuration files, or folders of them.")
+    private List<Path> files = List.of();
+
+    @Option(names = "--prune", description = "Remove every object that is in none of the files.")
+    private boolean isWhole;
+
+    @Option(
+            names = "--remove",
+            paramLabel = "OBJECT",
+            split = ",",
+            description = "Remove an object, such as pools/old.")
+    private List<String> removed = List.of();
+
+    @Option(
+            names = "--base",
+            paramLabel = "REVISION",
+            description = "The revision that the files were made from: objects that others have changed since are not"
+                    + " overwritten. Unless given, the one that is there now.")
+    private @Nullable Long base;
+
+    @Option(names = "--dry-run", description = "Check it and show what would change, and change nothing.")
+    private boolean isPreview;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (files.isEmpty() && removed.isEmpty()) {
+            return commit.client().failed("nothing to apply (expected: FILE..., or --remove)");
+        }
+        ConfigFiles read;
+        try {
+            read = files.isEmpty()
+                    ? new ConfigFiles(new TreeMap<>(), Path.of("").toAbsolutePath())
+                    : ConfigFiles.read(files);
+        } catch (ConfigRefused refused) {
+            return commit.client().failed(refused.reasons().toArray(String[]::new));
+        }
+        Set<ObjectId> gone = new HashSet<>();
+        removed.forEach(name -> gone.add(ObjectId.parse(name)));
+        var wish = new Wish(read.objects(), gone, isWhole, base, commit.force());
+        if (!isPreview) {
+            return commit.run(read.folder(), "", (editor, signature) -> editor.apply(wish, signature));
+        }
+        return commit.client().withStore(store -> {
+            Outcome outcome = new ConfigEditor(new SharedConfiguration(store), ConfigFiles.elsewhere(read.folder()))
+                    .preview(wish);
+            outcome.warnings().forEach(warning -> commit.client().warn(warning.toString()));
+            commit.client().print(ConfigDiff.text(outcome.diffs()), outcome.diffs());
+            return 0;
+        });
+    }
+}

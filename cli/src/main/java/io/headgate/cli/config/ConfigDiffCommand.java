@@ -1,0 +1,59 @@
+package io.headgate.cli.config;
+
+import io.headgate.cli.StoreClient;
+import io.headgate.configuration.objects.ConfigDiff;
+import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.fleet.config.ConfigEditor;
+import io.headgate.fleet.config.ConfigEditor.Wish;
+import io.headgate.fleet.config.SharedConfiguration;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code headgate diff}: what differs between revisions, or what files would change. */
+@Command(
+        name = "diff",
+        description = {
+            "Show, object by object and field by field, what a revision of the shared configuration changed, what"
+                    + " differs between two, or what files would change."
+        },
+        mixinStandardHelpOptions = true)
+public final class ConfigDiffCommand implements Callable<Integer> {
+    @Mixin
+    private StoreClient client = new StoreClient();
+
+    @Parameters(arity = "1..*", paramLabel = "REVISION|FILE", description = "One revision, two of them, or files.")
+    private List<String> what = List.of();
+
+    @Option(names = "--prune", description = "As headgate apply --prune: objects that are in no file would go.")
+    private boolean isWhole;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        boolean areRevisions = what.size() <= 2 && what.stream().allMatch(each -> each.matches("[0-9]{1,18}"));
+        return client.withStore(store -> {
+            var shared = new SharedConfiguration(store);
+            List<ConfigDiff> diffs;
+            if (areRevisions) {
+                long last = Long.parseLong(what.getLast());
+                long first = what.size() == 2 ? Long.parseLong(what.getFirst()) : Math.max(0, last - 1);
+                diffs = new ConfigEditor(
+                                shared, ConfigFiles.elsewhere(Path.of("").toAbsolutePath()))
+                        .diff(first, last);
+            } else {
+                ConfigFiles files = ConfigFiles.read(what.stream().map(Path::of).toList());
+                diffs = new ConfigEditor(shared, ConfigFiles.elsewhere(files.folder()))
+                        .preview(new Wish(files.objects(), Set.of(), isWhole, null, /* force= */ true))
+                        .diffs();
+            }
+            client.print(diffs.isEmpty() ? "no difference\n" : ConfigDiff.text(diffs), diffs);
+            return CommandLine.ExitCode.OK;
+        });
+    }
+}

@@ -1,0 +1,83 @@
+package io.headgate.cli.config;
+
+import io.headgate.cli.StoreClient;
+import io.headgate.configuration.error.ConfigRefused;
+import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.configuration.objects.ConfigObjects;
+import io.headgate.configuration.objects.ObjectId;
+import io.headgate.configuration.yaml.YamlNode.Mapping;
+import io.headgate.fleet.config.ConfigEditor;
+import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.config.SharedConfiguration;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.dataformat.yaml.YAMLMapper;
+
+/** {@code headgate get}: the shared configuration as a file. */
+@Command(
+        name = "get",
+        description = "Print the configuration that nodes share, or some of its objects, as a file for headgate apply.",
+        mixinStandardHelpOptions = true)
+public final class ConfigGetCommand implements Callable<Integer> {
+    /** Objects in a line for people. */
+    private static final int MAX_NAMED = 50;
+
+    @Mixin
+    private StoreClient client = new StoreClient();
+
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "OBJECT",
+            description = "Such as pools/api, or pools for all of them; everything unless given.")
+    private List<String> objects = List.of();
+
+    @Option(names = "--revision", paramLabel = "N", description = "As it was then; the newest unless given.")
+    private @Nullable Long revision;
+
+    /** A configuration, or a part of it, as people edit it. */
+    public static String text(Object plain) {
+        return new YAMLMapper().writeValueAsString(plain);
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (objects.contains("nodes")) {
+            return client.failed("nodes are no objects of the configuration (expected: headgate nodes)");
+        }
+        return client.withStore(store -> {
+            var shared = new SharedConfiguration(store);
+            ConfigRevision asked = revision == null
+                    ? shared.newest()
+                    : shared.revision(revision)
+                            .orElseThrow(() -> new ConfigRefused(
+                                    List.of("revision " + revision + " (expected: one of headgate history)")));
+            Set<ObjectId> wanted = new HashSet<>();
+            objects.forEach(name -> wanted.add(ObjectId.parse(name)));
+            Mapping document = new ConfigEditor(
+                            shared, ConfigFiles.elsewhere(Path.of("").toAbsolutePath()))
+                    .document(asked, wanted);
+            if (document.members().isEmpty()) {
+                return client.failed("revision " + asked.number() + " has none of them (expected: "
+                        + (asked.objects().size() > MAX_NAMED
+                                ? "some of its " + asked.objects().size() + " objects, which headgate get shows"
+                                : "one of " + asked.objects().keySet())
+                        + ")");
+            }
+            Object plain = Objects.requireNonNull(ConfigObjects.plain(document));
+            client.warn("revision " + asked.number() + "; after editing: headgate apply --base " + asked.number()
+                    + " FILE");
+            client.print(text(plain), plain);
+            return CommandLine.ExitCode.OK;
+        });
+    }
+}

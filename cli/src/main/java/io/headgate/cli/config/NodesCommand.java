@@ -1,0 +1,113 @@
+package io.headgate.cli.config;
+
+import io.headgate.autoscale.control.Order;
+import io.headgate.autoscale.control.ScalingLoop;
+import io.headgate.cli.StoreClient;
+import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.membership.NodeRoster;
+import io.headgate.fleet.membership.NodeRow;
+import io.headgate.telemetry.Cells;
+import io.headgate.telemetry.Relation;
+import io.headgate.telemetry.TextTable;
+import io.headgate.telemetry.TextTable.Column;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code headgate nodes}: who shares the configuration, which revision each serves, and who is missing. */
+@Command(
+        name = "nodes",
+        description = {
+            "List the nodes that share a configuration, and what they serve. A node that has died stays in the list"
+                    + " until it is back, or removed."
+        },
+        subcommands = NodesCommand.Remove.class,
+        mixinStandardHelpOptions = true)
+public final class NodesCommand implements Callable<Integer> {
+    @Mixin
+    private StoreClient client = new StoreClient();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return client.withStore(store -> {
+            List<NodeReport> nodes = NodeReport.all(store);
+            List<NodeRoster.Entry> absent = NodeRoster.absent(store);
+            ConfigRevision newest = nodes.isEmpty() ? ConfigRevision.NONE : new SharedConfiguration(store).newest();
+            Relation<NodeReport> present = NodeRow.present(newest, Instant.now());
+            List<Cells> rows = new ArrayList<>();
+            nodes.forEach(node -> rows.add(Cells.of(present, present.json(node))));
+            absent.forEach(node -> rows.add(Cells.of(NodeRow.ABSENT, NodeRow.ABSENT.json(node))));
+            client.print(
+                    rows.isEmpty()
+                            ? "no node is there\n"
+                            : TextTable.of(rows).render() + zones(nodes) + scaling(ScalingLoop.orders(store)),
+                    rows.stream().map(Cells::json).toList());
+            return CommandLine.ExitCode.OK;
+        });
+    }
+
+    /** {@code headgate nodes remove}. */
+    @Command(
+            name = "remove",
+            description = "Take nodes off the list that are lost or stopped, and will not come back.",
+            mixinStandardHelpOptions = true)
+    static final class Remove implements Callable<Integer> {
+        @Mixin
+        private StoreClient client = new StoreClient();
+
+        @Parameters(arity = "1..*", paramLabel = "NODE", description = "As headgate nodes names it.")
+        private List<String> names = List.of();
+
+        @Override
+        public Integer call() throws InterruptedException {
+            return client.withStore(store -> {
+                List<NodeRoster.Entry> removed = new ArrayList<>();
+                for (String name : names) {
+                    removed.add(NodeRoster.remove(store, name));
+                }
+                client.print(
+                        removed.stream()
+                                .map(node -> node.node() + ", " + node.words() + ", is removed\n")
+                                .collect(Collectors.joining()),
+                        removed);
+                return CommandLine.ExitCode.OK;
+            });
+        }
+    }
+
+    /** How many replicas the nodes have pools have; nothing where none are scaled. */
+    private static String scaling(SortedMap<String, Order> orders) {
+        var table = new TextTable(
+                Column.text("SCALING"), Column.number("REPLICAS"), Column.text("STATE"), Column.text("WHY"));
+        orders.forEach(
+                (target, order) -> table.row(target, Integer.toString(order.size()), order.state(), order.words()));
+        return table.isEmpty() ? "" : "\n" + table.render();
+    }
+
+    /** Who serves which version of a zone that nodes read from their own files; nothing without one. */
+    private static String zones(List<NodeReport> nodes) {
+        var bySerial = new TreeMap<String, SortedMap<Long, List<String>>>();
+        for (NodeReport node : nodes) {
+            for (var zone : Objects.requireNonNullElse(node.zones(), List.<NodeReport.ZoneSerial>of())) {
+                bySerial.computeIfAbsent(zone.zone(), _ -> new TreeMap<>())
+                        .computeIfAbsent(zone.serial(), _ -> new ArrayList<>())
+                        .add(node.node());
+            }
+        }
+        var table = new TextTable(Column.text("ZONE"), Column.number("SERIAL"), Column.text("NODES"));
+        bySerial.forEach((zone, serials) -> serials.forEach(
+                (serial, serving) -> table.row(zone, Long.toString(serial), String.join(" ", serving))));
+        return table.isEmpty() ? "" : "\n" + table.render();
+    }
+}

@@ -1,0 +1,29 @@
+package io.headgate.cli.config;
+
+import io.headgate.cli.ConfigCommit;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code headgate rollback}: makes a new revision that equals an old one. */
+@Command(
+        name = "rollback",
+        description = "Make the shared configuration what it was at a revision. That is a new revision, too.",
+        mixinStandardHelpOptions = true)
+public final class RollbackCommand implements Callable<Integer> {
+    @Mixin
+    private ConfigCommit commit = new ConfigCommit();
+
+    @Parameters(index = "0", paramLabel = "REVISION", description = "One of headgate history.")
+    private long revision;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return commit.run(
+                Path.of("").toAbsolutePath(),
+                "as revision " + revision,
+                (editor, signature) -> editor.rollback(revision, commit.force(), signature));
+    }
+}

@@ -1,0 +1,120 @@
+package io.headgate.cli.config;
+
+import io.headgate.cli.ConfigCommit;
+import io.headgate.cli.DurationConverter;
+import io.headgate.configuration.model.SiteDrain;
+import io.headgate.fleet.config.ConfigChange;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * {@code headgate drain site} and {@code headgate undrain site}: take a site out of DNS, and bring it back, for all
+ * nodes.
+ */
+@Command(mixinStandardHelpOptions = true)
+public final class SiteDrainCommand implements Callable<Integer> {
+    private static final String DRAIN = "drain";
+    private static final String OVER = "--over";
+    private static final String SHARE = "--share";
+    private static final String FOR = "--for";
+    private static final Pattern PERCENT = Pattern.compile("([1-9][0-9]?|100)%?");
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Mixin
+    private ConfigCommit commit = new ConfigCommit();
+
+    @Parameters(index = "0", paramLabel = "site", description = "The word site.")
+    private String kind = "";
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "NAME", description = "A site of the shared configuration.")
+    private String site = "";
+
+    @Option(
+            names = OVER,
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description =
+                    "Let clients leave one after the other, the last ones after this time; all at once unless given.")
+    private @Nullable Duration over;
+
+    @Option(
+            names = SHARE,
+            paramLabel = "PERCENT",
+            description = "Let this part of the clients leave, such as 5%%; all of them unless given.")
+    private String share = "100%";
+
+    @Option(
+            names = FOR,
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "Let them come back by themselves after this time.")
+    private @Nullable Duration lasting;
+
+    public static CommandLine drain() {
+        return named(DRAIN, "Send no new clients to a site. Those that are there may stay.");
+    }
+
+    public static CommandLine undrain() {
+        CommandLine undrain = named("undrain", "Send clients to a site again.");
+        for (String option : List.of(OVER, SHARE, FOR)) {
+            undrain.getCommandSpec().remove(undrain.getCommandSpec().findOption(option));
+        }
+        return undrain;
+    }
+
+    private static CommandLine named(String name, String description) {
+        var command = new CommandLine(new SiteDrainCommand());
+        command.getCommandSpec().name(name).usageMessage().description(description);
+        return command;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (!kind.equals("site") || site.isEmpty()) {
+            String meant = site.isEmpty() && !kind.equals("site") ? kind : "NAME";
+            throw new ParameterException(
+                    spec.commandLine(),
+                    (kind + " " + site).strip() + " (expected: " + spec.name() + " site " + meant + ")");
+        }
+        SiteDrain drain = spec.name().equals(DRAIN) ? howDrained() : null;
+        return commit.run(
+                Path.of("").toAbsolutePath(),
+                spec.name() + " site " + site,
+                (editor, signature) ->
+                        editor.apply(List.of(new ConfigChange.Drain(site, drain)), commit.force(), signature));
+    }
+
+    private SiteDrain howDrained() {
+        Matcher part = PERCENT.matcher(share);
+        if (!part.matches()) {
+            throw new ParameterException(spec.commandLine(), SHARE + ": " + share + " (expected: 1%..100%)");
+        }
+        if (over != null) {
+            DurationConverter.check(spec, OVER, over, SiteDrain.OVER);
+        }
+        if (lasting != null) {
+            DurationConverter.check(spec, FOR, lasting, SiteDrain.LASTING);
+        }
+        int percent = Integer.parseInt(part.group(1));
+        if (over == null) {
+            return SiteDrain.part(percent, lasting);
+        }
+        SiteDrain slowly = SiteDrain.slowly(over);
+        return new SiteDrain(slowly.since(), over, percent, lasting);
+    }
+}

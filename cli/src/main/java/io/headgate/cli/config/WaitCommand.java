@@ -1,0 +1,46 @@
+package io.headgate.cli.config;
+
+import io.headgate.cli.ConfigCommit;
+import io.headgate.cli.DurationConverter;
+import io.headgate.cli.StoreClient;
+import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.fleet.config.SharedConfiguration;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code headgate wait}: until every node serves a revision. */
+@Command(
+        name = "wait",
+        description = "Wait until every node serves a revision of the shared configuration, or a newer one.",
+        mixinStandardHelpOptions = true)
+public final class WaitCommand implements Callable<Integer> {
+    private static final DurationRange PATIENCE = new DurationRange(Duration.ofMillis(1), Duration.ofHours(1));
+
+    @Mixin
+    private StoreClient client = new StoreClient();
+
+    @Parameters(index = "0", arity = "0..1", paramLabel = "REVISION", description = "The newest unless given.")
+    private @Nullable Long revision;
+
+    @Option(
+            names = "--for",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "How long at most; 1m unless given.")
+    private Duration patience = Duration.ofMinutes(1);
+
+    @Override
+    public Integer call() throws InterruptedException {
+        client.check("--for", patience, PATIENCE);
+        return client.withStore(store -> ConfigCommit.await(
+                client,
+                store,
+                revision == null ? new SharedConfiguration(store).newest().number() : revision,
+                patience));
+    }
+}

@@ -1,0 +1,81 @@
+package io.headgate.cli.config;
+
+import io.headgate.autoscale.control.Order;
+import io.headgate.autoscale.control.ScalingLoop;
+import io.headgate.cli.StoreClient;
+import io.headgate.configuration.model.ObjectKind;
+import io.headgate.configuration.objects.ConfigDiff;
+import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.configuration.objects.ObjectId;
+import io.headgate.fleet.config.ConfigEditor;
+import io.headgate.fleet.config.ConfigEditor.Change;
+import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.telemetry.Shown;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code headgate why}: how an object of the shared configuration came to be as it is. */
+@Command(
+        name = "why",
+        description =
+                "Say who or what has changed an object of the shared configuration, when, why and how; newest first.",
+        mixinStandardHelpOptions = true)
+public final class WhyCommand implements Callable<Integer> {
+    private static final int MOST = 10;
+
+    @Mixin
+    private StoreClient client = new StoreClient();
+
+    @Parameters(arity = "1..2", paramLabel = "OBJECT", description = "Such as site east, pool api, or pools/api.")
+    private List<String> words = List.of();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        ObjectId id = words.size() == 1 ? ObjectId.parse(words.getFirst()) : named(words.getFirst(), words.getLast());
+        return client.withStore(store -> {
+            List<Change> changes = new ConfigEditor(
+                            new SharedConfiguration(store),
+                            ConfigFiles.elsewhere(Path.of("").toAbsolutePath()))
+                    .changes(id, MOST);
+            if (changes.isEmpty()) {
+                return client.failed(id + " (expected: an object of the newest revision; headgate get lists them)");
+            }
+            var text = new StringBuilder();
+            for (Change change : changes) {
+                text.append(Shown.text("revision " + change.revision() + ", " + change.time() + ", " + change.author()
+                                + (change.message().isEmpty() ? "" : ": " + change.message())))
+                        .append('\n');
+                text.append(ConfigDiff.text(List.of(change.difference())));
+            }
+            Order size = id.kind().equals(ObjectKind.SCALING.key())
+                    ? ScalingLoop.orders(store).get(id.name())
+                    : null;
+            client.print(size == null ? text.toString() : sizes(size) + text, changes);
+            return CommandLine.ExitCode.OK;
+        });
+    }
+
+    /** How the load has changed what there is, newest first. */
+    private static String sizes(Order order) {
+        var text = new StringBuilder(Shown.text(order.size() + " replicas, " + order.state() + ": " + order.words()))
+                .append('\n');
+        for (Order.Past past : order.past()) {
+            text.append(Shown.text(Instant.ofEpochMilli(past.atMillis()).truncatedTo(ChronoUnit.SECONDS) + ", "
+                            + past.from() + " to " + past.to() + " replicas: " + past.why()))
+                    .append('\n');
+        }
+        return text.append('\n').toString();
+    }
+
+    /** People say site, the configuration says sites. */
+    static ObjectId named(String kind, String name) {
+        return new ObjectId(ObjectId.NAMED.contains(kind + "s") ? kind + "s" : kind, name);
+    }
+}

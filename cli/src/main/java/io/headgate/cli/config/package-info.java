@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.cli.config;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,199 @@
+package io.headgate.cli.coordination;
+
+import io.headgate.cli.CommandError;
+import io.headgate.cli.config.CheckCommand;
+import io.headgate.coordination.Diagram;
+import io.headgate.coordination.Promised;
+import io.headgate.coordination.Verdict;
+import io.headgate.telemetry.Shown;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
+
+/** The commands of {@code headgate coordination} that look at a file of claims. */
+abstract class ClaimCommands implements Callable<Integer> {
+    @Spec
+    CommandSpec spec = CommandSpec.create();
+
+    @Parameters(
+            index = "0",
+            paramLabel = "FILE",
+            description = "Claims about a design; docs/coordination.md has the keys.")
+    private Path file = Path.of("");
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "CLAIM", description = "Look at this one only.")
+    private @Nullable String only;
+
+    @Override
+    public Integer call() {
+        List<Claim> claims;
+        try {
+            switch (Claim.read(file)) {
+                case Claim.Result.Valid(var read) -> claims = read;
+                case Claim.Result.Invalid(var problems) -> {
+                    return CommandError.say(
+                            spec, problems.stream().map(Object::toString).toArray(String[]::new));
+                }
+            }
+        } catch (IOException e) {
+            return CommandError.say(spec, file + ": cannot be read: " + e + " (expected: a file of claims)");
+        }
+        if (claims.isEmpty()) {
+            return CommandError.say(spec, file + ": no claims (expected: at least one)");
+        }
+        List<Claim> wanted = claims.stream()
+                .filter(claim -> only == null || claim.name().equals(only))
+                .toList();
+        if (wanted.isEmpty()) {
+            return CommandError.say(
+                    spec,
+                    file + ": no claim " + only + " (expected: one of "
+                            + String.join(", ", claims.stream().map(Claim::name).toList()) + ")");
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        try {
+            return look(wanted, out);
+        } catch (IOException e) {
+            return CommandError.say(spec, e);
+        } finally {
+            out.flush();
+        }
+    }
+
+    /** Returns the exit code. */
+    abstract int look(List<Claim> claims, PrintWriter out) throws IOException;
+
+    /** {@code headgate coordination check}. */
+    @Command(
+            name = "check",
+            description = "Say for each claim whether it needs coordination. Exit code 1 if a claim expects otherwise.",
+            mixinStandardHelpOptions = true)
+    static final class Check extends ClaimCommands {
+        @Option(
+                names = {"-o", "--output"},
+                paramLabel = "FORMAT",
+                description = "text or json: an object for each claim.")
+        private CheckCommand.Output output = CheckCommand.Output.TEXT;
+
+        @Option(names = "--search", description = "Search also where it is known that nothing will be found.")
+        private boolean searchesAlways;
+
+        @Override
+        int look(List<Claim> claims, PrintWriter out) {
+            var found = new ArrayList<ClaimFinding>();
+            for (Claim claim : claims) {
+                ClaimFinding finding = searchesAlways ? ClaimFinding.searched(claim) : ClaimFinding.of(claim);
+                found.add(finding);
+                if (output == CheckCommand.Output.TEXT) {
+                    out.println(Shown.text(claim.name() + ": " + finding.summary() + disappointment(finding)));
+                    out.flush();
+                }
+            }
+            if (output == CheckCommand.Output.JSON) {
+                out.println(json(found));
+            }
+            return found.stream().allMatch(ClaimFinding::isAsExpected)
+                    ? CommandLine.ExitCode.OK
+                    : CommandLine.ExitCode.SOFTWARE;
+        }
+
+        private static String disappointment(ClaimFinding finding) {
+            Claim.Expectation expected = finding.claim().expect();
+            return finding.isAsExpected() || expected == null ? "" : " (expected by the file: " + expected.word() + ")";
+        }
+
+        private static String json(List<ClaimFinding> found) {
+            var text = new StringWriter();
+            try (JsonGenerator json = new JsonFactory().createGenerator(ObjectWriteContext.empty(), text)) {
+                json.writeStartArray();
+                for (ClaimFinding finding : found) {
+                    json.writeStartObject();
+                    json.writeStringProperty("claim", finding.claim().name());
+                    json.writeBooleanProperty("needsCoordination", finding.verdict() instanceof Verdict.Needed);
+                    json.writeBooleanProperty("asExpected", finding.isAsExpected());
+                    json.writeStringProperty("found", finding.summary());
+                    json.writeNumberProperty("histories", finding.verdict().histories());
+                    if (finding.verdict() instanceof Verdict.Needed<?, ?>(var witness, var _)) {
+                        json.writeArrayPropertyStart("witness");
+                        witness.history().events().forEach(event -> json.writeString(event.operation() + ""));
+                        json.writeEndArray();
+                    }
+                    json.writeEndObject();
+                }
+                json.writeEndArray();
+            }
+            return text.toString();
+        }
+    }
+
+    /** {@code headgate coordination explain}. */
+    @Command(
+            name = "explain",
+            description = "Show the smallest history that needs coordination: who did what, and who knew what.",
+            mixinStandardHelpOptions = true)
+    static final class Explain extends ClaimCommands {
+        @Option(names = "--svg", paramLabel = "DIR", description = "Also draw each history there, as CLAIM.svg.")
+        private @Nullable Path pictures;
+
+        @Override
+        int look(List<Claim> claims, PrintWriter out) throws IOException {
+            for (Claim claim : claims) {
+                ClaimFinding finding = ClaimFinding.of(claim);
+                out.println(Shown.text(claim.name() + ": " + finding.summary()));
+                if (finding.verdict() instanceof Verdict.Needed<?, ?>(var witness, var _)) {
+                    var diagram = new Diagram(witness);
+                    out.println();
+                    diagram.text().lines().forEach(line -> out.println(line.isEmpty() ? "" : "  " + line));
+                    out.println("  " + diagram.sentence());
+                    finding.placement().ifPresent(placement -> out.println("  " + placement));
+                    if (pictures != null) {
+                        Files.createDirectories(pictures);
+                        Files.writeString(
+                                pictures.resolve(claim.name().replaceAll("[^A-Za-z0-9_.-]", "_") + ".svg"),
+                                diagram.svg());
+                    }
+                }
+                out.println();
+            }
+            return CommandLine.ExitCode.OK;
+        }
+    }
+
+    /** {@code headgate coordination frontier}. */
+    @Command(
+            name = "frontier",
+            description = "Say which is the strictest promise for each claim's piece that needs no coordination.",
+            mixinStandardHelpOptions = true)
+    static final class Frontier extends ClaimCommands {
+        @Override
+        int look(List<Claim> claims, PrintWriter out) {
+            for (Claim claim : claims) {
+                out.println(Shown.text(claim.name() + ":"));
+                for (Promised promise : claim.piece().promises()) {
+                    ClaimFinding finding = ClaimFinding.of(claim.promising(promise, claim.help(), claim.ordered()));
+                    out.println("  " + promise.word() + ": " + finding.summary());
+                    out.flush();
+                    if (!(finding.verdict() instanceof Verdict.Needed)) {
+                        break;
+                    }
+                }
+            }
+            return CommandLine.ExitCode.OK;
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package io.headgate.cli.coordination;
+
+import io.headgate.coordination.Call;
+import io.headgate.coordination.Placement;
+import io.headgate.coordination.Search;
+import io.headgate.coordination.Specification;
+import io.headgate.coordination.Verdict;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * What was found of a claim.
+ *
+ * @param verdicts for each size that was searched, the largest last
+ */
+record ClaimFinding(Claim claim, List<Verdict<?, ?>> verdicts) {
+    static ClaimFinding of(Claim claim) {
+        return of(claim, Search::run);
+    }
+
+    /** Also where there is a proof that nothing will be found. */
+    static ClaimFinding searched(Claim claim) {
+        return of(claim, search -> search.evenIfProven().run());
+    }
+
+    private static ClaimFinding of(Claim claim, Function<Search<?, ?>, Verdict<?, ?>> look) {
+        return new ClaimFinding(
+                claim,
+                claim.searchedSizes().stream()
+                        .<Verdict<?, ?>>map(size -> look.apply(claim.search(size)))
+                        .toList());
+    }
+
+    Verdict<?, ?> verdict() {
+        return verdicts.get(decisive());
+    }
+
+    /** A witness for one size is one for all, even where larger ones need longer histories than were searched. */
+    private int decisive() {
+        return IntStream.range(0, verdicts.size())
+                .filter(i -> verdicts.get(i) instanceof Verdict.Needed)
+                .max()
+                .orElse(verdicts.size() - 1);
+    }
+
+    boolean isAsExpected() {
+        return claim.expect() == null || claim.expect().holds(verdict());
+    }
+
+    /** Without the history. */
+    String summary() {
+        return switch (verdict()) {
+            case Verdict.Needed<?, ?>(var _, var _) -> "needs coordination: " + sizes();
+            case Verdict.Free<?, ?>(var reason) -> "needs none: " + reason;
+            case Verdict.NotFound<?, ?>(var upTo, var histories) ->
+                "nothing found that needs coordination, up to " + upTo + size() + " (" + histories + " histories)"
+                        + stricter();
+        };
+    }
+
+    /** How many operations show it, for each size that was searched. */
+    private String sizes() {
+        var said = new ArrayList<String>();
+        for (int i = 0; i < verdicts.size(); i++) {
+            if (verdicts.get(i) instanceof Verdict.Needed<?, ?>(var witness, var _)) {
+                String operations =
+                        said.isEmpty() ? enough(witness.size()) + " to see it" : String.valueOf(witness.size());
+                said.add(operations
+                        + (verdicts.size() == 1
+                                ? ""
+                                : " with size " + claim.searchedSizes().get(i)));
+            }
+        }
+        return String.join(", ", said);
+    }
+
+    private static String enough(int operations) {
+        return operations + (operations == 1 ? " operation is" : " operations are") + " enough";
+    }
+
+    private String size() {
+        return claim.piece().usualSize() == 0
+                ? ""
+                : " with size " + claim.searchedSizes().getLast();
+    }
+
+    /** How far one has to look to refute a little more than was claimed, which says what the search is worth. */
+    private String stricter() {
+        Optional<Claim> stricter = claim.stricter();
+        if (stricter.isEmpty()
+                || !(stricter.get().search(claim.searchedSizes().getLast()).run()
+                        instanceof Verdict.Needed<?, ?>(var witness, var _))) {
+            return "";
+        }
+        String what = stricter.get().promise() == claim.promise()
+                ? "without that help"
+                : "as " + stricter.get().promise().word();
+        return "; " + what + " it would need some, which " + witness.size()
+                + (witness.size() == 1 ? " operation shows" : " operations show");
+    }
+
+    /** Which actions have to be ordered so that the others are free; empty if that is not known. */
+    Optional<String> placement() {
+        return claim.question() == Search.Question.COORDINATION
+                        && claim.help() == Claim.Help.NONE
+                        && claim.ordered().isEmpty()
+                ? placement(claim.specification(claim.searchedSizes().get(decisive())))
+                : Optional.empty();
+    }
+
+    private <O> Optional<String> placement(Specification<O, ?> specification) {
+        if (!(specification.operations().getFirst() instanceof Call)) {
+            return Optional.empty();
+        }
+        List<Set<String>> enough = Placement.of(specification, Claim::action, claim.bounds());
+        if (enough.isEmpty()) {
+            return Optional.empty();
+        }
+        var free = new TreeSet<String>();
+        specification.operations().forEach(operation -> free.add(Claim.action(operation)));
+        free.removeAll(enough.getFirst());
+        String others =
+                enough.stream().skip(1).map(set -> ", or " + listed(set)).collect(Collectors.joining());
+        return Optional.of("Enough to order, as far as was looked: " + listed(enough.getFirst()) + " (free: "
+                + String.join(", ", free) + ")" + others + ".");
+    }
+
+    private static String listed(Set<String> actions) {
+        return String.join(" and ", new TreeSet<>(actions));
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.cli.coordination;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,73 @@
+package io.headgate.cli.dns;
+
+import static io.headgate.telemetry.TextTable.Column.number;
+import static io.headgate.telemetry.TextTable.Column.text;
+
+import io.headgate.dns.wire.RecordType;
+import io.headgate.node.dns.DnsAnswers;
+import io.headgate.node.dns.DnsAnswers.Explanation;
+import io.headgate.node.dns.DnsPages;
+import io.headgate.telemetry.TextTable;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code headgate dns explain HOST CLIENT}. */
+@Command(
+        name = "explain",
+        description = "Say what a client is answered for a host, and why.",
+        mixinStandardHelpOptions = true)
+final class DnsExplainCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(index = "0", paramLabel = "HOST", description = "The name that is asked for.")
+    private String host = "";
+
+    @Parameters(
+            index = "1",
+            paramLabel = "CLIENT",
+            description = "The client's address, or that of its resolver if it does not tell the client's.")
+    private String client = "";
+
+    @Mixin
+    private DnsQuestion question = new DnsQuestion();
+
+    @Override
+    public Integer call() {
+        return question.ask(
+                spec,
+                "/dns/explain?host=" + DnsQuestion.encoded(host) + "&client=" + DnsQuestion.encoded(client),
+                Explanation.class,
+                answers -> DnsPages.explain(answers, host, client),
+                DnsExplainCommand::render);
+    }
+
+    static String render(Explanation explained) {
+        var table = new TextTable(
+                text("SITE"), text("STATE"), number("A %"), number("AAAA %"), text("ADDRESSES"), text("WHY"));
+        for (DnsAnswers.Site site : explained.sites()) {
+            table.row(
+                    site.site(),
+                    site.state(),
+                    percent(site, RecordType.A),
+                    percent(site, RecordType.AAAA),
+                    String.join(" ", site.addresses()),
+                    site.reason());
+        }
+        return explained.host() + " for " + explained.client() + ": policy " + explained.policy() + ", ttl "
+                + explained.ttlSeconds() + "s, the same for all of " + explained.network() + "\n"
+                + (explained.outcome().isEmpty() ? "" : explained.outcome() + "\n")
+                + "\n"
+                + table.render();
+    }
+
+    /** {@code -} if the host has no such address. */
+    private static String percent(DnsAnswers.Site site, RecordType type) {
+        Integer percent = site.percentByType().get(type.name());
+        return percent == null ? "-" : percent.toString();
+    }
+}

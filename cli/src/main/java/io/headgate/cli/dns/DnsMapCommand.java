@@ -1,0 +1,55 @@
+package io.headgate.cli.dns;
+
+import static io.headgate.telemetry.TextTable.Column.text;
+
+import io.headgate.node.dns.DnsAnswers;
+import io.headgate.node.dns.DnsPages;
+import io.headgate.telemetry.TextTable;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code headgate dns map [HOST]}. */
+@Command(
+        name = "map",
+        description = "Show which sites are answered to which networks.",
+        mixinStandardHelpOptions = true)
+public final class DnsMapCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "HOST",
+            description = "The name that is asked for; all hosts unless given.")
+    private String host = "";
+
+    @Mixin
+    private DnsQuestion question = new DnsQuestion();
+
+    @Override
+    public Integer call() {
+        return question.ask(
+                spec,
+                "/dns/map?host=" + DnsQuestion.encoded(host),
+                DnsPages.Networks.class,
+                answers -> DnsPages.networks(answers, host, Integer.MAX_VALUE),
+                DnsMapCommand::render);
+    }
+
+    public static String render(DnsPages.Networks networks) {
+        var table = new TextTable(text("HOST"), text("NETWORK"), text("ANSWERED"), text("ORDER"));
+        for (DnsAnswers.Network network : networks.networks()) {
+            table.row(
+                    network.host(),
+                    network.network(),
+                    DnsAnswers.shown(network.answeredByType()),
+                    String.join(" ", network.order()));
+        }
+        return table.render() + (networks.more() == 0 ? "" : "and " + networks.more() + " more: --file FILE\n");
+    }
+}

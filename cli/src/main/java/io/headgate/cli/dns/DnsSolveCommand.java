@@ -1,0 +1,215 @@
+package io.headgate.cli.dns;
+
+import static io.headgate.telemetry.TextTable.Column.number;
+import static io.headgate.telemetry.TextTable.Column.text;
+
+import io.headgate.cli.AdminOptions;
+import io.headgate.cli.CommandError;
+import io.headgate.cli.OutputOption;
+import io.headgate.configuration.model.DnsConfig;
+import io.headgate.configuration.model.DnsMapConfig;
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.SiteConfig;
+import io.headgate.configuration.read.DnsMapFile;
+import io.headgate.configuration.yaml.Json;
+import io.headgate.configuration.yaml.Problems;
+import io.headgate.configuration.yaml.TextFile;
+import io.headgate.dns.map.MapGoals;
+import io.headgate.dns.map.MapPlan;
+import io.headgate.dns.map.MapProblem;
+import io.headgate.dns.map.MapSolver;
+import io.headgate.dns.map.Measurements;
+import io.headgate.dns.wire.IpPrefix;
+import io.headgate.telemetry.TextTable;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code headgate dns solve FILE MAP}. */
+@Command(
+        name = "solve",
+        description = "Make the next map of sites from what nodes have measured, and say what it would change.",
+        mixinStandardHelpOptions = true)
+final class DnsSolveCommand implements Callable<Integer> {
+    private static final int MAX_ROWS = 50;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(index = "0", paramLabel = "FILE", description = "The configuration file. Its sites need a capacity.")
+    private Path file = Path.of("");
+
+    @Parameters(index = "1", paramLabel = "MAP", description = "The map of dns.maps, one with a file of its own.")
+    private String name = "";
+
+    @Mixin
+    private DnsMeasured measured = new DnsMeasured();
+
+    @Option(names = "--down", paramLabel = "SITE", description = "A site that serves nobody; repeatable.")
+    private List<String> down = List.of();
+
+    @Option(
+            names = "--write",
+            description = "Put the map in the place of the one before; nodes follow within a second.")
+    private boolean write;
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    @Override
+    public Integer call() {
+        FrontDoor frontDoor = AdminOptions.read(spec, file);
+        Path target = target(frontDoor);
+        List<MapProblem.Site> sites = sites(frontDoor);
+        List<String> names = sites.stream().map(MapProblem.Site::name).toList();
+        try {
+            Map<IpPrefix, String> before = new HashMap<>();
+            DnsMapFile.parse(TextFile.read(target), names)
+                    .forEach((network, order) -> before.put(network, order.getFirst()));
+            long nowSeconds = System.currentTimeMillis() / 1_000;
+            Measurements measurements = measured.read();
+            List<MapProblem.Network> clients = measurements.networks(names, nowSeconds);
+            if (clients.isEmpty()) {
+                throw new IOException(
+                        measurements.hasClients(names, nowSeconds)
+                                ? "too few connections were measured (expected: at least " + Measurements.ENOUGH
+                                        + " from one network; a node measures some of them only)"
+                                : "no clients are known (expected: --measured with reports of the last 15 minutes from "
+                                        + Problems.listed(names) + ")");
+            }
+            MapPlan plan = MapSolver.solve(new MapProblem(sites, clients, before, MapGoals.DEFAULT));
+            if (write) {
+                replace(target, plan);
+            }
+            print(DnsMapSolution.of(plan, before), target);
+            return CommandLine.ExitCode.OK;
+        } catch (IOException | IllegalArgumentException e) {
+            return CommandError.say(spec, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void print(DnsMapSolution solution, Path target) {
+        PrintWriter out = spec.commandLine().getOut();
+        switch (output.format()) {
+            case TABLE -> {
+                out.print(render(solution));
+                out.println(
+                        write
+                                ? "written to " + target
+                                : "not written (expected: --write to put it into " + target + ")");
+            }
+            case JSON -> out.print(new String(Json.page(solution), StandardCharsets.UTF_8));
+        }
+        out.flush();
+    }
+
+    private Path target(FrontDoor frontDoor) {
+        DnsConfig dns = frontDoor.dns();
+        for (DnsMapConfig map : dns == null ? List.<DnsMapConfig>of() : dns.maps()) {
+            if (map.name().equals(name) && map.file() != null) {
+                return map.file();
+            }
+        }
+        throw new ParameterException(
+                spec.commandLine(), file + ": no dns.maps." + name + ".file (expected: a map with a file of its own)");
+    }
+
+    private List<MapProblem.Site> sites(FrontDoor frontDoor) {
+        var sites = new ArrayList<MapProblem.Site>();
+        for (SiteConfig site : frontDoor.sites()) {
+            Integer capacity = site.capacity();
+            if (capacity == null) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        file + ": no sites." + site.name() + ".capacity (expected: new connections a second)");
+            }
+            MapProblem.State state = site.isDrained() ? MapProblem.State.DRAINED : MapProblem.State.UP;
+            sites.add(new MapProblem.Site(
+                    site.name(), capacity, 0, down.contains(site.name()) ? MapProblem.State.DOWN : state));
+        }
+        List<String> names = sites.stream().map(MapProblem.Site::name).toList();
+        for (String site : down) {
+            if (!names.contains(site)) {
+                throw new ParameterException(
+                        spec.commandLine(), "--down: " + site + " (expected: one of " + Problems.listed(names) + ")");
+            }
+        }
+        return sites;
+    }
+
+    /** Whole or not at all: nodes read it at any time. */
+    private static void replace(Path target, MapPlan plan) throws IOException {
+        var networks = new HashMap<IpPrefix, List<String>>();
+        var reasons = new HashMap<IpPrefix, String>();
+        for (MapPlan.Entry entry : plan.entries()) {
+            if (!entry.sites().isEmpty()) {
+                networks.put(entry.network(), entry.sites());
+                reasons.put(entry.network(), entry.reason());
+            }
+        }
+        TextFile.replace(target, DnsMapFile.format(networks, reasons));
+    }
+
+    private static String render(DnsMapSolution solution) {
+        return String.format(
+                        Locale.ROOT,
+                        "%d networks, %.1f connections/s, mean round trip %s ms;"
+                                + " %.1f%% of them move now, %.1f%% later%n%n",
+                        solution.networks(),
+                        solution.connectionsPerSecond(),
+                        DnsDiffCommand.shown(solution.meanMillis()),
+                        solution.movedPercent(),
+                        solution.waitingPercent())
+                + sites(solution.sites())
+                + "\n"
+                + (solution.changes().isEmpty() ? "" : changes(solution.changes()) + "\n");
+    }
+
+    private static String sites(List<DnsMapSolution.Site> sites) {
+        var table = new TextTable(
+                text("SITE"), text("STATE"), number("CONNECTIONS/S"), number("OF CAPACITY %"), text("IF IT WERE LOST"));
+        for (DnsMapSolution.Site site : sites) {
+            Double unborne = site.unborneIfLost();
+            String borne = unborne == null ? "-" : "the others can bear it";
+            table.row(
+                    site.site(),
+                    site.state(),
+                    DnsDiffCommand.shown(site.connectionsPerSecond()),
+                    DnsDiffCommand.shown(site.percentOfCapacity()),
+                    unborne == null || unborne == 0 ? borne : DnsDiffCommand.shown(unborne) + "/s too many");
+        }
+        return table.render();
+    }
+
+    private static String changes(List<DnsMapSolution.Change> changes) {
+        var table =
+                new TextTable(text("NETWORK"), text("FROM"), text("TO"), number("DEMAND %"), number("MS"), text("WHY"));
+        for (DnsMapSolution.Change change : changes.subList(0, Math.min(changes.size(), MAX_ROWS))) {
+            String from = change.from();
+            table.row(
+                    change.network(),
+                    from == null ? "-" : from,
+                    change.to(),
+                    DnsDiffCommand.shown(change.demandPercent()),
+                    DnsDiffCommand.shown(change.millis()),
+                    change.reason());
+        }
+        int more = changes.size() - MAX_ROWS;
+        return table.render() + (more > 0 ? "and " + more + " more: -o json\n" : "");
+    }
+}

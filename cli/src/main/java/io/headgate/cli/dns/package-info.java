@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.cli.dns;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,22 @@
+package io.headgate.cli.drill;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code headgate canary}: what clients meet, measured from outside. */
+@Command(
+        name = "canary",
+        description = "Measure what the clients of a service meet: best at a site of which the service has nothing.",
+        subcommands = {CanaryReportCommand.class, CanaryRunCommand.class},
+        mixinStandardHelpOptions = true)
+public final class CanaryCommand implements Runnable {
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "Missing required subcommand");
+    }
+}

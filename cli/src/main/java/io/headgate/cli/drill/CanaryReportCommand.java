@@ -1,0 +1,99 @@
+package io.headgate.cli.drill;
+
+import io.headgate.cli.CommandError;
+import io.headgate.cli.DurationConverter;
+import io.headgate.cli.OutputOption;
+import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.Json;
+import io.headgate.probe.CanaryLog;
+import io.headgate.probe.Measurement;
+import io.headgate.probe.SiteMove;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code headgate canary report}. */
+@Command(
+        name = "report",
+        description = "Say what a canary's log means, also while it is written: outages, and what a failover cost.",
+        mixinStandardHelpOptions = true)
+final class CanaryReportCommand implements Callable<Integer> {
+    private static final DurationRange SLOW = new DurationRange(Duration.ofMillis(1), Duration.ofMinutes(1));
+    private static final DurationRange LAST = new DurationRange(Duration.ofSeconds(1), Duration.ofDays(3_660));
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(index = "0", paramLabel = "LOG", description = "What headgate canary run has written.")
+    private Path log = Path.of("");
+
+    @Option(names = "--from", paramLabel = "SITE", description = "The site that served until the failover.")
+    private @Nullable String from;
+
+    @Option(names = "--to", paramLabel = "SITE", description = "The site that served after it.")
+    private @Nullable String to;
+
+    @Option(
+            names = "--site",
+            paramLabel = "ADDRESS=SITE",
+            description = "Clients find this site at this address; may be given again. Not needed where the log has the"
+                    + " sites.")
+    private Map<String, String> sites = new LinkedHashMap<>();
+
+    @Option(
+            names = "--last",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "Look at the log's last part only; at all of it unless given.")
+    private @Nullable Duration last;
+
+    @Option(
+            names = "--slow",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "An answer that takes longer is slow; 1s unless given.")
+    private Duration slow = Duration.ofSeconds(1);
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    @Override
+    public Integer call() {
+        DurationConverter.check(spec, "--slow", slow, SLOW);
+        if (last != null) {
+            DurationConverter.check(spec, "--last", last, LAST);
+        }
+        if ((from == null) != (to == null)) {
+            throw new ParameterException(spec.commandLine(), "--from, --to (expected: both or none)");
+        }
+        try {
+            CanaryLog looked = last == null ? CanaryLog.read(log) : CanaryLog.last(log, last);
+            SiteMove usual = from == null || to == null ? SiteMove.NONE : SiteMove.of(from, to);
+            var move = new SiteMove(usual.from(), usual.to(), sites, usual.ends(), usual.steadyProbes(), slow);
+            Measurement measured = Measurement.of(looked, move);
+            PrintWriter out = spec.commandLine().getOut();
+            out.print(
+                    output.format() == OutputOption.Format.JSON
+                            ? new String(Json.page(measured), StandardCharsets.UTF_8)
+                            : CanaryText.of(measured));
+            out.flush();
+            return CommandLine.ExitCode.OK;
+        } catch (IOException e) {
+            return CommandError.say(spec, e);
+        }
+    }
+}

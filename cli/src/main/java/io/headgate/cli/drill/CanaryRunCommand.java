@@ -1,0 +1,218 @@
+package io.headgate.cli.drill;
+
+import io.headgate.cli.CommandError;
+import io.headgate.cli.DurationConverter;
+import io.headgate.configuration.read.AddressReader;
+import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.pki.Authorities;
+import io.headgate.probe.Canary;
+import io.headgate.probe.CanaryLog;
+import io.headgate.probe.HttpStep;
+import io.headgate.probe.Measurement;
+import io.headgate.probe.Names;
+import io.headgate.probe.Probing;
+import io.headgate.probe.SiteMove;
+import io.headgate.probe.Taking;
+import io.headgate.probe.Vantage;
+import io.headgate.process.Signals;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code headgate canary run}. */
+@Command(
+        name = "run",
+        description = {
+            "Write and read through a service's front door once a second, and log what came of it.",
+            "PUTs a new id to URL/ID and GETs it from there: once by a client that asks DNS each time, and once by one"
+                    + " that keeps the address for its time to live. Whoever ends it with Ctrl-C is told which of the"
+                    + " writes are gone."
+        },
+        mixinStandardHelpOptions = true)
+final class CanaryRunCommand implements Callable<Integer> {
+    private static final DurationRange EVERY = new DurationRange(Duration.ofMillis(100), Duration.ofMinutes(1));
+    private static final DurationRange FOR = new DurationRange(Duration.ofSeconds(1), Duration.ofDays(3_660));
+    private static final Pattern SERVER =
+            Pattern.compile("(?<address>[0-9.]+|\\[[0-9a-fA-F:.]+])(:(?<port>[0-9]{1,5}))?");
+    private static final int DNS_PORT = 53;
+    private static final int LOOK_MILLIS = 200;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(
+            index = "0",
+            paramLabel = "URL",
+            description = "Where the service keeps what the canary writes: https://shop.example.com/canary.")
+    private String url = "";
+
+    @Option(
+            names = "--log",
+            paramLabel = "FILE",
+            required = true,
+            description = "Where to write what was met, a line of JSON each. A log that is there goes on.")
+    private Path log = Path.of("");
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "What the log calls the service; the URL's host unless given.")
+    private @Nullable String name;
+
+    @Option(
+            names = "--every",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "From one probe of a client to its next, 100ms..1m; 1s unless given.")
+    private Duration every = Duration.ofSeconds(1);
+
+    @Option(
+            names = "--for",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "End after this time; on Ctrl-C unless given.")
+    private @Nullable Duration time;
+
+    @Option(
+            names = "--method",
+            paramLabel = "METHOD",
+            description = "How an id is written: PUT or POST to URL/ID; PUT unless given.")
+    private String method = "PUT";
+
+    @Option(
+            names = {"-H", "--header"},
+            paramLabel = "NAME=VALUE",
+            description = "A header of every request; may be given again.")
+    private Map<String, String> headers = new LinkedHashMap<>();
+
+    @Option(
+            names = "--site-header",
+            paramLabel = "NAME",
+            description = "The answers' header that says which site has served them; without it, addresses tell.")
+    private @Nullable String siteHeader;
+
+    @Option(
+            names = "--name-server",
+            paramLabel = "ADDRESS",
+            description = "Ask this name server, ADDRESS or ADDRESS:PORT, and not those of this machine; may be given"
+                    + " again.")
+    private List<String> nameServers = List.of();
+
+    @Option(
+            names = "--cacert",
+            paramLabel = "FILE",
+            description = "The authority that signed the service's certificate; one that this machine trusts unless"
+                    + " given.")
+    private Path authority = Authorities.SYSTEM;
+
+    @Option(
+            names = "--keepers",
+            paramLabel = "N",
+            description = "Clients that keep an address, 1..100; 1 unless given.")
+    private int keepers = 1;
+
+    private final CountDownLatch stopped = new CountDownLatch(1);
+
+    @Override
+    public Integer call() throws InterruptedException {
+        DurationConverter.check(spec, "--every", every, EVERY);
+        if (time != null) {
+            DurationConverter.check(spec, "--for", time, FOR);
+        }
+        Probing probing;
+        Vantage vantage;
+        try {
+            probing = probing();
+            vantage = new Vantage(names(), authority);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+        }
+        Signals.on("INT", stopped::countDown);
+        Signals.on("TERM", stopped::countDown);
+        PrintWriter out = spec.commandLine().getOut();
+        try (Canary canary = Canary.start(probing, vantage, log)) {
+            out.println("writing to " + log + (time == null ? "; Ctrl-C ends it" : ""));
+            out.flush();
+            await(canary);
+            canary.stop();
+            out.println("looking for what was written");
+            out.flush();
+            int _ = canary.audit();
+            IOException failure = canary.failure();
+            if (failure != null) {
+                return CommandError.say(spec, failure);
+            }
+            out.print(CanaryText.of(Measurement.of(CanaryLog.read(log), SiteMove.NONE)));
+            out.flush();
+            return CommandLine.ExitCode.OK;
+        } catch (IOException e) {
+            return CommandError.say(spec, e);
+        }
+    }
+
+    /** Until somebody or the time ends it, or the log can take no more. */
+    private void await(Canary canary) throws InterruptedException {
+        long beganNanos = System.nanoTime();
+        while (canary.failure() == null
+                && (time == null || System.nanoTime() - beganNanos < time.toNanos())
+                && !stopped.await(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
+            // Still wanted.
+        }
+    }
+
+    private Probing probing() {
+        Probing usual = Probing.of("service", url);
+        HttpStep write = HttpStep.of("write", method, usual.write().url())
+                .sending(usual.write().body())
+                .within(usual.write().timeout());
+        HttpStep read = usual.read();
+        for (Map.Entry<String, String> header : headers.entrySet()) {
+            write = write.with(header.getKey(), header.getValue());
+            read = read.with(header.getKey(), header.getValue());
+        }
+        String host = url.replaceFirst("^https?://", "").replaceFirst("[:/?].*", "");
+        return new Probing(
+                name == null ? host : name,
+                write,
+                read,
+                siteHeader == null ? null : new Taking.Field(siteHeader),
+                every,
+                keepers);
+    }
+
+    private Names names() {
+        List<InetSocketAddress> servers = new ArrayList<>();
+        for (String text : nameServers) {
+            Matcher parts = SERVER.matcher(text);
+            InetAddress address = parts.matches() ? AddressReader.unbracketed(parts.group("address")) : null;
+            int port =
+                    address == null || parts.group("port") == null ? DNS_PORT : Integer.parseInt(parts.group("port"));
+            if (address == null || port < 1 || port > 65_535) {
+                throw new IllegalArgumentException(
+                        "--name-server: " + text + " (expected: an address such as 192.0.2.53 or 192.0.2.53:5353)");
+            }
+            servers.add(new InetSocketAddress(address, port));
+        }
+        return servers.isEmpty() ? new Names.OfMachine() : new Names.AskedOf(servers);
+    }
+}

@@ -1,0 +1,103 @@
+package io.headgate.cli.drill;
+
+import io.headgate.probe.Measurement;
+import io.headgate.probe.Measurement.Client;
+import io.headgate.probe.Measurement.Lost;
+import io.headgate.probe.Measurement.Outage;
+import io.headgate.probe.Phase;
+import io.headgate.telemetry.Shown;
+import io.headgate.telemetry.TextTable;
+import io.headgate.telemetry.TextTable.Column;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** What a canary has measured, for people. Stateless. */
+final class CanaryText {
+    /** More ids than these are in the JSON. */
+    private static final int SHOWN_IDS = 5;
+
+    private CanaryText() {}
+
+    static String of(Measurement measured) {
+        return move(measured) + lost(measured.lost()) + served(measured) + outages(measured);
+    }
+
+    private static String move(Measurement measured) {
+        if (measured.clients().stream().noneMatch(client -> client.lastAtOld() != null)) {
+            return "";
+        }
+        Long rto = measured.rtoMillis();
+        Long atLeast = measured.rtoAtLeastMillis();
+        String phases = measured.phaseMillis().entrySet().stream()
+                .map(phase -> word(phase.getKey()) + " " + seconds(phase.getValue()))
+                .collect(Collectors.joining(", "));
+        var clients = new TextTable(
+                Column.text("CLIENT"),
+                Column.text("LAST AT OLD SITE"),
+                Column.text("STEADY AT NEW SITE"),
+                Column.number("RTO"));
+        for (Client client : measured.clients()) {
+            clients.row(
+                    client.name(),
+                    time(client.lastAtOld()),
+                    time(client.steadyAtNew()),
+                    client.rtoMillis() == null ? "-" : seconds(client.rtoMillis()));
+        }
+        Double stale = measured.stalePercent();
+        return "RTO " + (rto == null ? "unknown: not every client got to the new site" : seconds(rto))
+                + (atLeast == null ? "" : ", at least " + seconds(atLeast))
+                + (phases.isEmpty() ? "" : ": " + phases) + "\n"
+                + (stale == null ? "" : String.format(Locale.ROOT, "old address kept for too long: %.0f%%%n", stale))
+                + clients.render();
+    }
+
+    private static String word(Phase phase) {
+        return phase.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+
+    private static String lost(Lost lost) {
+        String ids = lost.ids().stream().limit(SHOWN_IDS).collect(Collectors.joining(", "));
+        int more = lost.ids().size() - SHOWN_IDS;
+        return lost.ids().size() + " of " + lost.acknowledged() + " acknowledged writes are gone"
+                + (lost.ids().isEmpty() ? "" : ", RPO " + seconds(lost.rpoMillis()) + ": " + ids)
+                + (more > 0 ? " and " + more + " more" : "")
+                + (lost.unknown() == 0 ? "" : "; " + lost.unknown() + " were not looked for") + "\n";
+    }
+
+    private static String served(Measurement measured) {
+        return String.format(
+                Locale.ROOT,
+                "errors in %.1f s, in %.1f s of them reads worked; slow in %.1f s%n",
+                measured.errorSeconds(),
+                measured.readOnlySeconds(),
+                measured.slowSeconds());
+    }
+
+    private static String outages(Measurement measured) {
+        var outages = new TextTable(
+                Column.text("OUTAGE OF"), Column.text("SINCE"), Column.number("FOR"), Column.text("FIRST PROBLEM"));
+        for (Outage outage : measured.outages()) {
+            Instant end = outage.end();
+            outages.row(
+                    outage.client(),
+                    time(outage.begin()),
+                    end == null
+                            ? "goes on"
+                            : seconds(Duration.between(outage.begin(), end).toMillis()),
+                    Shown.text(outage.problem()));
+        }
+        return outages.isEmpty() ? "" : outages.render();
+    }
+
+    private static String time(@Nullable Instant time) {
+        return time == null ? "-" : time.truncatedTo(ChronoUnit.MILLIS).toString();
+    }
+
+    private static String seconds(long millis) {
+        return String.format(Locale.ROOT, "%.1f s", millis / 1e3);
+    }
+}

@@ -1,0 +1,182 @@
+package io.headgate.cli.drill;
+
+import io.headgate.cli.CommandError;
+import io.headgate.cli.StoreClient;
+import io.headgate.configuration.error.ConfigRefused;
+import io.headgate.configuration.read.TakenAddresses;
+import io.headgate.drill.plan.DrillPlan;
+import io.headgate.drill.plan.PlanReader;
+import io.headgate.drill.plan.PlanResult;
+import io.headgate.etcd.EtcdServerSettings;
+import io.headgate.member.MemberOrigin;
+import io.headgate.member.StoreMember;
+import io.headgate.member.StoreStart;
+import io.headgate.process.Launch;
+import io.headgate.process.OwnProgram;
+import io.headgate.replica.ReplicaSettings;
+import io.headgate.store.EphemeralMember;
+import io.headgate.store.MemberStore;
+import io.headgate.store.Store;
+import io.headgate.store.Unavailable;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code headgate drill}: failovers to another site, rehearsed and real. */
+@Command(
+        name = "drill",
+        description = "Rehearse and carry out failovers to another site, as a plan says it.",
+        subcommands = {
+            DrillNewCommand.class,
+            DrillCheckCommand.class,
+            DrillPreviewCommand.class,
+            DrillReadyCommand.class,
+            DrillScheduleCommand.class,
+            DrillResumeCommand.class,
+            DrillStatusCommand.class,
+            DrillReportCommand.class,
+            DrillGuardCommand.class,
+            DrillEnterCommand.class,
+            DrillCleanUpCommand.class
+        },
+        mixinStandardHelpOptions = true)
+public final class DrillCommand implements Runnable {
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    /** A port that is free. */
+    private static final URI ANYWHERE = URI.create("http://127.0.0.1:0");
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    public static CommandLine commandLine() {
+        var command = new CommandLine(new DrillCommand());
+        DrillRunCommand.all().forEach(command::addSubcommand);
+        DrillSayCommand.all().forEach(command::addSubcommand);
+        return command;
+    }
+
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "Missing required subcommand");
+    }
+
+    /** The plan that a command is about. */
+    static final class PlanFile {
+        @Spec(Spec.Target.MIXEE)
+        private CommandSpec spec = CommandSpec.create();
+
+        @Parameters(index = "0", paramLabel = "PLAN", description = "A plan's file; headgate drill new writes one.")
+        private Path file = Path.of("");
+
+        Path file() {
+            return file;
+        }
+
+        /** Reads it, and says what is worth a look. */
+        PlanResult.Valid read() {
+            return switch (PlanReader.read(file)) {
+                case PlanResult.Valid valid -> {
+                    valid.problems().forEach(problem -> CommandError.say(spec, problem.toString()));
+                    yield valid;
+                }
+                case PlanResult.Invalid(var problems) ->
+                    throw new ConfigRefused(
+                            problems.stream().map(Objects::toString).toList());
+            };
+        }
+
+        /** The exit code of {@code work}, or that of a plan that is refused, which is told. */
+        int with(Work work) throws InterruptedException {
+            try {
+                return work.with(read());
+            } catch (ConfigRefused refused) {
+                return CommandError.say(spec, refused.reasons().toArray(String[]::new));
+            }
+        }
+    }
+
+    /** What is done with a plan. */
+    @FunctionalInterface
+    interface Work {
+        int with(PlanResult.Valid plan) throws InterruptedException;
+    }
+
+    /**
+     * Does something with the store of the nodes that a plan is about. One that names a configuration file is about a
+     * node that has no store: then there is one in memory, which forgets what was found.
+     */
+    static int withStore(DrillPlan plan, StoreClient client, StoreClient.StoreWork work) throws InterruptedException {
+        if (plan.configuration() == null) {
+            return client.withStore(work);
+        }
+        try (var member = new EphemeralMember();
+                Store store = new MemberStore(member, PATIENCE)) {
+            return work.with(store);
+        }
+    }
+
+    /**
+     * Does something with the store that keeps a run's journal. Of a plan that names a configuration file that is one
+     * in a folder, which this process serves: so somebody can go on when it dies, and commands find the run meanwhile.
+     *
+     * @param folder for copies and logs
+     */
+    static int withJournal(DrillPlan plan, Path folder, StoreClient client, StoreClient.StoreWork work)
+            throws InterruptedException {
+        if (plan.configuration() == null) {
+            return client.withStore(work);
+        }
+        var start = new StoreStart(
+                new MemberOrigin(null, null, null),
+                ANYWHERE,
+                ANYWHERE,
+                ANYWHERE,
+                ANYWHERE,
+                /* join= */ null,
+                /* clientTls= */ null,
+                /* peerTls= */ null,
+                /* asClient= */ null,
+                ReplicaSettings.DEFAULT,
+                EtcdServerSettings.PROGRESS_INTERVAL);
+        Path journal = folder.resolve("journal");
+        try {
+            Files.createDirectories(folder); // which others may look into, unlike the journal
+            try (StoreMember member = start.start(journal, client::warn);
+                    Store store = new MemberStore(member.member(), PATIENCE)) {
+                client.warn("the journal is in " + journal
+                        + "; headgate drill status, stop and skip find it by --endpoints "
+                        + TakenAddresses.shown(member.clientAddress()));
+                return work.with(store);
+            }
+        } catch (IOException e) {
+            return client.failed(journal + ": " + e.getMessage()
+                    + " (expected: a folder that no other drill uses; --folder names another)");
+        } catch (Unavailable | IllegalStateException failed) {
+            return client.failed(String.valueOf(failed.getMessage()));
+        }
+    }
+
+    /** Where this user's drills keep what is only of use on this machine. */
+    static Path folder() {
+        String state = System.getenv().getOrDefault("XDG_STATE_HOME", "");
+        Path home = state.isEmpty() ? Path.of(System.getProperty("user.home"), ".local", "state") : Path.of(state);
+        return home.resolve("headgate").resolve("drills");
+    }
+
+    /** The words that run this program anew, with the options that this process has. */
+    static List<String> headgate() {
+        String launcher = System.getProperty(Launch.LAUNCHER, "");
+        return launcher.isEmpty() ? OwnProgram.words() : List.of(launcher);
+    }
+}

@@ -1,0 +1,89 @@
+package io.headgate.cli.drill;
+
+import io.headgate.cli.StoreClient;
+import io.headgate.failover.Machine;
+import io.headgate.failover.PostgresServer;
+import io.headgate.failover.StoreSpec;
+import io.headgate.failover.fencing.PostgresGuard;
+import io.headgate.process.Signals;
+import io.headgate.store.Store;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code headgate drill guard}: a {@link PostgresGuard} as a process, on the machine of its server. */
+@Command(
+        name = "guard",
+        description = {
+            "Stand beside a PostgreSQL server, and end it when its site may not take writes any more.",
+            "Runs until SIGTERM, which shuts a primary down and gives its right back."
+        },
+        mixinStandardHelpOptions = true)
+final class DrillGuardCommand implements Callable<Integer> {
+    @Mixin
+    private DrillCommand.PlanFile plan = new DrillCommand.PlanFile();
+
+    @Mixin
+    private StoreClient client = new StoreClient();
+
+    @Parameters(index = "1", paramLabel = "STORE", description = "One of the plan's stores, with guard: in it.")
+    private String name = "";
+
+    @Parameters(index = "2", paramLabel = "SITE", description = "The site whose server is on this machine.")
+    private String site = "";
+
+    @Option(names = "--user", paramLabel = "USER", description = "The server's user; who runs this unless given.")
+    private String user = System.getProperty("user.name", "");
+
+    /** What is guarded. */
+    private record Guarded(PostgresServer server, Duration lease) {}
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return plan.with(valid -> {
+            StoreSpec spec = valid.plan().stores().get(name);
+            Guarded guarded = spec instanceof StoreSpec.Postgres postgres ? guarded(postgres) : null;
+            return guarded == null
+                    ? client.failed(name + " at " + site + " (expected: a PostgreSQL server of the plan's stores, and"
+                            + " guard: 10s in its store)")
+                    : client.withStore(store -> guard(guarded, store));
+        });
+    }
+
+    private @Nullable Guarded guarded(StoreSpec.Postgres postgres) {
+        PostgresServer its = postgres.servers().get(site);
+        Duration lease = postgres.guardLease();
+        // The plan says how the server is reached from elsewhere, and who else may start it.
+        return its == null || lease == null
+                ? null
+                : new Guarded(
+                        new PostgresServer(
+                                its.host(),
+                                its.port(),
+                                its.data(),
+                                its.configuration(),
+                                its.programs(),
+                                Machine.as(user),
+                                List.of(),
+                                List.of()),
+                        lease);
+    }
+
+    private int guard(Guarded guarded, Store store) {
+        Thread guard = Thread.currentThread();
+        Signals.on("TERM", guard::interrupt);
+        Signals.on("INT", guard::interrupt);
+        try {
+            PostgresGuard.run(name, site, guarded.server(), guarded.lease(), store, client::warn);
+        } catch (InterruptedException _) {
+            // It was told to end, and has.
+        }
+        return CommandLine.ExitCode.OK;
+    }
+}

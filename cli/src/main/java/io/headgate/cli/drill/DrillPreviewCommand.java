@@ -1,0 +1,72 @@
+package io.headgate.cli.drill;
+
+import static io.headgate.telemetry.TextTable.Column.number;
+import static io.headgate.telemetry.TextTable.Column.text;
+
+import io.headgate.cli.StoreClient;
+import io.headgate.drill.Preview;
+import io.headgate.drill.plan.RunKind;
+import io.headgate.drill.report.DrillReport;
+import io.headgate.drill.run.DrillStore;
+import io.headgate.telemetry.TextTable;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code headgate drill preview}. */
+@Command(
+        name = "preview",
+        description = {
+            "Show what a plan would do, in which order, and how long that has taken before.",
+            "Steps of one group may run at once."
+        },
+        mixinStandardHelpOptions = true)
+final class DrillPreviewCommand implements Callable<Integer> {
+    @Mixin
+    private DrillCommand.PlanFile plan = new DrillCommand.PlanFile();
+
+    @Mixin
+    private StoreClient client = new StoreClient();
+
+    @Option(
+            names = "--kind",
+            paramLabel = "KIND",
+            description = "failover, disaster, failback, rejoin or practice (default: failover).")
+    private RunKind kind = RunKind.FAILOVER;
+
+    @Option(names = "--offline", description = "Ask no store: without the times of earlier drills.")
+    private boolean isOffline;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return plan.with(valid -> {
+            if (isOffline) {
+                return show(Preview.of(valid.plan(), kind, List.of()));
+            }
+            return DrillCommand.withStore(valid.plan(), client, store -> {
+                List<DrillReport> reports = new DrillStore(store).reports();
+                return show(Preview.of(valid.plan(), kind, reports));
+            });
+        });
+    }
+
+    private int show(Preview preview) {
+        var table = new TextTable(number("GROUP"), text("STEP"), text("DOES"), text("PUT BACK"), number("USUALLY"));
+        preview.lines()
+                .forEach(line -> table.row(
+                        Integer.toString(line.group()),
+                        line.step(),
+                        line.does(),
+                        line.undo(),
+                        DrillText.millis(line.expectedMillis())));
+        Long expected = preview.expectedMillis();
+        client.print(
+                table.render()
+                        + (expected == null ? "" : "all of it usually takes " + DrillText.millis(expected) + "\n"),
+                preview);
+        return CommandLine.ExitCode.OK;
+    }
+}

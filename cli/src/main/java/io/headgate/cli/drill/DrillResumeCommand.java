@@ -1,0 +1,41 @@
+package io.headgate.cli.drill;
+
+import io.headgate.configuration.yaml.Problem;
+import io.headgate.drill.Drills;
+import io.headgate.drill.plan.PlanReader;
+import io.headgate.drill.plan.PlanResult;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code headgate drill resume}. */
+@Command(
+        name = "resume",
+        description = {
+            "Go on with the drill that is under way, when whoever carried it out is gone.",
+            "Any machine can that reaches the store, and has the files and programs that the plan names. If the plan"
+                    + " names a configuration, the drill is one of this machine, and PLAN has to be given."
+        },
+        mixinStandardHelpOptions = true)
+final class DrillResumeCommand implements Callable<Integer> {
+    @Mixin
+    private DrillRunner runner = new DrillRunner();
+
+    @Parameters(index = "0", arity = "0..1", paramLabel = "PLAN", description = "The plan's file.")
+    private @Nullable Path file;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (file == null) {
+            return runner.runShared(Drills::resume);
+        }
+        return switch (PlanReader.read(file)) {
+            case PlanResult.Valid(var plan, var _, var _) -> runner.runKept(plan, Drills::resume);
+            case PlanResult.Invalid(var problems) ->
+                runner.client().failed(problems.stream().map(Problem::toString).toArray(String[]::new));
+        };
+    }
+}

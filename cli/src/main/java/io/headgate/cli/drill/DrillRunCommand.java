@@ -1,0 +1,96 @@
+package io.headgate.cli.drill;
+
+import io.headgate.drill.plan.RunKind;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code headgate drill rehearse}, {@code failover}, {@code disaster}, {@code failback}, {@code rejoin} and {@code
+ * practice}.
+ */
+@Command(mixinStandardHelpOptions = true)
+final class DrillRunCommand implements Callable<Integer> {
+    private final RunKind kind;
+
+    @Mixin
+    private DrillCommand.PlanFile plan = new DrillCommand.PlanFile();
+
+    @Mixin
+    private DrillRunner runner = new DrillRunner();
+
+    @Option(
+            names = "--force",
+            description =
+                    "Start despite critical findings or a blackout." + " For disaster: abandon a run that is not over."
+                            + " For rejoin: stop a former primary that is running again.")
+    private boolean isForced;
+
+    private final LostSite lost = new LostSite();
+
+    /** The option that only {@code disaster} has. */
+    static final class LostSite {
+        @Option(
+                names = "--lost",
+                paramLabel = "SITE",
+                description = "The site that is lost (default: the plan's from).")
+        private @Nullable String site;
+    }
+
+    private DrillRunCommand(RunKind kind) {
+        this.kind = kind;
+    }
+
+    static List<CommandLine> all() {
+        return List.of(
+                named(
+                        "rehearse",
+                        RunKind.REHEARSAL,
+                        "Have copies of everything fail over, in a network of their own. Production is only read."),
+                named(
+                        "failover",
+                        RunKind.FAILOVER,
+                        "Move to the plan's other site while both are there. Nothing is lost; what fails is put back."),
+                named(
+                        "disaster",
+                        RunKind.DISASTER,
+                        "Move to the plan's other site when the first one is gone, with what it had not passed on."),
+                named(
+                        "failback",
+                        RunKind.FAILBACK,
+                        "Move back, once the old site has what was written since it was left."),
+                named(
+                        "rejoin",
+                        RunKind.REJOIN,
+                        "Make the former primary and all standbys follow the current primary. No clients move."),
+                named(
+                        "practice",
+                        RunKind.PRACTICE,
+                        "Move a small share of the clients for a while, as the plan's practice says. They come back by"
+                                + " themselves."));
+    }
+
+    private static CommandLine named(String name, RunKind kind, String description) {
+        var run = new DrillRunCommand(kind);
+        var command = new CommandLine(run);
+        if (kind == RunKind.DISASTER) {
+            command.addMixin("lost", run.lost);
+        }
+        command.getCommandSpec().name(name).usageMessage().description(description);
+        return command;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return plan.with(valid -> {
+            DrillRunner.Work work = drills -> lost.site == null
+                    ? drills.run(kind, valid, plan.file(), isForced)
+                    : drills.disaster(valid, plan.file(), lost.site, isForced);
+            return kind == RunKind.REHEARSAL ? runner.runHere(valid.plan(), work) : runner.runKept(valid.plan(), work);
+        });
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.cli.drill;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,197 @@
+package io.headgate.cli.limit;
+
+import io.headgate.cli.AdminOptions;
+import io.headgate.cli.CommandError;
+import io.headgate.node.status.Status;
+import io.headgate.telemetry.Cells;
+import io.headgate.telemetry.Shown;
+import io.headgate.telemetry.TextTable;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code headgate limit}: what a running node's limits let through, and whom they refuse. */
+@Command(
+        name = "limit",
+        description = "Show what a node's limits let through and whom they refuse, and change them.",
+        subcommands = {
+            LimitCommand.ListLimits.class,
+            LimitCommand.Show.class,
+            LimitCommand.Top.class,
+            LimitSetCommand.class,
+            LimitSimulateCommand.class
+        },
+        mixinStandardHelpOptions = true)
+public final class LimitCommand implements Runnable {
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "Missing required subcommand");
+    }
+
+    /** Asks a node for its limits. */
+    static final class Node {
+        @Spec(Spec.Target.MIXEE)
+        private CommandSpec spec = CommandSpec.create();
+
+        @Mixin
+        private AdminOptions options = new AdminOptions();
+
+        /** Prints {@code text} of all limits. */
+        int show(Function<List<Cells>, String> text) {
+            return ask(limits -> print(text.apply(limits)));
+        }
+
+        /** Prints {@code text} of the limit of that name. */
+        int show(String name, Function<Cells, String> text) {
+            return ask(limits -> limits.stream()
+                    .filter(limit -> limit.text("name").equals(name))
+                    .findFirst()
+                    .map(limit -> print(text.apply(limit)))
+                    .orElseGet(() -> CommandError.say(spec, unknown(name, limits))));
+        }
+
+        private static String unknown(String name, List<Cells> limits) {
+            String all = limits.stream().map(limit -> limit.text("name")).collect(Collectors.joining(", "));
+            return "no limit " + Shown.text(name) + " (expected: "
+                    + (all.isEmpty() ? "one of the node, which has none" : all) + ")";
+        }
+
+        private int print(String text) {
+            PrintWriter out = spec.commandLine().getOut();
+            out.print(text);
+            out.flush();
+            return CommandLine.ExitCode.OK;
+        }
+
+        private int ask(ToIntFunction<List<Cells>> then) {
+            return options.client(spec).status(spec, reply -> {
+                List<Cells> limits = new ArrayList<>();
+                reply.told(Map.class, status -> {
+                    Cells node = Cells.of(Status.RELATION, status);
+                    limits.addAll(node.rows("limits"));
+                    limits.addAll(node.rows("concurrencyLimits"));
+                    return "";
+                });
+                return then.applyAsInt(limits);
+            });
+        }
+    }
+
+    private static boolean isOnConcurrency(Cells limit) {
+        return limit.json().containsKey("concurrency");
+    }
+
+    /** Who is refused most often: keys, or priorities; empty if nobody is. */
+    private static String top(Cells limit) {
+        if (!isOnConcurrency(limit)) {
+            List<Cells> keys = limit.rows("top");
+            return keys.isEmpty() ? "" : TextTable.of(keys).render();
+        }
+        var table = new TextTable(TextTable.Column.text("PRIORITY"), TextTable.Column.number("REFUSED"));
+        limit.counts("refusedByPriority").forEach((priority, refused) -> {
+            if (refused > 0) {
+                table.row(priority, Long.toString(refused));
+            }
+        });
+        return table.isEmpty() ? "" : table.render();
+    }
+
+    /** {@code headgate limit list}. */
+    @Command(
+            name = "list",
+            description = "List the limits of a node, with what they have let through and refused.",
+            mixinStandardHelpOptions = true)
+    static final class ListLimits implements Callable<Integer> {
+        @Mixin
+        private Node node = new Node();
+
+        @Override
+        public Integer call() {
+            return node.show(limits -> limits.isEmpty()
+                    ? "no limits\n"
+                    : Stream.of(false, true)
+                            .map(isLive -> limits.stream()
+                                    .filter(limit -> isOnConcurrency(limit) == isLive)
+                                    .toList())
+                            .filter(its -> !its.isEmpty())
+                            .map(its -> TextTable.of(its).render())
+                            .collect(Collectors.joining("\n")));
+        }
+    }
+
+    /** {@code headgate limit show}. */
+    @Command(
+            name = "show",
+            description = "Show one limit, and the keys or priorities that it refuses most often.",
+            mixinStandardHelpOptions = true)
+    static final class Show implements Callable<Integer> {
+        @Mixin
+        private Node node = new Node();
+
+        @Parameters(paramLabel = "LIMIT", description = "As the configuration names it.")
+        private String name = "";
+
+        @Override
+        public Integer call() {
+            return node.show(name, limit -> {
+                String top = top(limit);
+                Cells share = isOnConcurrency(limit) ? null : limit.part("share");
+                return TextTable.of(List.of(limit)).render()
+                        + (limit.flag("shadow") ? "a shadow: it counts, and refuses nobody\n" : "")
+                        + (isOnConcurrency(limit) && limit.flag("resting")
+                                ? "endpoints ask for fewer requests, and get them\n"
+                                : "")
+                        + (share == null ? "" : share(share))
+                        + (top.isEmpty() ? "" : "\n" + top);
+            });
+        }
+
+        /** Why a node refuses a client that is within the limit: it has a part of that. */
+        private static String share(Cells share) {
+            List<Cells> keys = share.rows("keys");
+            return "kept by all nodes: this one has " + TextTable.decimal(share.decimal("partPercent"), 1)
+                    + "% of each key's rate"
+                    + (share.count("negotiated") == 0
+                            ? "\n"
+                            : ", but of " + share.count("negotiated") + " that are negotiated\n")
+                    + (keys.isEmpty() ? "" : "\n" + TextTable.of(keys).render());
+        }
+    }
+
+    /** {@code headgate limit top}. */
+    @Command(
+            name = "top",
+            description = "Show the keys or priorities that a limit refuses most often.",
+            mixinStandardHelpOptions = true)
+    static final class Top implements Callable<Integer> {
+        @Mixin
+        private Node node = new Node();
+
+        @Parameters(paramLabel = "LIMIT", description = "As the configuration names it.")
+        private String name = "";
+
+        @Override
+        public Integer call() {
+            return node.show(name, limit -> {
+                String top = top(limit);
+                return top.isEmpty() ? "nobody has been refused\n" : top;
+            });
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.headgate.cli.limit;
+
+import io.headgate.cli.ConfigCommit;
+import io.headgate.fleet.config.ConfigChange;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code headgate limit set}: changes how much a limit lets through, on all nodes. */
+@Command(
+        name = "set",
+        description = "Change how much a limit of the shared configuration lets through.",
+        mixinStandardHelpOptions = true)
+final class LimitSetCommand implements Callable<Integer> {
+    private static final String RATE = "rate=";
+    private static final String BURST = "burst=";
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Mixin
+    private ConfigCommit commit = new ConfigCommit();
+
+    @Parameters(index = "0", paramLabel = "LIMIT", description = "As the configuration names it.")
+    private String name = "";
+
+    @Parameters(
+            index = "1..*",
+            arity = "1..2",
+            paramLabel = "rate=RATE|burst=BURST",
+            description = "Such as rate=100/s and burst=50. What is not given stays as it is.")
+    private List<String> quota = List.of();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        String rate = null;
+        Integer burst = null;
+        for (String each : quota) {
+            if (each.startsWith(RATE) && rate == null) {
+                rate = each.substring(RATE.length());
+            } else if (each.startsWith(BURST) && burst == null) {
+                burst = burst(each.substring(BURST.length()));
+            } else {
+                throw new ParameterException(
+                        spec.commandLine(), each + " (expected: rate=RATE and burst=BURST, each once at most)");
+            }
+        }
+        var change = new ConfigChange.Quota(name, rate, burst);
+        return commit.run(
+                Path.of("").toAbsolutePath(),
+                "limit set " + name + " " + String.join(" ", quota),
+                (editor, signature) -> editor.apply(List.of(change), commit.force(), signature));
+    }
+
+    private @Nullable Integer burst(String text) {
+        try {
+            return Integer.valueOf(text);
+        } catch (NumberFormatException _) {
+            throw new ParameterException(
+                    spec.commandLine(), BURST + text + " (expected: a whole number, such as burst=50)");
+        }
+    }
+}

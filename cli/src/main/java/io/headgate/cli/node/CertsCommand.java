@@ -1,0 +1,102 @@
+package io.headgate.cli.node;
+
+import io.headgate.cli.CommandError;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code headgate certs}: a working set of certificates for nodes and members. */
+@Command(
+        name = "certs",
+        description = "Make the certificates by which the nodes and members of one cluster know one another.",
+        subcommands = {CertsCommand.Init.class, CertsCommand.Issue.class},
+        mixinStandardHelpOptions = true)
+public final class CertsCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public Integer call() {
+        throw new CommandLine.ParameterException(spec.commandLine(), "certs (expected: certs init or certs issue)");
+    }
+
+    /** {@code certs init}. */
+    @Command(
+            name = "init",
+            description = "Make an authority: ca.pem is for everybody, authority.p12 stays where it is.",
+            mixinStandardHelpOptions = true)
+    static final class Init implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec = CommandSpec.create();
+
+        @Parameters(index = "0", paramLabel = "DIR", description = "A folder for it.")
+        private Path folder = Path.of("");
+
+        @Override
+        public Integer call() {
+            return ended(spec, folder.resolve("ca.pem").toString(), () -> new Authority(folder).create());
+        }
+    }
+
+    /** {@code certs issue}. */
+    @Command(
+            name = "issue",
+            description = "Make NAME.pem and NAME.key, for a node or a member, in the authority's folder.",
+            mixinStandardHelpOptions = true)
+    static final class Issue implements Callable<Integer> {
+        private static final int MAX_DAYS = 3650;
+
+        @Spec
+        private CommandSpec spec = CommandSpec.create();
+
+        @Parameters(index = "0", paramLabel = "DIR", description = "The folder of certs init.")
+        private Path folder = Path.of("");
+
+        @Parameters(index = "1", paramLabel = "NAME", description = "Who it is for, such as edge-1.")
+        private String name = "";
+
+        @Parameters(
+                index = "2..*",
+                arity = "1..*",
+                paramLabel = "HOST",
+                description = "DNS names and IP addresses by which others reach it.")
+        private List<String> hosts = List.of();
+
+        @Option(names = "--days", paramLabel = "N", description = "How long it is valid; 365 unless given.")
+        private int days = 365;
+
+        @Override
+        public Integer call() {
+            if (days < 1 || days > MAX_DAYS) {
+                throw new CommandLine.ParameterException(
+                        spec.commandLine(), "--days: " + days + " (expected: 1.." + MAX_DAYS + ")");
+            }
+            String written = folder.resolve(name + ".pem") + ", " + folder.resolve(name + ".key");
+            return ended(spec, written, () -> new Authority(folder).issue(name, hosts, days));
+        }
+    }
+
+    @FunctionalInterface
+    private interface Work {
+        void run() throws IOException, GeneralSecurityException;
+    }
+
+    private static int ended(CommandSpec spec, String written, Work work) {
+        try {
+            work.run();
+            spec.commandLine().getOut().println(written);
+            spec.commandLine().getOut().flush();
+            return CommandLine.ExitCode.OK;
+        } catch (IOException | GeneralSecurityException e) {
+            return CommandError.say(spec, String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,11 @@
+package io.headgate.cli.node;
+
+import picocli.CommandLine.Command;
+
+/** {@code headgate l4}: listeners that the kernel forwards. */
+@Command(
+        name = "l4",
+        description = "Layer 4 in the kernel: listeners with data-plane nat, transparent-nat or direct.",
+        subcommands = L4PlanCommand.class,
+        mixinStandardHelpOptions = true)
+public final class L4Command {}

@@ -1,0 +1,71 @@
+package io.headgate.cli.node;
+
+import io.headgate.cli.CommandError;
+import io.headgate.configuration.ConfigReader;
+import io.headgate.configuration.ConfigResult;
+import io.headgate.configuration.compile.PersistenceSecret;
+import io.headgate.configuration.compile.SnapshotCompiler;
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.yaml.Problem;
+import io.headgate.nftables.KernelPlane;
+import io.headgate.node.kernel.KernelListeners;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code headgate l4 plan FILE}. */
+@Command(
+        name = "plan",
+        description = "Print the rules that run would install for a configuration file, all endpoints being healthy."
+                + " Needs no rights, and installs nothing.",
+        mixinStandardHelpOptions = true)
+final class L4PlanCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(arity = "1", paramLabel = "FILE", description = "The configuration file.")
+    private Path file = Path.of("");
+
+    @Option(
+            names = "--slots",
+            description =
+                    "With the endpoint of each slot, as nft takes it; otherwise with the number of slots of each.")
+    private boolean slots;
+
+    @Override
+    public Integer call() {
+        return switch (ConfigReader.read(file)) {
+            case ConfigResult.Valid(var frontDoor, var _) -> {
+                try {
+                    spec.commandLine().getOut().print(plan(frontDoor));
+                    spec.commandLine().getOut().flush();
+                    yield CommandLine.ExitCode.OK;
+                } catch (IOException | IllegalArgumentException e) {
+                    yield CommandError.say(spec, String.valueOf(e.getMessage()));
+                }
+            }
+            case ConfigResult.Invalid(var problems) ->
+                CommandError.say(spec, problems.stream().map(Problem::toString).toArray(String[]::new));
+        };
+    }
+
+    private String plan(FrontDoor frontDoor) throws IOException {
+        String site =
+                frontDoor.sites().isEmpty() ? "" : frontDoor.sites().getFirst().name();
+        // Cookies of http listeners are signed by nobody here.
+        var compiler = new SnapshotCompiler(site, PersistenceSecret.lasting(new byte[32]));
+        var listeners = KernelListeners.compile(frontDoor, compiler.compile(frontDoor, /* revision= */ 1))
+                .listeners();
+        if (listeners.isEmpty()) {
+            return "# " + file + ": no listener with data-plane nat, transparent-nat or direct\n";
+        }
+        String table = KernelListeners.table(file);
+        return slots ? KernelPlane.commands(table, listeners) : KernelPlane.plan(table, listeners);
+    }
+}

@@ -1,0 +1,184 @@
+package io.headgate.cli.node;
+
+import io.headgate.admin.CertificateEnd;
+import io.headgate.configuration.filter.FilterTypes;
+import io.headgate.configuration.filter.spi.RouteFilterType;
+import io.headgate.fleet.secrets.NodeSecrets;
+import io.headgate.node.status.ListenerRow;
+import io.headgate.node.status.Status;
+import io.headgate.telemetry.Cells;
+import io.headgate.telemetry.Shown;
+import io.headgate.telemetry.TextTable;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** What a node answers at {@code /status}, for people: a few lines and a table for each kind of object. Stateless. */
+public final class StatusText {
+    private StatusText() {}
+
+    /** The whole of it, each line ended; {@code json} is what the node has answered. */
+    public static String render(Map<?, ?> json) {
+        Cells status = Cells.of(Status.RELATION, json);
+        var text = new StringBuilder();
+        head(text, status);
+        List<Cells> listeners = status.rows("listeners");
+        section(text, "LISTENERS", TextTable.of(listeners, ListenerRow.LAYER_7));
+        section(text, "LAYER 4", TextTable.of(listeners, ListenerRow.LAYER_4));
+        section(text, "FORWARDED BY THE KERNEL", TextTable.of(status.rows("forwarded")));
+        List<Cells> endpoints = status.rows("pools").stream()
+                .flatMap(pool -> pool.rows("endpoints").stream())
+                .toList();
+        section(text, "ENDPOINTS", TextTable.of(endpoints));
+        section(text, "ROUTES", TextTable.of(status.rows("routes")));
+        for (RouteFilterType<?> type : FilterTypes.OF_ROUTES) {
+            section(text, type.key().toUpperCase(Locale.ROOT), TextTable.of(status.rows(type.key())));
+        }
+        section(text, "LIMITS", TextTable.of(status.rows("limits")));
+        section(text, "ASKED BY ENVOYS", TextTable.of(status.rows("inquiries")));
+        section(text, "LIMITS ON CONCURRENCY", TextTable.of(status.rows("concurrencyLimits")));
+        section(text, "SCALING", TextTable.of(status.rows("scaling")));
+        section(text, "DRILLS", TextTable.of(status.rows("drills")));
+        Cells dns = status.part("dns");
+        if (dns != null) {
+            section(text, "DNS", TextTable.of(dns.rows("addresses")));
+            section(text, "ZONES", TextTable.of(dns.rows("zones")));
+            section(text, "MAPS", TextTable.of(dns.rows("maps")));
+            section(text, "HOSTS BY SITE", TextTable.of(dns.rows("hosts")));
+        }
+        return text.toString();
+    }
+
+    private static void section(StringBuilder text, String title, TextTable table) {
+        if (!table.isEmpty()) {
+            text.append('\n').append(title).append('\n').append(table.render());
+        }
+    }
+
+    private static void head(StringBuilder text, Cells status) {
+        line(
+                text,
+                "headgate " + status.text("version") + ": " + status.text("state") + ", up "
+                        + duration(status.count("uptimeSeconds")) + " since " + seconds(status, "started") + ", "
+                        + status.count("workers") + " workers on " + status.text("transport"));
+        Cells inForce = status.part("configuration");
+        line(
+                text,
+                status.text("file") + ": "
+                        + (inForce == null
+                                ? "nothing is in force yet"
+                                : "revision " + inForce.count("revision") + " since " + seconds(inForce, "applied")
+                                        + ": " + inForce.text("summary")));
+        Cells shared = status.part("shared");
+        if (shared != null) {
+            shared(text, shared);
+        }
+        Cells shares = status.part("shares");
+        if (shares != null) {
+            line(text, shares(shares));
+        }
+        Cells member = status.part("member");
+        if (member != null) {
+            line(
+                    text,
+                    "member " + member.text("name") + " of the store: " + state(member)
+                            + (member.has("problem") ? ", PROBLEM: " + member.text("problem") : ""));
+        }
+        Cells sql = status.part("sql");
+        if (sql != null) {
+            line(
+                    text,
+                    "SQL on " + sql.text("bind") + ": " + sql.count("clients") + " clients, " + sql.count("statements")
+                            + " statements, of which " + sql.count("refused") + " were refused");
+        }
+        Cells before = status.part("predecessor");
+        if (before != null) {
+            line(
+                    text,
+                    "took over from process " + before.count("process") + " at " + seconds(before, "time")
+                            + (before.flag("isEnding") ? ", which still ends connections" : ""));
+        }
+        Instant now = status.time("started").plusSeconds(status.count("uptimeSeconds"));
+        for (Cells each : status.rows("certificates")) {
+            var certificate =
+                    new CertificateEnd(each.text("file"), each.text("use"), each.time("due"), each.time("end"));
+            if (certificate.isDue(now)) {
+                line(text, "CERTIFICATE " + certificate.words(now));
+            }
+        }
+        Cells rejected = status.part("rejected");
+        if (rejected != null) {
+            line(text, "REJECTED at " + seconds(rejected, "time") + ":");
+            rejected.texts("problems").forEach(problem -> line(text, "  " + problem));
+        }
+    }
+
+    private static void shared(StringBuilder text, Cells shared) {
+        line(
+                text,
+                "node " + shared.text("node") + (shared.has("site") ? " in " + shared.text("site") : "")
+                        + ", configuration from the store at " + shared.text("store")
+                        + (shared.flag("isUp")
+                                ? ", newest revision " + shared.count("newest")
+                                : ", WHICH CANNOT BE USED: " + shared.text("problem")));
+        if (shared.has("files")) {
+            line(text, "its files are in " + shared.text("files"));
+        }
+        Cells secrets = shared.part("secrets");
+        if (secrets != null) {
+            List<Long> accepted =
+                    secrets.texts("accepts").stream().map(Long::valueOf).toList();
+            line(text, new NodeSecrets.Known(secrets.count("uses"), accepted, null).words());
+        }
+        List<String> present = shared.texts("present");
+        if (!present.isEmpty()) {
+            line(text, "health checks are shared by " + String.join(", ", present));
+        }
+    }
+
+    private static String shares(Cells shares) {
+        String parts = shares.decimal("leaseSeconds") > 0
+                ? "this node has its parts"
+                : "THIS NODE'S PARTS HAVE ENDED, as it does not reach the store";
+        String divider = shares.has("divider") ? "divided by " + shares.text("divider") : "divided by nobody yet";
+        return "limits of all nodes: " + divider
+                + (shares.has("nodes")
+                        ? " among " + shares.count("nodes") + ", of which " + shares.count("unconfirmed")
+                                + " have not confirmed the last change"
+                        : "")
+                + "; " + parts;
+    }
+
+    private static String state(Cells member) {
+        if (member.text("id").isEmpty()) {
+            return "ended";
+        }
+        String role = member.flag("isLeader") ? "leads" : member.flag("hasLeader") ? "follows" : "KNOWS NO LEADER";
+        return role + ", at revision " + member.count("revision");
+    }
+
+    private static void line(StringBuilder text, String line) {
+        text.append(Shown.text(line)).append('\n');
+    }
+
+    private static Instant seconds(Cells row, String column) {
+        return row.time(column).truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    /** {@code 3d 4h}, {@code 4h 12m}, {@code 12m 5s}, {@code 5s}: the two largest units. */
+    private static String duration(long seconds) {
+        Duration duration = Duration.ofSeconds(seconds);
+        if (duration.toDays() > 0) {
+            return duration.toDays() + "d " + duration.toHoursPart() + "h";
+        }
+        if (duration.toHours() > 0) {
+            return duration.toHours() + "h " + duration.toMinutesPart() + "m";
+        }
+        return duration.toMinutes() > 0
+                ? duration.toMinutes() + "m " + duration.toSecondsPart() + "s"
+                : duration.toSeconds() + "s";
+    }
+}

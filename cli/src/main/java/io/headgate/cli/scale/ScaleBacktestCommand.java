@@ -1,0 +1,174 @@
+package io.headgate.cli.scale;
+
+import static io.headgate.telemetry.TextTable.Column.number;
+import static io.headgate.telemetry.TextTable.Column.text;
+
+import io.headgate.autoscale.backtest.Backtest;
+import io.headgate.autoscale.backtest.BacktestOptions;
+import io.headgate.autoscale.backtest.BacktestPage;
+import io.headgate.autoscale.backtest.BacktestReport;
+import io.headgate.autoscale.backtest.BacktestReport.Outcome;
+import io.headgate.autoscale.backtest.BacktestReport.Service;
+import io.headgate.cli.CommandError;
+import io.headgate.cli.DurationConverter;
+import io.headgate.cli.LongWork;
+import io.headgate.cli.OutputOption;
+import io.headgate.configuration.yaml.Json;
+import io.headgate.configuration.yaml.TextFile;
+import io.headgate.telemetry.TextTable;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code headgate scale backtest}. */
+@Command(
+        name = "backtest",
+        description = {
+            "Replay recorded loads, and compare what each way to choose sizes would have cost.",
+            "A trace is a CSV file with a column of times and one or more of numbers: each is a service, or a column of"
+                    + " text says which."
+        },
+        mixinStandardHelpOptions = true)
+final class ScaleBacktestCommand implements Callable<Integer> {
+    private static final int MOST_ROWS = 20;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(arity = "1..*", paramLabel = "TRACE", description = "CSV files with what services have used.")
+    private List<Path> traces = List.of();
+
+    @Mixin
+    private ScaleCommand.TraceOptions options = new ScaleCommand.TraceOptions();
+
+    @Option(
+            names = "--start-up",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "Until new capacity serves; 3m unless given.")
+    private Duration startUp = BacktestOptions.DEFAULT.startUp();
+
+    @Option(
+            names = "--warm-up",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "At the beginning of each trace, in which nobody is judged; 30h unless given.")
+    private Duration warmUp = BacktestOptions.DEFAULT.warmUp();
+
+    @Option(
+            names = "--step",
+            paramLabel = "N",
+            description = "What one replica can bear, in the trace's unit; a twentieth of the greatest load of the"
+                    + " warm-up unless given.")
+    private @Nullable Double step;
+
+    @Option(
+            names = "--lost",
+            paramLabel = "PERCENT",
+            description = "How much of the load may find no capacity: of each way the cheapest setting that keeps to it"
+                    + " is shown; ${DEFAULT-VALUE} unless given.")
+    private double lostPercent = 0.1;
+
+    @Option(names = "--report", paramLabel = "FILE", description = "Write a page with pictures, as HTML.")
+    private @Nullable Path report;
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FORMAT",
+            description = "table, or json with every setting of every way; table unless given.")
+    private OutputOption.Format output = OutputOption.Format.TABLE;
+
+    @Override
+    public Integer call() {
+        try (LongWork work = LongWork.on(spec)) {
+            var backtest = new Backtest(backtestOptions());
+            for (Path trace : traces) {
+                work.isAt(() -> String.format(
+                        Locale.ROOT, "%s: %.1f million minutes of services", trace, backtest.minutes() / 1e6));
+                backtest.read(trace);
+            }
+            BacktestReport found = backtest.report();
+            if (report != null) {
+                TextFile.replace(report, BacktestPage.html(found));
+            }
+            print(found);
+            return CommandLine.ExitCode.OK;
+        } catch (IOException e) {
+            return CommandError.say(spec, e);
+        } catch (IllegalArgumentException e) {
+            return CommandError.say(spec, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private BacktestOptions backtestOptions() {
+        try {
+            return new BacktestOptions(
+                    options.settings(), startUp, warmUp, step, lostPercent / 100, options.decimalMark());
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private void print(BacktestReport found) {
+        PrintWriter out = spec.commandLine().getOut();
+        switch (output) {
+            case TABLE -> out.print(services(found.services()) + "\n" + best(found));
+            case JSON -> out.print(new String(Json.page(found), StandardCharsets.UTF_8));
+        }
+        out.flush();
+    }
+
+    private static String services(List<Service> services) {
+        var table = new TextTable(
+                text("SERVICE"), number("EVERY MIN"), number("DAYS"), number("KNOWN %"), text("NOT JUDGED"));
+        for (Service service : services.subList(0, Math.min(services.size(), MOST_ROWS))) {
+            String problem = service.problem();
+            table.row(
+                    service.name(),
+                    Integer.toString(service.everyMinutes()),
+                    TextTable.decimal(service.days(), 1),
+                    TextTable.decimal(service.knownPercent(), 1),
+                    problem == null ? "" : problem);
+        }
+        int more = services.size() - MOST_ROWS;
+        return table.render() + (more > 0 ? "and " + more + " more: -o json\n" : "");
+    }
+
+    private static String best(BacktestReport found) {
+        var table = new TextTable(
+                text("WAY"),
+                text("SETTING"),
+                number("COST"),
+                number("LOST %"),
+                number("SHORT %"),
+                number("CHANGES/DAY"),
+                number("TAKEN BACK/DAY"),
+                number("SMALLER AFTER H"));
+        for (Outcome outcome : found.best()) {
+            table.row(
+                    outcome.way(),
+                    outcome.setting(),
+                    TextTable.decimal(outcome.cost(), 2),
+                    TextTable.decimal(outcome.lostPercent(), 3),
+                    TextTable.decimal(outcome.shortPercent(), 2),
+                    TextTable.decimal(outcome.changesPerDay(), 1),
+                    TextTable.decimal(outcome.oscillationsPerDay(), 2),
+                    TextTable.decimal(outcome.returnedAfterHours(), 1));
+        }
+        return table.render();
+    }
+}

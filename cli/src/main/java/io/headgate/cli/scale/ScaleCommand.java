@@ -1,0 +1,84 @@
+package io.headgate.cli.scale;
+
+import io.headgate.autoscale.recommend.Settings;
+import io.headgate.cli.DurationConverter;
+import io.headgate.configuration.yaml.DurationRange;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code headgate scale}: how large services should be. */
+@Command(
+        name = "scale",
+        description = "Say how large services should be, from what they have used.",
+        subcommands = {
+            ScaleBacktestCommand.class,
+            ScaleRecommendCommand.class,
+            ScaleRecordCommand.class,
+            ScaleSetCommand.class,
+            ScaleReleaseCommand.class
+        },
+        mixinStandardHelpOptions = true)
+public final class ScaleCommand implements Runnable {
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "Missing required subcommand");
+    }
+
+    /** The mark before the fraction of a trace's numbers. */
+    enum Decimal {
+        POINT('.'),
+        COMMA(',');
+
+        private final char mark;
+
+        Decimal(char mark) {
+            this.mark = mark;
+        }
+    }
+
+    /** What both commands have to know of a trace, and of the windows. */
+    static final class TraceOptions {
+        @Spec(Spec.Target.MIXEE)
+        private CommandSpec spec = CommandSpec.create();
+
+        @Option(
+                names = "--decimal",
+                paramLabel = "MARK",
+                description = "What is before a fraction, point or comma; needed only where numbers leave it open.")
+        private @Nullable Decimal decimal;
+
+        @Option(
+                names = "--small",
+                paramLabel = "DURATION",
+                converter = DurationConverter.class,
+                description = "The window that says when less is enough; 3h unless given.")
+        private Duration small = Settings.DEFAULT.windows().small();
+
+        @Option(
+                names = "--large",
+                paramLabel = "DURATION",
+                converter = DurationConverter.class,
+                description = "The window that says how much may be needed again; 30h unless given.")
+        private Duration large = Settings.DEFAULT.windows().large();
+
+        @Nullable
+        Character decimalMark() {
+            return decimal == null ? null : decimal.mark;
+        }
+
+        Settings settings() {
+            DurationConverter.check(
+                    spec, "--large", large, new DurationRange(Duration.ofMinutes(30), Settings.Windows.LONGEST));
+            DurationConverter.check(spec, "--small", small, new DurationRange(Duration.ofMinutes(10), large));
+            return Settings.DEFAULT.with(small, large);
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.headgate.cli.scale;
+
+import static io.headgate.telemetry.TextTable.Column.number;
+import static io.headgate.telemetry.TextTable.Column.text;
+
+import io.headgate.autoscale.backtest.Advice;
+import io.headgate.autoscale.recommend.Resource;
+import io.headgate.autoscale.recommend.Sizes;
+import io.headgate.autoscale.recommend.Target;
+import io.headgate.cli.CommandError;
+import io.headgate.cli.OutputOption;
+import io.headgate.configuration.yaml.Json;
+import io.headgate.telemetry.TextTable;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code headgate scale recommend}. */
+@Command(
+        name = "recommend",
+        description = "Say which size a service should have at the end of its trace, and why.",
+        mixinStandardHelpOptions = true)
+final class ScaleRecommendCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(paramLabel = "TRACE", description = "A CSV file with what services have used; see scale backtest.")
+    private Path trace = Path.of("");
+
+    @Mixin
+    private ScaleCommand.TraceOptions options = new ScaleCommand.TraceOptions();
+
+    @Option(names = "--size", paramLabel = "N", required = true, description = "The size that they have.")
+    private double size;
+
+    @Option(
+            names = "--unit",
+            paramLabel = "N",
+            description = "What a size of 1 can bear, in the trace's unit: 2 for replicas with two cores each;"
+                    + " ${DEFAULT-VALUE} unless given.")
+    private double unit = 1;
+
+    @Option(
+            names = "--of",
+            paramLabel = "RESOURCE",
+            description = "What the trace has: cpu, requests or memory; ${DEFAULT-VALUE} unless given.")
+    private Resource resource = Resource.CPU;
+
+    @Option(names = "--min", paramLabel = "N", description = "The smallest size; ${DEFAULT-VALUE} unless given.")
+    private double least = 1;
+
+    @Option(names = "--max", paramLabel = "N", description = "The largest size; ${DEFAULT-VALUE} unless given.")
+    private double most = 1_000;
+
+    @Option(
+            names = "--sizes",
+            paramLabel = "N",
+            split = ",",
+            description = "The sizes that there are, such as 2,4,8,16; whole numbers unless given.")
+    private List<Double> sizes = List.of();
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    @Override
+    public Integer call() {
+        Target target = target();
+        try {
+            List<Advice> advice = Advice.of(trace, target, resource, options.settings(), size, options.decimalMark());
+            print(advice);
+            return CommandLine.ExitCode.OK;
+        } catch (IOException e) {
+            return CommandError.say(spec, e);
+        } catch (IllegalArgumentException e) {
+            return CommandError.say(spec, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Target target() {
+        try {
+            return new Target(
+                    "",
+                    Target.Shape.REPLICAS,
+                    Map.of(resource, unit),
+                    sizes.isEmpty() ? new Sizes.Steps(1) : new Sizes.Ladder(sizes),
+                    least,
+                    most);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private void print(List<Advice> advice) {
+        PrintWriter out = spec.commandLine().getOut();
+        switch (output.format()) {
+            case TABLE -> {
+                var table = new TextTable(text("SERVICE"), number("SIZE"), text("WHY"));
+                advice.forEach(each -> table.row(
+                        each.service(),
+                        shown(each.recommendation().size()),
+                        each.recommendation().why()));
+                out.print(table.render());
+            }
+            case JSON -> out.print(new String(Json.page(advice), StandardCharsets.UTF_8));
+        }
+        out.flush();
+    }
+
+    private static String shown(double size) {
+        return new BigDecimal(Double.toString(size)).stripTrailingZeros().toPlainString();
+    }
+}

@@ -1,0 +1,144 @@
+package io.headgate.cli.scale;
+
+import io.headgate.autoscale.metrics.Login;
+import io.headgate.autoscale.metrics.PrometheusExpression;
+import io.headgate.autoscale.metrics.PrometheusTrace;
+import io.headgate.autoscale.metrics.RemoteApi;
+import io.headgate.autoscale.metrics.RemoteException;
+import io.headgate.autoscale.metrics.RemoteTls;
+import io.headgate.cli.CommandError;
+import io.headgate.cli.DurationConverter;
+import io.headgate.cli.LongWork;
+import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.pki.Authorities;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code headgate scale record}. */
+@Command(
+        name = "record",
+        description = {
+            "Write what services have used, as a Prometheus knows it, into a trace for scale backtest and scale"
+                    + " recommend.",
+            "The trace has a value for each minute that is known, and no row for one that is not."
+        },
+        mixinStandardHelpOptions = true)
+final class ScaleRecordCommand implements Callable<Integer> {
+    private static final DurationRange TIME = new DurationRange(Duration.ofMinutes(1), Duration.ofDays(3_660));
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(index = "0", paramLabel = "URL", description = "Where the Prometheus is: http://HOST:PORT or https://.")
+    private String address = "";
+
+    @Parameters(
+            index = "1",
+            paramLabel = "EXPRESSION",
+            description = "What was used, in PromQL, such as: sum by (service) (rate(cpu_seconds_total[2m])).")
+    private String expression = "";
+
+    @Parameters(index = "2", paramLabel = "TRACE", description = "The CSV file to write.")
+    private Path trace = Path.of("");
+
+    @Option(
+            names = "--by",
+            paramLabel = "LABEL",
+            description = "The label whose values name services; the expression gives one series unless given.")
+    private @Nullable String label;
+
+    @Option(
+            names = "--last",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "How far back; 30d unless given.")
+    private Duration last = Duration.ofDays(30);
+
+    @Option(
+            names = "--interval",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "How far the Prometheus' own samples are apart; 1m unless given. A value that is older counts"
+                    + " as missing.")
+    private Duration interval = PrometheusExpression.INTERVAL;
+
+    @Option(
+            names = "--cacert",
+            paramLabel = "FILE",
+            description =
+                    "The authority that signed the server's certificate; one that this machine trusts unless given.")
+    private Path authority = Authorities.SYSTEM;
+
+    @Option(names = "--user", paramLabel = "NAME", description = "Whom to log in as, with --password-file.")
+    private @Nullable String user;
+
+    @Option(names = "--password-file", paramLabel = "FILE", description = "Where the password is.")
+    private @Nullable Path passwordFile;
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description = "Where the token is that the server wants to see.")
+    private @Nullable Path tokenFile;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        DurationConverter.check(spec, "--last", last, TIME);
+        try (LongWork work = LongWork.on(spec);
+                RemoteApi api = RemoteApi.of(address, login(), RemoteTls.ofFiles(authority, null, null))) {
+            var source = new PrometheusTrace(api, new PrometheusExpression(expression, label, interval));
+            work.isAt(() -> "written until " + source.reached());
+            Instant now = Instant.now();
+            CommandError.say(spec, write(source, now.minus(last), now).toArray(String[]::new));
+            return CommandLine.ExitCode.OK;
+        } catch (IOException e) {
+            return CommandError.say(spec, e);
+        } catch (RemoteException e) {
+            return CommandError.say(spec, String.valueOf(e.getMessage()));
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** The file is there when it is whole. */
+    private List<String> write(PrometheusTrace source, Instant since, Instant until)
+            throws IOException, InterruptedException {
+        Path beside = trace.resolveSibling(trace.getFileName() + ".new");
+        try {
+            List<String> problems;
+            try (Writer out = Files.newBufferedWriter(beside)) {
+                problems = source.write(since, until, out);
+            }
+            Files.move(beside, trace, StandardCopyOption.REPLACE_EXISTING);
+            return problems;
+        } finally {
+            Files.deleteIfExists(beside);
+        }
+    }
+
+    private Login login() {
+        if ((user == null) != (passwordFile == null) || (user != null && tokenFile != null)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--user, --password-file, --token-file (expected: the first two, the last, or none)");
+        }
+        return user != null && passwordFile != null
+                ? new Login.Basic(user, passwordFile)
+                : tokenFile != null ? new Login.TokenFile(tokenFile) : new Login.Nobody();
+    }
+}

@@ -1,0 +1,75 @@
+package io.headgate.cli.scale;
+
+import io.headgate.admin.AdminServer;
+import io.headgate.autoscale.Capacity;
+import io.headgate.cli.AdminClient;
+import io.headgate.cli.AdminOptions;
+import io.headgate.cli.CommandError;
+import io.headgate.node.api.ScalingApi;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code headgate scale release}. */
+@Command(
+        name = "release",
+        description = "Have the load decide again how many replicas a pool has, after scale set.",
+        mixinStandardHelpOptions = true)
+final class ScaleReleaseCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Mixin
+    private AdminOptions node = new AdminOptions();
+
+    @Parameters(paramLabel = "POOL", description = "As scale set has it.")
+    private String pool = "";
+
+    @Override
+    public Integer call() {
+        return ask(spec, node.client(spec), ScalingApi.RELEASE + "?pool=" + encoded(pool));
+    }
+
+    static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+
+    /** Has a node write down what is wanted, and says what it has. */
+    static int ask(CommandSpec spec, AdminClient client, String path) {
+        try {
+            AdminClient.Reply reply = client.post(path);
+            if (reply.status() != 200) {
+                return CommandError.say(spec, client.address() + ": " + refusal(reply));
+            }
+            PrintWriter out = spec.commandLine().getOut();
+            out.println(reply.told(Capacity.Wanted.class, ScaleReleaseCommand::words));
+            out.flush();
+            return CommandLine.ExitCode.OK;
+        } catch (IOException e) {
+            return CommandError.say(spec, client.describe(e));
+        }
+    }
+
+    private static String refusal(AdminClient.Reply reply) throws IOException {
+        return reply.told(
+                AdminServer.Refusal.class,
+                refused -> refused.error()
+                        + (refused.expected().isEmpty()
+                                ? ""
+                                : " (expected: " + String.join(", ", refused.expected()) + ")"));
+    }
+
+    private static String words(Capacity.Wanted wanted) {
+        return wanted.size() == null
+                ? wanted.scaling() + ": the load decides"
+                : wanted.scaling() + ": " + wanted.size() + " until " + wanted.until();
+    }
+}

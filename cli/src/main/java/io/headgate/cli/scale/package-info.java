@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.cli.scale;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,196 @@
+package io.headgate.cli.sql;
+
+import io.headgate.cli.AdminOptions;
+import io.headgate.cli.CommandError;
+import io.headgate.cli.DurationConverter;
+import io.headgate.cli.StoreTls;
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.SqlConfig;
+import io.headgate.configuration.yaml.TextFile;
+import io.headgate.member.StoreEndpoint;
+import io.headgate.node.config.SecretFile;
+import io.headgate.pki.AddressText;
+import java.io.Console;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.Driver;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code headgate sql}: a shell for who has no psql. */
+@Command(
+        name = "sql",
+        description = {
+            "Ask a node by SQL. Statements come from -c, from the standard input, or from whoever types there; each ends"
+                    + " with a semicolon.",
+            "psql and other clients of PostgreSQL may ask at the same address."
+        },
+        mixinStandardHelpOptions = true)
+public final class SqlCommand implements Callable<Integer> {
+    private static final String DEFAULT_ENDPOINT = "127.0.0.1:5432";
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Option(
+            names = "--endpoints",
+            paramLabel = "HOST:PORT",
+            split = ",",
+            converter = StoreEndpoint.Converter.class,
+            description = "Where nodes answer clients of PostgreSQL, tried in turn; 127.0.0.1:5432 unless given.")
+    private @Nullable List<StoreEndpoint> endpoints;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "Take the address from sql.bind of this configuration file.")
+    private @Nullable Path config;
+
+    @Option(
+            names = {"-u", "--user"},
+            paramLabel = "NAME",
+            description = "A name of admin.tokens, or of a certificate; the name on this machine unless given.")
+    private String user = System.getProperty("user.name", "headgate");
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description = "Where the user's token is; what $HEADGATE_TOKEN says unless given.")
+    private @Nullable Path tokenFile;
+
+    @Option(
+            names = "--cacert",
+            paramLabel = "FILE",
+            description = "Speak TLS, and trust only a node whose certificate this authority signed; system for those"
+                    + " that this machine trusts. Without it only this machine is asked in plain text.")
+    private @Nullable Path authority;
+
+    @Option(names = "--cert", paramLabel = "FILE", description = "The certificate to show to the node.")
+    private @Nullable Path certificate;
+
+    @Option(names = "--key", paramLabel = "FILE", description = StoreTls.KEY)
+    private @Nullable Path key;
+
+    @Option(
+            names = {"-c", "--command"},
+            paramLabel = "STATEMENT",
+            description = "Run this, and end. May be given several times.")
+    private @Nullable List<String> commands;
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FORMAT",
+            description = "table, json or csv; table unless given.")
+    private SqlOutput output = SqlOutput.TABLE;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "How long to wait for a connection; 10s unless given. A number alone is seconds.")
+    private Duration timeout = Duration.ofSeconds(10);
+
+    @Override
+    public Integer call() throws IOException {
+        PrintWriter out = spec.commandLine().getOut();
+        PrintWriter err = spec.commandLine().getErr();
+        List<StoreEndpoint> asked = asked();
+        try (Connection connection = connect(asked)) {
+            var client = new SqlClient(connection, output, out, err);
+            List<String> given = commands;
+            if (given == null && isTyped()) {
+                Path folder = SecretFile.defaultFolder(System.getenv(), System.getProperty("user.home", ""));
+                Files.createDirectories(folder);
+                new SqlConsole(connection, client, folder.resolve("sql-history")).run();
+                return CommandLine.ExitCode.OK;
+            }
+            String text = given == null
+                    ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8)
+                    : String.join(";\n", given);
+            for (String statement : SqlText.all(text)) {
+                if (!client.run(statement)) {
+                    return CommandLine.ExitCode.SOFTWARE;
+                }
+            }
+            return CommandLine.ExitCode.OK;
+        } catch (SQLException e) {
+            return CommandError.say(
+                    spec,
+                    asked.stream().map(StoreEndpoint::toString).collect(Collectors.joining(", ")) + ": "
+                            + String.valueOf(e.getMessage()).replaceFirst("^FATAL: ", ""));
+        }
+    }
+
+    /** Whether a person types the statements. */
+    private static boolean isTyped() {
+        return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
+    }
+
+    private List<StoreEndpoint> asked() {
+        List<StoreEndpoint> given = endpoints;
+        Path file = config;
+        if (given != null && file != null) {
+            throw new ParameterException(spec.commandLine(), "--endpoints and --config (expected: one of them)");
+        }
+        if (given != null) {
+            return given;
+        }
+        String address = DEFAULT_ENDPOINT;
+        if (file != null) {
+            FrontDoor frontDoor = AdminOptions.read(spec, file);
+            SqlConfig there = frontDoor.sql();
+            if (there == null) {
+                throw new ParameterException(spec.commandLine(), file + ": no sql.bind (expected: a file that has it)");
+            }
+            address = AddressText.of(there.bind());
+        }
+        return List.of(StoreEndpoint.parse(address).orElseThrow());
+    }
+
+    private Connection connect(List<StoreEndpoint> asked) throws SQLException, IOException {
+        var properties = new Properties();
+        properties.setProperty("user", user);
+        String token = tokenFile == null
+                ? System.getenv("HEADGATE_TOKEN")
+                : TextFile.read(tokenFile).strip();
+        if (token != null) {
+            properties.setProperty("password", token);
+        }
+        properties.setProperty("ApplicationName", "headgate sql");
+        properties.setProperty("loginTimeout", Long.toString(Math.max(1, timeout.toSeconds())));
+        // Statements go as they were written, so that places in them are right.
+        properties.setProperty("preferQueryMode", "simple");
+        boolean isTls =
+                authority != null || certificate != null || !asked.stream().allMatch(StoreEndpoint::isOnLoopback);
+        properties.setProperty("sslmode", isTls ? "verify-full" : "disable");
+        properties.setProperty("sslfactory", SqlTls.class.getName());
+        set(properties, SqlTls.AUTHORITY, authority);
+        set(properties, SqlTls.CERTIFICATE, certificate);
+        set(properties, SqlTls.KEY, key);
+        String hosts = asked.stream().map(StoreEndpoint::toString).collect(Collectors.joining(","));
+        return Objects.requireNonNull(new Driver().connect("jdbc:postgresql://" + hosts + "/headgate", properties));
+    }
+
+    private static void set(Properties properties, String name, @Nullable Path value) {
+        if (value != null) {
+            properties.setProperty(name, value.toString());
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.cli.sql;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,61 @@
+package io.headgate.cli.store;
+
+import static java.util.Map.entry;
+
+import io.headgate.cli.Described;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+
+/** {@code headgate store}: the store as a product of its own. */
+public final class StoreCommand {
+    /** As help lists them. */
+    private static final List<Map.Entry<String, Supplier<CommandLine>>> COMMANDS = List.of(
+            entry("serve", StoreServeCommand::commandLine),
+            entry("get", () -> new CommandLine(new StoreGetCommand())),
+            entry("put", () -> new CommandLine(new StorePutCommand())),
+            entry("del", () -> new CommandLine(new StoreDelCommand())),
+            entry("txn", () -> new CommandLine(new StoreTxnCommand())),
+            entry("watch", () -> new CommandLine(new StoreWatchCommand())),
+            entry("lease", () -> new CommandLine(new StoreLeaseCommand())),
+            entry("member", () -> new CommandLine(new StoreMemberCommand())),
+            entry("status", () -> new CommandLine(new StoreStatusCommand())),
+            entry("format", () -> new CommandLine(new StoreFormatCommand())),
+            entry("compact", () -> new CommandLine(new StoreCompactCommand())),
+            entry("defrag", () -> new CommandLine(new StoreDefragCommand())),
+            entry("backup", () -> new CommandLine(new StoreBackupCommand())),
+            entry("verify", () -> new CommandLine(new StoreVerifyCommand())),
+            entry("restore", () -> founding(new StoreRestoreCommand())),
+            entry("import", () -> founding(new StoreImportCommand())),
+            entry("bench", () -> new CommandLine(new StoreBenchCommand())));
+
+    private StoreCommand() {}
+
+    public static CommandLine commandLine() {
+        return with(COMMANDS);
+    }
+
+    /** With the command that is named, if there is one: see {@code Main.commandLine}. */
+    public static CommandLine commandLine(String named) {
+        return COMMANDS.stream()
+                .filter(command -> command.getKey().equals(named))
+                .findFirst()
+                .map(command -> with(List.of(command)))
+                .orElseGet(StoreCommand::commandLine);
+    }
+
+    private static CommandLine with(List<Map.Entry<String, Supplier<CommandLine>>> commands) {
+        var store = new CommandLine(
+                Described.group("store", "A replicated, transactional store that speaks the etcd v3 API."));
+        commands.forEach(command -> store.addSubcommand(command.getValue().get()));
+        return store;
+    }
+
+    /** A command with {@link StoreFounders}. */
+    private static CommandLine founding(Object command) {
+        var commandLine = new CommandLine(command);
+        StoreFolder.describe(commandLine.getCommandSpec());
+        return commandLine;
+    }
+}

@@ -1,0 +1,107 @@
+package io.headgate.cli.store;
+
+import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
+import io.headgate.cli.ConfigCommit;
+import io.headgate.cli.StoreClient;
+import io.headgate.etcd.EtcdConnection;
+import io.headgate.etcd.EtcdMethods;
+import io.headgate.etcd.EtcdProto.DeleteRangeRequest;
+import io.headgate.etcd.EtcdProto.PutRequest;
+import io.headgate.etcd.EtcdProto.RangeRequest;
+import io.headgate.member.StoreEndpoint;
+import io.headgate.member.StoreStatusRow;
+import io.headgate.member.StoreText;
+import io.headgate.replica.RunningMember;
+import io.headgate.telemetry.Cells;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code headgate store format}: what members write, which decides whether they can go back to an older release. */
+@Command(
+        name = "format",
+        description = {
+            "Show the format in which members write, and the newest that each knows. It rises by itself when all of"
+                    + " them know a later one that brings something; from then on none can go back to a release that"
+                    + " does not. Exits with 1 if an endpoint does not answer."
+        },
+        mixinStandardHelpOptions = true)
+final class StoreFormatCommand implements Callable<Integer> {
+    private static final ByteString HOLD = ByteString.copyFrom(RunningMember.FORMAT_HOLD.toArray());
+
+    private enum Wish {
+        HOLD,
+        RELEASE
+    }
+
+    @Mixin
+    private StoreClient client = new StoreClient();
+
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "hold|release",
+            description = "Keep the format where it is, so that members can go back; or let it rise again.")
+    private @Nullable Wish wish;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        return switch (wish) {
+            case null -> show();
+            case HOLD -> client.run(this::hold);
+            case RELEASE -> client.run(this::release);
+        };
+    }
+
+    private int show() {
+        List<Cells> rows = new ArrayList<>();
+        int exitCode = CommandLine.ExitCode.OK;
+        for (StoreEndpoint endpoint : client.endpoints()) {
+            try (EtcdConnection connection = client.connect(endpoint)) {
+                var row = new StoreStatusRow(endpoint, client.status(connection), List.of());
+                rows.add(Cells.of(StoreStatusRow.FORMAT, StoreStatusRow.FORMAT.json(row)));
+            } catch (StatusRuntimeException e) {
+                exitCode = client.failed(endpoint + ": " + StoreText.reason(e.getStatus()));
+            }
+        }
+        client.printEndpoints(rows);
+        return exitCode;
+    }
+
+    private int hold(StoreClient.Session session) {
+        String by = ConfigCommit.user() + ", " + Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        session.call(
+                EtcdMethods.PUT,
+                PutRequest.newBuilder()
+                        .setKey(HOLD)
+                        .setValue(ByteString.copyFromUtf8(by))
+                        .build());
+        // The key holds the format that there was when it was written. A member that has just been started may not have
+        // applied that yet, but for this read.
+        session.call(EtcdMethods.RANGE, RangeRequest.newBuilder().setKey(HOLD).build());
+        int format = client.status(session.connection()).getHeadgateFormat();
+        client.print(
+                "held at format " + format + ": members can go back to releases that know it\n",
+                Map.of("format", format, "formatHeld", true));
+        return CommandLine.ExitCode.OK;
+    }
+
+    private int release(StoreClient.Session session) {
+        session.call(
+                EtcdMethods.DELETE_RANGE,
+                DeleteRangeRequest.newBuilder().setKey(HOLD).build());
+        client.print(
+                "released: it rises when all members know a later one that brings something\n",
+                Map.of("formatHeld", false));
+        return CommandLine.ExitCode.OK;
+    }
+}

@@ -1,0 +1,97 @@
+package io.headgate.cli.store;
+
+import io.headgate.cli.Described;
+import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.etcd.EtcdServerSettings;
+import io.headgate.member.MemberValues;
+import io.headgate.replica.ReplicaSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
+
+/** A member's quota, retention and watch options, with etcd's names and values. */
+final class StoreLimits {
+    private static final String PROGRESS_OPTION = "--watch-progress-notify-interval";
+
+    private final long quotaBytes;
+    private final String mode;
+    private final String retention;
+    private final String progressInterval;
+
+    /** As they were given. */
+    StoreLimits(ParseResult given) {
+        quotaBytes = given.matchedOptionValue("--quota-backend-bytes", 0L);
+        mode = given.matchedOptionValue("--auto-compaction-mode", MemberValues.PERIODIC);
+        retention = given.matchedOptionValue("--auto-compaction-retention", "0");
+        progressInterval =
+                given.matchedOptionValue(PROGRESS_OPTION, DurationRange.format(EtcdServerSettings.PROGRESS_INTERVAL));
+    }
+
+    /** Adds these options to a command. */
+    static void describe(CommandSpec spec) {
+        Described.add(
+                spec,
+                Described.option(
+                        "--quota-backend-bytes",
+                        "BYTES",
+                        long.class,
+                        "Refuse to write when the store takes more than this; 0, as unless given: more than the heap"
+                                + " has room for."),
+                Described.option(
+                        "--auto-compaction-mode",
+                        "MODE",
+                        String.class,
+                        "What --auto-compaction-retention counts: periodic (time) or revision; periodic unless given."),
+                Described.option(
+                        "--auto-compaction-retention",
+                        "HOW_MUCH",
+                        String.class,
+                        "History to keep, such as 30m, 1 (an hour) or 1000 (revisions); 0, as unless given: all, until"
+                                + " somebody compacts."),
+                Described.option(
+                        PROGRESS_OPTION,
+                        "DURATION",
+                        String.class,
+                        "Time between progress notifications for an idle watch that requested them (default: 10m)."));
+    }
+
+    /** What is wrong with the options; empty if nothing is. */
+    List<String> problems() {
+        List<String> problems = new ArrayList<>();
+        if (quotaBytes < 0) {
+            problems.add("--quota-backend-bytes: " + quotaBytes + " (expected: 0 or more bytes)");
+        }
+        try {
+            MemberValues.retention(mode, retention);
+        } catch (IllegalArgumentException e) {
+            problems.add(String.valueOf(e.getMessage()));
+        }
+        try {
+            progressInterval();
+        } catch (IllegalArgumentException e) {
+            problems.add(String.valueOf(e.getMessage()));
+        }
+        return problems;
+    }
+
+    /**
+     * Returns the time between progress notifications.
+     *
+     * @throws IllegalArgumentException if the option is invalid
+     */
+    Duration progressInterval() {
+        Duration interval = DurationRange.parse(progressInterval);
+        if (interval == null || !MemberValues.PROGRESS_INTERVALS.contains(interval)) {
+            throw new IllegalArgumentException(PROGRESS_OPTION + ": " + progressInterval
+                    + " (expected: a duration such as 5s, " + MemberValues.PROGRESS_INTERVALS + ")");
+        }
+        return interval;
+    }
+
+    /** The usual ones with these limits. */
+    ReplicaSettings settings() {
+        return ReplicaSettings.DEFAULT.keeping(quotaBytes, MemberValues.retention(mode, retention));
+    }
+}

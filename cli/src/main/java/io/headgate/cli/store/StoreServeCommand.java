@@ -1,0 +1,254 @@
+package io.headgate.cli.store;
+
+import io.headgate.cli.Described;
+import io.headgate.cli.StoreTls;
+import io.headgate.configuration.model.AdminConfig;
+import io.headgate.configuration.yaml.Source;
+import io.headgate.handover.Predecessor;
+import io.headgate.handover.ServiceManager;
+import io.headgate.member.MemberValues;
+import io.headgate.member.ServedMember;
+import io.headgate.member.StoreEndpoint;
+import io.headgate.member.StoreMember;
+import io.headgate.member.StoreStart;
+import io.headgate.member.StoreText;
+import io.headgate.process.HandoverDesk;
+import io.headgate.process.Signals;
+import io.headgate.process.Succession;
+import io.headgate.process.ThreadOrder;
+import io.headgate.store.MemberStatus;
+import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.Shown;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/** {@code headgate store serve}: a member of a store, which may be alone, until SIGTERM. */
+final class StoreServeCommand {
+    private final CommandSpec spec;
+    private final StoreFolder folder;
+    private final StoreTls tls;
+    private final StoreLimits limits;
+    private final URI client;
+    private final @Nullable URI advertised;
+    private final URI peer;
+    private final @Nullable URI reached;
+    private final @Nullable URI join;
+    private final @Nullable StoreEndpoint metrics;
+
+    private StoreServeCommand(CommandSpec spec) {
+        this.spec = spec;
+        ParseResult given = spec.commandLine().getParseResult();
+        folder = new StoreFolder(given);
+        tls = new StoreTls(given);
+        limits = new StoreLimits(given);
+        client = given.matchedOptionValue("--listen-client", URI.create("http://127.0.0.1:2379"));
+        advertised = given.matchedOptionValue("--advertise-client", null);
+        peer = given.matchedOptionValue("--listen-peer", URI.create("http://127.0.0.1:2380"));
+        reached = given.matchedOptionValue("--advertise-peer", null);
+        join = given.matchedOptionValue("--join", null);
+        metrics = given.matchedOptionValue("--listen-metrics", null);
+    }
+
+    /** Described by calls: see {@code Main}. */
+    static CommandLine commandLine() {
+        CommandSpec spec = Described.command(
+                "serve",
+                "Serve a store over the etcd v3 API until SIGTERM. Without options it is a durable store of one member"
+                        + " on loopback. Each member of a cluster that begins is given the same --cluster; one that was"
+                        + " added to a cluster is given --join.",
+                called -> new StoreServeCommand(called).serve());
+        StoreFolder.describe(spec);
+        StoreTls.describe(spec);
+        StoreLimits.describe(spec);
+        Described.add(
+                spec,
+                Described.option(
+                        "--listen-client",
+                        "URL",
+                        URI.class,
+                        "Where clients connect; http://127.0.0.1:2379 unless given. https:// needs --cert and --key."),
+                Described.option(
+                        "--advertise-client",
+                        "URL",
+                        URI.class,
+                        "Where clients are told to connect; as --listen-client unless given."),
+                Described.option(
+                        "--listen-peer",
+                        "URL",
+                        URI.class,
+                        "Where other members connect; http://127.0.0.1:2380 unless given. https:// needs --peer-cert,"
+                                + " --peer-key and --peer-ca."),
+                Described.option(
+                        "--advertise-peer",
+                        "URL",
+                        URI.class,
+                        "Where other members are told to connect; as --listen-peer unless given."),
+                Described.option(
+                        "--join",
+                        "URL",
+                        URI.class,
+                        "Where a member of a cluster that is there serves clients; this one was added before."),
+                Described.option(
+                                "--listen-metrics",
+                                "HOST:PORT",
+                                StoreEndpoint.class,
+                                "Answer /metrics, /health and /ready there, on loopback only; nowhere unless given.")
+                        .converters(new StoreEndpoint.Converter()));
+        return new CommandLine(spec.addOption(Described.version()));
+    }
+
+    private int serve() throws InterruptedException {
+        check();
+        PrintWriter err = spec.commandLine().getErr();
+        CountDownLatch stop = new CountDownLatch(1);
+        EventLog events = new EventLog(InstantSource.system());
+        try (var served = new ServedMember(() -> start(err), admin(metrics), events, stop::countDown)) {
+            if (!open(served)) {
+                return CommandLine.ExitCode.SOFTWARE;
+            }
+            StoreMember member = Objects.requireNonNull(served.member());
+            err.println(StoreText.sizes(member.member().status()));
+            if (member.server().isOpenToAnybody()) {
+                err.println("warning: " + StoreText.OPEN_TO_ANYBODY);
+            }
+            String ready = "member " + folder.name() + " serves clients on " + member.clientAddress()
+                    + (metrics == null ? "" : ", metrics on " + served.url() + "/metrics");
+            err.println("ready: " + ready);
+            err.flush();
+            ThreadOrder.keep();
+            var manager = ServiceManager.of(System.getenv());
+            manager.ready(ready);
+            Signals.on("TERM", stop::countDown);
+            Signals.on("INT", stop::countDown);
+            List<String> arguments = spec.root().commandLine().getParseResult().originalArgs();
+            try (var _ = HandoverDesk.open(new Succession(served, arguments, events, manager))) {
+                stop.await();
+            }
+            Exception failure = served.failure();
+            if (failure != null) {
+                return failed(err, failure);
+            }
+            StoreMember last = served.member();
+            if (last != null && last.member().removed().isDone()) {
+                return failed(err, removedFrom(last));
+            }
+        } catch (IOException | RuntimeException e) {
+            return failed(err, e);
+        }
+        return CommandLine.ExitCode.OK;
+    }
+
+    /** Opens the member, when a process before this one has closed it. False if that one goes on. */
+    private static boolean open(ServedMember served) throws IOException {
+        try (Predecessor before = Predecessor.of(System.getenv())) {
+            if (before != null && !before.serves((_, _) -> {}, served::open)) {
+                return false;
+            }
+            if (served.member() == null) {
+                served.open();
+            }
+            return true;
+        }
+    }
+
+    private static @Nullable AdminConfig admin(@Nullable StoreEndpoint where) {
+        return where == null ? null : AdminConfig.onLoopback(Source.wholeFile("--listen-metrics"), where.address());
+    }
+
+    private String removedFrom(StoreMember member) {
+        MemberStatus status = member.member().status();
+        return "member " + StoreText.id(status.memberId()) + " was removed from cluster "
+                + StoreText.id(status.clusterId()) + " for good (expected: a new member, by headgate store member add,"
+                + " with an empty folder; nothing needs " + folder.path() + " any more)";
+    }
+
+    private StoreMember start(PrintWriter err) throws IOException {
+        var start = new StoreStart(
+                folder.origin(),
+                client,
+                advertised == null ? client : advertised,
+                peer,
+                reached == null ? peer : reached,
+                join,
+                tls.forClients(),
+                tls.betweenMembers(),
+                tls.asClient(),
+                limits.settings(),
+                limits.progressInterval());
+        return start.start(folder.path(), fatal -> {
+            try {
+                failed(err, fatal);
+            } finally {
+                // Also when there is no memory for words.
+                Runtime.getRuntime().halt(CommandLine.ExitCode.SOFTWARE);
+            }
+        });
+    }
+
+    private static int failed(PrintWriter err, Exception failure) {
+        Throwable cause = failure.getCause();
+        Throwable why = failure instanceof UncheckedIOException && cause != null ? cause : failure;
+        return failed(err, why.getMessage() == null ? why.toString() : why.getMessage());
+    }
+
+    private static int failed(PrintWriter err, String why) {
+        err.println(Shown.text("headgate store serve: " + why));
+        err.flush();
+        return CommandLine.ExitCode.SOFTWARE;
+    }
+
+    private void check() {
+        List<String> problems = new ArrayList<>();
+        checkUrl(problems, "--listen-client", client);
+        checkUrl(problems, "--listen-peer", peer);
+        checkUrl(problems, "--advertise-client", advertised);
+        checkUrl(problems, "--advertise-peer", reached);
+        checkUrl(problems, "--join", join);
+        if (join != null && folder.cluster() != null) {
+            problems.add("--join and --cluster (expected: --cluster for members that begin together, --join for one"
+                    + " that was added)");
+        }
+        folder.problems(problems, peer, join != null);
+        problems.addAll(limits.problems());
+        if (problems.isEmpty()) {
+            problems.addAll(tls.problems("https".equals(client.getScheme()), "https".equals(peer.getScheme())));
+            checkLoopback(
+                    problems, "--listen-client", client, "--cert and --key, and --client-ca to tell clients apart");
+            checkLoopback(problems, "--listen-peer", peer, "--peer-cert, --peer-key and --peer-ca");
+            StoreEndpoint wanted = metrics;
+            if (wanted != null && !MemberValues.isLoopback(wanted.host())) {
+                problems.add("--listen-metrics: " + wanted + " (expected: an address of loopback, such as"
+                        + " 127.0.0.1:2381; it has no authentication)");
+            }
+        }
+        if (!problems.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), String.join("\n", problems));
+        }
+    }
+
+    private static void checkUrl(List<String> problems, String option, @Nullable URI url) {
+        if (url != null && !MemberValues.isUrl(url)) {
+            problems.add(option + ": " + url + " (expected: http://HOST:PORT or https://HOST:PORT)");
+        }
+    }
+
+    private static void checkLoopback(List<String> problems, String option, URI url, String files) {
+        if ("http".equals(url.getScheme()) && !MemberValues.isLoopback(url.getHost())) {
+            problems.add(
+                    option + ": " + url + " would serve whoever can reach it, in plain text (expected: an address of"
+                            + " loopback, or https:// with " + files + ")");
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.cli.store;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,28 @@
+package io.headgate.demo;
+
+import io.headgate.cli.Described;
+import io.headgate.cli.node.RunCommand;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code headgate demo-node FILE}: what {@code headgate run FILE} is, but it never outlives the demo that has started
+ * it.
+ */
+@Command(name = DemoNodeCommand.NAME, description = "Run a node until the standard input ends.", hidden = true)
+public final class DemoNodeCommand implements Callable<Integer> {
+    public static final String NAME = "demo-node";
+
+    @Parameters(index = "0", paramLabel = "FILE", description = "The node's file.")
+    private Path file = Path.of("");
+
+    @Override
+    public Integer call() {
+        DemoProcess.endWithInput();
+        String data = file.toString().replaceFirst("\\.yaml$", "");
+        return Described.programWith("run", RunCommand.commandLine())
+                .execute("run", file.toString(), "--workers", "1", "--data", data);
+    }
+}

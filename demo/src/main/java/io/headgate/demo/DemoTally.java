@@ -1,0 +1,102 @@
+package io.headgate.demo;
+
+import java.util.Map;
+import java.util.TreeMap;
+import org.HdrHistogram.Histogram;
+
+/** What the demo's clients saw in some span of time. Not thread-safe. */
+final class DemoTally {
+    /** The significant digits of a latency: a percentile is at most 1% too high. */
+    private static final int DIGITS = 2;
+
+    private final Map<String, Histogram> byEndpoint = new TreeMap<>();
+    private final Histogram all = new Histogram(DIGITS);
+    private final Map<String, Long> lost = new TreeMap<>();
+    private long lastLostNanos;
+    private long moved;
+    private long reconnected;
+
+    /** One answer; {@code endpoint} is what it says of itself. */
+    void answered(String endpoint, long latencyNanos) {
+        byEndpoint.computeIfAbsent(endpoint, _ -> new Histogram(DIGITS)).recordValue(latencyNanos);
+        all.recordValue(latencyNanos);
+    }
+
+    /** One request without a good answer, of a client at some site. */
+    void lost(String site, long nowNanos) {
+        lost.merge(site, 1L, Long::sum);
+        lastLostNanos = nowNanos;
+    }
+
+    /** One session that came to another endpoint than before. */
+    void moved() {
+        moved++;
+    }
+
+    /** One connection of layer 4 that ended with its backend, and was made again. */
+    void reconnected() {
+        reconnected++;
+    }
+
+    void add(DemoTally other) {
+        other.byEndpoint.forEach((endpoint, latencies) ->
+                byEndpoint.computeIfAbsent(endpoint, _ -> new Histogram(DIGITS)).add(latencies));
+        all.add(other.all);
+        if (!other.lost.isEmpty()) {
+            other.lost.forEach((site, count) -> lost.merge(site, count, Long::sum));
+            lastLostNanos = other.lastLostNanos;
+        }
+        moved += other.moved;
+        reconnected += other.reconnected;
+    }
+
+    /** Returns the latencies of all responses, in nanoseconds. */
+    Histogram latencies() {
+        return all;
+    }
+
+    /** Returns the latencies of one endpoint's responses, in nanoseconds. */
+    Histogram latencies(String endpoint) {
+        return byEndpoint.getOrDefault(endpoint, new Histogram(DIGITS));
+    }
+
+    /** An endpoint's part of all answers, rounded to whole percent; any answer at all is at least 1%. */
+    int sharePercent(String endpoint) {
+        long own = latencies(endpoint).getTotalCount();
+        return own == 0 ? 0 : (int) Math.max(1, Math.round(100.0 * own / all.getTotalCount()));
+    }
+
+    /** Answers of one backend, or of all of a site, whose names begin with the site's. */
+    long answers(String backendOrSite) {
+        long answers = 0;
+        for (var entry : byEndpoint.entrySet()) {
+            if (entry.getKey().equals(backendOrSite) || entry.getKey().startsWith(backendOrSite + "-")) {
+                answers += entry.getValue().getTotalCount();
+            }
+        }
+        return answers;
+    }
+
+    /** Requests without a good answer. */
+    long lostCount() {
+        return lost.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** Those of a site's clients. */
+    long lostCount(String site) {
+        return lost.getOrDefault(site, 0L);
+    }
+
+    /** When the last one was lost, monotonic; has a meaning if one was. */
+    long lastLostNanos() {
+        return lastLostNanos;
+    }
+
+    long movedCount() {
+        return moved;
+    }
+
+    long reconnectedCount() {
+        return reconnected;
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.demo;
+
+import org.jspecify.annotations.NullMarked;

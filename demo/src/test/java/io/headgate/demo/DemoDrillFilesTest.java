@@ -1,0 +1,45 @@
+package io.headgate.demo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.configuration.ConfigReader;
+import io.headgate.configuration.ConfigResult;
+import io.headgate.drill.plan.PlanReader;
+import io.headgate.drill.plan.PlanResult;
+import io.headgate.telemetry.Finding;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class DemoDrillFilesTest {
+    @Test
+    void aSkippedRehearsalNamesTheMissingProgramAndItsPackage() {
+        var missing = new Finding(
+                "program-missing",
+                Finding.Severity.WARNING,
+                "bubble",
+                "there is no program nft",
+                "the package nftables",
+                new LinkedHashMap<>());
+
+        assertThat(DemoDrillCommand.noRehearsal(List.of(missing)))
+                .contains("no program nft; it needs the package nftables");
+    }
+
+    @Test
+    void whatTheDemoWritesIsAcceptedWithoutAWordOfWarning() throws Exception {
+        DemoSites sites = DemoSites.find(0, /* hasLayer4= */ false);
+        var files = new DemoDrillFiles(sites, List.of("/bin/it's", "a: b", "--x"));
+        assertThat(ConfigReader.read("front.yaml", files.front()))
+                .isInstanceOfSatisfying(
+                        ConfigResult.Valid.class,
+                        valid -> assertThat(valid.warnings()).isEmpty());
+        assertThat(PlanReader.read("shop.yaml", files.plan(), Path.of("/tmp")))
+                .isInstanceOfSatisfying(PlanResult.Valid.class, valid -> {
+                    assertThat(valid.problems()).isEmpty();
+                    assertThat(valid.plan().applications().getFirst().command())
+                            .containsExactly("/bin/it's", "a: b", "--x");
+                });
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.autoscale.activation;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,110 @@
+package io.headgate.autoscale.actuator;
+
+import io.headgate.autoscale.control.Actuator;
+import io.headgate.autoscale.control.Order;
+import io.headgate.autoscale.control.Order.Stage;
+import io.headgate.autoscale.control.Plan;
+import io.headgate.autoscale.control.Standing;
+import io.headgate.configuration.model.ScalingConfig.Actuator.Exec;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a command of the user's for each change, once for each order; whoever has the turn after this node runs it again
+ * if it cannot know that it has ended. Confined to the thread that runs the loops.
+ */
+public final class CommandActuator implements Actuator {
+    private final Path folder;
+    private final BiPredicate<Plan, Order> isReady;
+    private final Runnable changed;
+    private Plan plan;
+    private Exec command;
+    /** The order that {@link #run} is for; -1 before the first. */
+    private long begun = -1;
+
+    private @Nullable CommandRun run;
+
+    /**
+     * Does nothing yet.
+     *
+     * @param folder where programs and files of the command are looked for
+     * @param isReady whether the replicas of an order serve, as far as anybody can tell
+     * @param changed told when a command has ended; must not wait
+     */
+    public CommandActuator(Plan plan, Exec command, Path folder, BiPredicate<Plan, Order> isReady, Runnable changed) {
+        this.plan = plan;
+        this.command = command;
+        this.folder = folder;
+        this.isReady = isReady;
+        this.changed = changed;
+    }
+
+    @Override
+    public boolean become(Plan next) {
+        if (next.config().actuator() instanceof Exec its) {
+            plan = next;
+            command = its;
+            return true;
+        }
+        return false;
+    }
+
+    @Override
+    public Standing follow(Order order) {
+        if (!order.isUnderWay()) {
+            return Standing.DONE;
+        }
+        CommandRun its = run;
+        if (its == null || order.number() > begun) {
+            close();
+            begun = order.number();
+            its = begin(order);
+            run = its;
+        }
+        CommandRun.Result result = its.result();
+        if (result == null) {
+            return Standing.WORKING;
+        }
+        if (result.problem() != null) {
+            return new Standing.Failed(result.problem());
+        }
+        return order.stage() != Stage.GROWING || isReady.test(plan, order) ? Standing.DONE : Standing.WORKING;
+    }
+
+    private CommandRun begin(Order order) {
+        String from = Integer.toString(order.before());
+        String to = Integer.toString(order.size());
+        List<String> words = command.command().stream()
+                .map(word -> word.replace("{from}", from).replace("{to}", to))
+                .toList();
+        return new CommandRun(
+                LocalPlace.program(words, folder),
+                folder,
+                Map.of(
+                        "HEADGATE_SCALING",
+                        plan.name(),
+                        "HEADGATE_FROM",
+                        from,
+                        "HEADGATE_TO",
+                        to,
+                        "HEADGATE_ORDER",
+                        Long.toString(order.number())),
+                command.timeout(),
+                changed);
+    }
+
+    @Override
+    public Integer found() {
+        return plan.config().least();
+    }
+
+    @Override
+    public void close() {
+        if (run != null) {
+            run.close();
+        }
+    }
+}

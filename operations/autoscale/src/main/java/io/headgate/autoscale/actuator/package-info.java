@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.autoscale.actuator;
+
+import org.jspecify.annotations.NullMarked;

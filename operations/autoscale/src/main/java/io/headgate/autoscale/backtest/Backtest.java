@@ -1,0 +1,148 @@
+package io.headgate.autoscale.backtest;
+
+import io.headgate.autoscale.backtest.BacktestReport.Outcome;
+import io.headgate.autoscale.backtest.BacktestReport.Service;
+import io.headgate.autoscale.recommend.Minutes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replays recorded loads and says what each way to choose sizes would have cost, and what it would have been short of.
+ *
+ * <p>Everybody sees the whole load, that for which there was no capacity included, as a front door does that counts
+ * whom it refuses. Memory grows with the number of services, not with the length of their traces. Confined to one
+ * thread, but for {@link #minutes}.
+ */
+public final class Backtest {
+    /** Each has a state of some 50 KB, and a row in the report. */
+    static final int MOST_SERVICES = 20_000;
+
+    /** Services whose load is kept for the report's pictures. */
+    private static final int MOST_PLOTS = 12;
+
+    private final BacktestOptions options;
+    private final List<Service> services = new ArrayList<>();
+    private final List<Recording> recordings = new ArrayList<>();
+    private final Map<Way, List<String>> settings = new EnumMap<>(Way.class);
+    private final Map<Way, Standing[]> standings = new EnumMap<>(Way.class);
+    private final AtomicLong minutes = new AtomicLong();
+
+    public Backtest(BacktestOptions options) {
+        this.options = options;
+    }
+
+    /** How many minutes of services have been replayed; any thread may ask. */
+    public long minutes() {
+        return minutes.get();
+    }
+
+    /**
+     * Replays the services of a trace.
+     *
+     * @throws TraceException if it cannot be read, with the place
+     */
+    public void read(Path trace) throws IOException {
+        TraceFormat format = TraceFormat.of(trace, options.decimal());
+        var players = new ArrayList<Player>();
+        TraceReader.read(trace, format, name -> {
+            if (services.size() + players.size() == MOST_SERVICES) {
+                throw new IllegalArgumentException(
+                        trace + ": more than " + MOST_SERVICES + " services (expected: less at once)");
+            }
+            Player player = player(name, format.everyMinutes(), players.size());
+            players.add(player);
+            return player.timeline;
+        });
+        players.forEach(this::judge);
+    }
+
+    private void judge(Player player) {
+        player.timeline.end();
+        Contest contest = player.contest;
+        services.add(contest.service(player.name, player.everyMinutes));
+        if (contest.problem() != null) {
+            return;
+        }
+        if (player.recording != null) {
+            recordings.add(player.recording);
+        }
+        for (Way way : Way.values()) {
+            List<String> its = settings.computeIfAbsent(way, contest::settings);
+            Standing[] standing = standings.computeIfAbsent(way, _ -> {
+                var all = new Standing[its.size()];
+                Arrays.setAll(all, _ -> new Standing());
+                return all;
+            });
+            contest.addTo(way, standing);
+        }
+    }
+
+    /**
+     * How everybody has done.
+     *
+     * @throws IllegalArgumentException if no trace is long enough to tell
+     */
+    public BacktestReport report() {
+        if (standings.isEmpty()) {
+            throw new IllegalArgumentException("nothing to judge: "
+                    + (services.isEmpty()
+                            ? "no trace"
+                            : services.getFirst().name() + " "
+                                    + services.getFirst().problem()));
+        }
+        var all = new ArrayList<Outcome>();
+        var best = new ArrayList<Outcome>();
+        var bestSettings = new EnumMap<Way, Integer>(Way.class);
+        double mostLostPercent = 100 * options.mostLost();
+        settings.forEach((way, names) -> {
+            var its = new ArrayList<Outcome>();
+            Standing[] reached = Objects.requireNonNull(standings.get(way));
+            for (int i = 0; i < names.size(); i++) {
+                its.add(reached[i].outcome(way, names.get(i)));
+            }
+            all.addAll(its);
+            BacktestReport.best(its, mostLostPercent).ifPresent(outcome -> {
+                best.add(outcome);
+                bestSettings.put(way, its.indexOf(outcome));
+            });
+        });
+        return new BacktestReport(
+                mostLostPercent,
+                Minutes.in(options.startUp()),
+                List.copyOf(services),
+                best,
+                all,
+                recordings.stream()
+                        .map(recording -> recording.plot(options, bestSettings))
+                        .toList());
+    }
+
+    private Player player(String name, int everyMinutes, int others) {
+        var contest = new Contest(options);
+        Recording recording = recordings.size() + others < MOST_PLOTS ? new Recording(name) : null;
+        var timeline = new Timeline(everyMinutes, (first, demand, count) -> {
+            contest.read(first, demand, count);
+            if (recording != null) {
+                recording.read(first, demand, count);
+            }
+            minutes.addAndGet(count);
+        });
+        return new Player(name, everyMinutes, contest, timeline, recording);
+    }
+
+    /** A service while its trace is read. */
+    private record Player(
+            String name,
+            int everyMinutes,
+            Contest contest,
+            Timeline timeline,
+            @Nullable Recording recording) {}
+}

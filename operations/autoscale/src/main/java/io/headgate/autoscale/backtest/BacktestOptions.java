@@ -1,0 +1,41 @@
+package io.headgate.autoscale.backtest;
+
+import io.headgate.autoscale.recommend.Settings;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How traces are replayed.
+ *
+ * @param settings of the two windows; their watermarks are varied
+ * @param startUp until new capacity serves
+ * @param warmUp at the beginning of each trace, in which nobody is judged: all of them have to see something first
+ * @param step what the smallest step of size can bear, in the trace's unit; null for a twentieth of the greatest demand
+ *     of the warm-up
+ * @param mostLost the part of the load that may find no capacity: what the ways are compared at
+ * @param decimal the mark before a fraction; null to find out
+ */
+public record BacktestOptions(
+        Settings settings,
+        Duration startUp,
+        Duration warmUp,
+        @Nullable Double step,
+        double mostLost,
+        @Nullable Character decimal) {
+    private static final Duration LONGEST_START = Duration.ofHours(6);
+    private static final Duration LONGEST_WARM_UP = Duration.ofDays(8);
+
+    public static final BacktestOptions DEFAULT =
+            new BacktestOptions(Settings.DEFAULT, Duration.ofMinutes(3), Duration.ofHours(30), null, 0.001, null);
+
+    public BacktestOptions {
+        Settings.check("start-up time", startUp, Duration.ZERO, LONGEST_START);
+        Settings.check("warm-up", warmUp, Duration.ofMinutes(1), LONGEST_WARM_UP);
+        if (step != null && !(step > 0 && step < Double.POSITIVE_INFINITY)) {
+            throw new IllegalArgumentException("step: " + step + " (expected: more than 0)");
+        }
+        if (!(mostLost >= 0 && mostLost < 1)) {
+            throw new IllegalArgumentException("lost load: " + mostLost + " (expected: a part of 0 to 1)");
+        }
+    }
+}

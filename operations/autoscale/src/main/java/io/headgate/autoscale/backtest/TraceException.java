@@ -1,0 +1,15 @@
+package io.headgate.autoscale.backtest;
+
+import java.io.IOException;
+import java.io.Serial;
+
+/** A trace that cannot be read: where, what stands there, and what was expected. */
+public final class TraceException extends IOException {
+    @Serial
+    private static final long serialVersionUID = 1;
+
+    /** @param line from 1, as {@code column} is, of characters */
+    TraceException(String file, long line, int column, String problem) {
+        super(file + ":" + line + ":" + column + ": " + problem);
+    }
+}

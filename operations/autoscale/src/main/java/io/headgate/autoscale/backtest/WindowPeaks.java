@@ -1,0 +1,95 @@
+package io.headgate.autoscale.backtest;
+
+import io.headgate.autoscale.recommend.Extremes;
+import io.headgate.autoscale.recommend.Minutes;
+import io.headgate.autoscale.recommend.Presence;
+import io.headgate.autoscale.recommend.Recommender;
+import io.headgate.autoscale.recommend.Settings;
+
+/**
+ * What the two windows see of one service's demand whenever they are looked at. {@code Demand} would say the same, but
+ * it has several replicas, and samples that come late. Confined to its owner.
+ */
+final class WindowPeaks {
+    private final int everyMinutes;
+    private final int small;
+    private final int large;
+    private final RunningMedian median;
+    private final Extremes peaks = Extremes.greatest();
+    private final Presence presence;
+    private View smallView = new View(0);
+    private View largeView = new View(0);
+
+    /** One window at each look at a chunk. Nobody else writes to its arrays. */
+    static final class View {
+        private final double[] peaks;
+        private final boolean[] isKnown;
+
+        private View(int looks) {
+            peaks = new double[looks];
+            isKnown = new boolean[looks];
+        }
+
+        /** The greatest within the window, smoothed; NaN if nothing is known. */
+        double[] peaks() {
+            return peaks;
+        }
+
+        /** Whether enough of the window is known to make something smaller. */
+        boolean[] isKnown() {
+            return isKnown;
+        }
+    }
+
+    WindowPeaks(Settings settings) {
+        everyMinutes = Minutes.in(settings.pace().evaluation());
+        small = Minutes.in(settings.windows().small());
+        large = Minutes.in(settings.windows().large());
+        median = new RunningMedian(Minutes.in(settings.windows().median()));
+        presence = new Presence(large);
+    }
+
+    int everyMinutes() {
+        return everyMinutes;
+    }
+
+    /** Hears the next minutes. */
+    void read(Chunk chunk) {
+        int looks = chunk.looks(everyMinutes);
+        smallView = new View(looks);
+        largeView = new View(looks);
+        long nextLook = chunk.firstLook(everyMinutes);
+        int look = 0;
+        double[] demand = chunk.demand();
+        for (int i = 0; i < demand.length; i++) {
+            long minute = chunk.first() + i;
+            double smoothed = median.add(demand[i]);
+            if (smoothed >= 0) {
+                peaks.add(minute, smoothed);
+                presence.add(minute);
+            }
+            if (minute == nextLook) {
+                look(smallView, small, look, minute);
+                look(largeView, large, look, minute);
+                look++;
+                nextLook += everyMinutes;
+            }
+        }
+        peaks.forgetBefore(chunk.end() - 1 - large);
+    }
+
+    private void look(View view, int window, int look, long minute) {
+        int peak = peaks.since(minute - window);
+        view.peaks[look] = peak < 0 ? Double.NaN : peaks.value(peak);
+        int known = presence.count(minute - window, minute - 1);
+        view.isKnown[look] = (double) known / window >= Recommender.ENOUGH_KNOWN;
+    }
+
+    View small() {
+        return smallView;
+    }
+
+    View large() {
+        return largeView;
+    }
+}

@@ -1,0 +1,127 @@
+package io.headgate.autoscale.control;
+
+import io.headgate.autoscale.recommend.State;
+import io.headgate.configuration.error.Attempt;
+import io.headgate.configuration.yaml.Json;
+import io.headgate.store.Bytes;
+import io.headgate.store.KeyRange;
+import io.headgate.store.KeyValue;
+import io.headgate.store.Store;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Where it all is in the store. Stateless.
+ *
+ * <ul>
+ *   <li>{@code /headgate/scaling/sizes/orders/TARGET}: the {@link Order} in force, written by whoever has the turn.
+ *   <li>{@code /headgate/scaling/sizes/wishes/TARGET}: a {@link Wish}, written by whoever was asked.
+ *   <li>{@code /headgate/scaling/sizes/replicas/TARGET/NODE}: where a node runs replicas, under its lease.
+ *   <li>{@code /headgate/scaling/sizes/calls/NODE}: since when requests wait there for a pool to wake, under its lease.
+ *   <li>{@code /headgate/scaling/demand/nodes/NODE}: a {@link NodeUse}, under the node's lease.
+ *   <li>{@code /headgate/scaling/demand/targets/TARGET}: what the recommender knows, written by whoever has the turn.
+ * </ul>
+ */
+public final class ScalingKeys {
+    private static final String ROOT = "/headgate/scaling/";
+    private static final String SIZES_ROOT = ROOT + "sizes/";
+    private static final String ORDERS_ROOT = SIZES_ROOT + "orders/";
+    private static final String WISHES_ROOT = SIZES_ROOT + "wishes/";
+    private static final String REPLICAS_ROOT = SIZES_ROOT + "replicas/";
+    private static final String CALLS_ROOT = SIZES_ROOT + "calls/";
+    private static final String NODES_ROOT = ROOT + "demand/nodes/";
+    private static final String TARGETS_ROOT = ROOT + "demand/targets/";
+
+    public static final KeyRange ALL = KeyRange.prefix(Bytes.of(ROOT));
+
+    /** What every node goes by. It changes when a size does, or when somebody waits. */
+    static final KeyRange SIZES = KeyRange.prefix(Bytes.of(SIZES_ROOT));
+
+    static final KeyRange NODES = KeyRange.prefix(Bytes.of(NODES_ROOT));
+
+    private ScalingKeys() {}
+
+    static Bytes order(String target) {
+        return Bytes.of(ORDERS_ROOT + target);
+    }
+
+    static Bytes wish(String target) {
+        return Bytes.of(WISHES_ROOT + target);
+    }
+
+    static Bytes replicas(String target, String node) {
+        return Bytes.of(REPLICAS_ROOT + target + "/" + node);
+    }
+
+    static Bytes call(String node) {
+        return Bytes.of(CALLS_ROOT + node);
+    }
+
+    static Bytes node(String node) {
+        return Bytes.of(NODES_ROOT + node);
+    }
+
+    static Bytes target(String target) {
+        return Bytes.of(TARGETS_ROOT + target);
+    }
+
+    static Bytes value(Object record) {
+        return Bytes.of(Json.line(record));
+    }
+
+    static String node(KeyValue use) {
+        return use.key().text().substring(NODES_ROOT.length());
+    }
+
+    /** Replicas of a node. */
+    record NodeReplicas(List<Replica> replicas) {
+        NodeReplicas {
+            replicas = List.copyOf(replicas);
+        }
+    }
+
+    /** What the recommender of a target knew, and in which measure. */
+    record Known(String measure, State state) {}
+
+    /** All that every node goes by. */
+    static Sizes sizes(Store store, Consumer<String> problems) {
+        Map<String, Order> orders = new TreeMap<>();
+        Map<String, Wish> wishes = new TreeMap<>();
+        Map<String, Map<String, List<Replica>>> replicas = new TreeMap<>();
+        for (KeyValue found : store.range(SIZES, 0)) {
+            String key = found.key().text();
+            if (key.startsWith(ORDERS_ROOT)) {
+                read(found, Order.class, problems)
+                        .ifPresent(order -> orders.put(key.substring(ORDERS_ROOT.length()), order));
+            } else if (key.startsWith(WISHES_ROOT)) {
+                read(found, Wish.class, problems)
+                        .ifPresent(wish -> wishes.put(key.substring(WISHES_ROOT.length()), wish));
+            } else if (key.startsWith(REPLICAS_ROOT)) {
+                String[] names = key.substring(REPLICAS_ROOT.length()).split("/", 2);
+                read(found, NodeReplicas.class, problems)
+                        .ifPresent(its -> replicas.computeIfAbsent(names[0], _ -> new TreeMap<>())
+                                .put(names[1], its.replicas()));
+            }
+        }
+        return new Sizes(orders, wishes, replicas);
+    }
+
+    /**
+     * What stands there. What nobody can read is as if it were not there, or one such value would end all scaling.
+     *
+     * @param problems told if it cannot be read
+     */
+    static <T> Optional<T> read(KeyValue found, Class<T> type, Consumer<String> problems) {
+        return switch (Attempt.at(() -> Json.read(found.value().toArray(), type))) {
+            case Attempt.Made<T>(var value) -> Optional.of(value);
+            case Attempt.Failed<T>(var why) -> {
+                problems.accept(
+                        found.key().text() + ": " + why + " (expected: what a node has written there); it is left out");
+                yield Optional.empty();
+            }
+        };
+    }
+}

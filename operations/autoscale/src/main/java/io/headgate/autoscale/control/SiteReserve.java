@@ -1,0 +1,50 @@
+package io.headgate.autoscale.control;
+
+import io.headgate.autoscale.recommend.Reserve;
+import io.headgate.autoscale.recommend.Resource;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Keeps each site's part of a pool so large that it can bear what comes from another one when that is lost: by the time
+ * that its own load asks for more, clients would be refused. Stateless.
+ */
+final class SiteReserve {
+    private SiteReserve() {}
+
+    /** @param targets of all pools */
+    static void tell(List<TargetDemand> targets, long nowMillis) {
+        Map<String, Map<String, TargetDemand>> pools = new TreeMap<>();
+        targets.forEach(target -> pools.computeIfAbsent(target.plan().config().pool(), _ -> new TreeMap<>())
+                .put(target.plan().name(), target));
+        for (Map<String, TargetDemand> pool : pools.values()) {
+            // While a site is drained the others have its load already: what is kept for it stays as it was.
+            boolean isUsual =
+                    pool.values().stream().allMatch(each -> each.plan().held() == null);
+            if (pool.size() > 1 && isUsual) {
+                share(pool, nowMillis);
+            }
+        }
+    }
+
+    private static void share(Map<String, TargetDemand> pool, long nowMillis) {
+        Map<Resource, Map<String, Double>> peaks = new TreeMap<>();
+        pool.forEach((name, target) -> target.peaks(nowMillis)
+                .forEach((resource, peak) ->
+                        peaks.computeIfAbsent(resource, _ -> new TreeMap<>()).put(name, peak)));
+        // Of a site whose load is not known nobody can say what would come from there.
+        peaks.values().removeIf(its -> its.size() < pool.size());
+        Map<Resource, Map<String, Double>> loads = new TreeMap<>();
+        peaks.forEach((resource, its) -> loads.put(resource, Reserve.loads(its)));
+        pool.forEach((name, target) -> {
+            double most = 0;
+            for (Map.Entry<Resource, Map<String, Double>> each : loads.entrySet()) {
+                most = Math.max(most, each.getValue().getOrDefault(name, 0.0) / target.unit(each.getKey()));
+            }
+            if (target.plan().config().reserve() && !loads.isEmpty()) {
+                target.reserve(most, nowMillis);
+            }
+        });
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.autoscale.control;
+
+import org.jspecify.annotations.NullMarked;

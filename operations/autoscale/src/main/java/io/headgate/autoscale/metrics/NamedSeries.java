@@ -1,0 +1,66 @@
+package io.headgate.autoscale.metrics;
+
+import io.headgate.autoscale.metrics.Matrix.Series;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Series by the value of the label that tells them apart. Two with the same name are left out: their sum is right for
+ * the containers of a pod, and wrong for what two servers have measured of it.
+ */
+final class NamedSeries {
+    /** Where no label tells series apart. */
+    private static final String ALL = "all";
+
+    private final PrometheusExpression expression;
+    private final Set<String> problems;
+
+    /** @param problems is told what is left out, and why */
+    NamedSeries(PrometheusExpression expression, Set<String> problems) {
+        this.expression = expression;
+        this.problems = problems;
+    }
+
+    Map<String, Series> of(Matrix part) {
+        Map<String, Series> named = new LinkedHashMap<>();
+        Set<String> twice = new HashSet<>();
+        for (Series series : part.series()) {
+            String name = name(series);
+            if (name == null) {
+                problems.add(expression.text() + ": a series has no label " + expression.label() + ", only "
+                        + RemoteApi.clipped(series.labels().keySet().toString()) + expected());
+                continue;
+            }
+            Series other = named.putIfAbsent(name, series);
+            if (other != null && twice.add(name)) {
+                problems.add(expression.text() + ": several series for " + RemoteApi.clipped(name)
+                        + ", which differ in " + differences(series, other) + expected());
+            }
+        }
+        named.keySet().removeAll(twice);
+        return named;
+    }
+
+    private @Nullable String name(Series series) {
+        return expression.label() == null ? ALL : series.labels().get(expression.label());
+    }
+
+    private String expected() {
+        String label = expression.label();
+        return label == null
+                ? " (expected: one, as sum(...) gives, or a label that tells them apart)"
+                : " (expected: one for each " + label + ", as sum by (" + label + ") (...) gives)";
+    }
+
+    private static String differences(Series one, Series other) {
+        Set<String> labels = new TreeSet<>(one.labels().keySet());
+        labels.addAll(other.labels().keySet());
+        labels.removeIf(label -> String.valueOf(one.labels().get(label))
+                .equals(String.valueOf(other.labels().get(label))));
+        return RemoteApi.clipped(String.join(", ", labels));
+    }
+}

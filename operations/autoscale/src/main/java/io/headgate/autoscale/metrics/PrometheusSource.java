@@ -1,0 +1,77 @@
+package io.headgate.autoscale.metrics;
+
+import io.headgate.autoscale.metrics.Matrix.Series;
+import io.headgate.autoscale.recommend.Input.Usage;
+import io.headgate.autoscale.recommend.Resource;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What a Prometheus knows of the usage of one resource. A part of which it says that something is wrong, and a series
+ * that could be read in two ways, is missing: too little load is worse than none.
+ */
+public final class PrometheusSource implements UsageSource {
+    /** Some 100 MB: a thousand replicas for a day, and a half. */
+    private static final int MOST_SAMPLES = 2_000_000;
+
+    private final RemoteApi api;
+    private final PrometheusExpression expression;
+    private final Resource resource;
+    private final InstantSource clock;
+
+    public PrometheusSource(RemoteApi api, PrometheusExpression expression, Resource resource, InstantSource clock) {
+        this.api = api;
+        this.expression = expression;
+        this.resource = resource;
+        this.clock = clock;
+    }
+
+    @Override
+    public Reading read(Instant since, Instant until) throws InterruptedException {
+        var samples = new ArrayList<Usage>();
+        Set<String> problems = new LinkedHashSet<>();
+        var range = new PrometheusRange(api, expression, PrometheusRange.minute(since), PrometheusRange.minute(until));
+        try {
+            while (range.hasNext()) {
+                add(range.read(), samples, problems);
+            }
+            String missing = range.missing(clock.instant());
+            if (!missing.isEmpty()) {
+                problems.add(missing);
+            }
+        } catch (RemoteException e) {
+            problems.add(e.getMessage());
+        }
+        return new Reading(samples, List.copyOf(problems));
+    }
+
+    private void add(Matrix part, List<Usage> samples, Set<String> problems) {
+        if (!part.warnings().isEmpty()) {
+            problems.add(api.address() + " warns that something is missing: "
+                    + RemoteApi.clipped(String.join("; ", part.warnings())));
+            return;
+        }
+        new NamedSeries(expression, problems).of(part).forEach((name, series) -> {
+            if (samples.size() + series.values().length <= MOST_SAMPLES) {
+                add(name, series, samples, problems);
+            } else {
+                problems.add(expression.text() + ": more than " + MOST_SAMPLES + " values (expected: less at once)");
+            }
+        });
+    }
+
+    private void add(String name, Series series, List<Usage> samples, Set<String> problems) {
+        for (int i = 0; i < series.values().length; i++) {
+            double value = series.values()[i];
+            if (value >= 0 && value < Double.POSITIVE_INFINITY) {
+                samples.add(new Usage(name, resource, value, 60_000 * series.minutes()[i]));
+            } else if (!Double.isNaN(value)) {
+                problems.add(expression.text() + ": " + value + " for " + name + " (expected: 0 or more)");
+            }
+        }
+    }
+}

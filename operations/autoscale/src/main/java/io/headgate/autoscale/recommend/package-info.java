@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.autoscale.recommend;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,211 @@
+package io.headgate.autoscale.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.configuration.ConfigReader;
+import io.headgate.configuration.ConfigResult;
+import io.headgate.configuration.model.SiteDrain;
+import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.configuration.objects.ConfigObjects;
+import io.headgate.configuration.yaml.Problems;
+import io.headgate.configuration.yaml.YamlNode.Mapping;
+import io.headgate.configuration.yaml.YamlReader;
+import io.headgate.fleet.StoreVisit;
+import io.headgate.fleet.config.ConfigChange;
+import io.headgate.fleet.config.ConfigEditor;
+import io.headgate.fleet.config.ConfigEditor.Signature;
+import io.headgate.fleet.config.ConfigEditor.Wish;
+import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.fleet.leader.FleetLoop;
+import io.headgate.fleet.leader.SiteKeeper;
+import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.membership.SharedCopy;
+import io.headgate.store.EphemeralMember;
+import io.headgate.store.MemberStore;
+import io.headgate.store.Store;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Two sites with a node each, the configuration that they share, and the loops that keep sites and sizes. While a site
+ * does not serve its clients they are away, and come back in the moment in which it does.
+ */
+class HeldSiteTest {
+    private static final Duration LOOK = Duration.ofSeconds(5);
+    private static final int LOAD = 30;
+
+    private static final Path HERE = Path.of("").toAbsolutePath();
+
+    @AutoClose
+    private final EphemeralMember member = new EphemeralMember();
+
+    @AutoClose
+    private final MemberStore store = new MemberStore(member, Duration.ofSeconds(20));
+
+    private final ConfigEditor editor = new ConfigEditor(new SharedConfiguration(store), ConfigFiles.elsewhere(HERE));
+
+    private final Map<String, Map<Long, Integer>> loads = new HashMap<>();
+    private Map<String, String> rehearsing = Map.of();
+    private Instant now = Instant.parse("2030-01-01T00:00:00Z");
+    private List<Plan> plans = List.of();
+    private boolean isWanted = true;
+
+    private Node east = new Node("e1", "east");
+    private final Node west = new Node("w1", "west");
+
+    @BeforeEach
+    void share() {
+        var document =
+                (Mapping) Objects.requireNonNull(YamlReader.read("front.yaml", """
+                sites: { east: {}, west: {} }
+                listeners: { web: { bind: "127.0.0.1:80" } }
+                hosts: { "*": { routes: [{ pool: api }] } }
+                pools: { api: { endpoints: { east: ["127.0.0.1:81"], west: ["127.0.0.1:82"] } } }
+                scaling:
+                  east: { pool: api, site: east, %1$s }
+                  west: { pool: api, site: west, %1$s }
+                """.formatted("""
+                        reserve: false, max-replicas: 20, replica: { requests: 10 },
+                        behavior: { small-window: 1m, large-window: 1m, evaluate: 5s, cool-down: 0s, drain: 0s },
+                        actuator: { exec: { command: [machines] } }"""), new Problems()));
+        editor.apply(new Wish(ConfigObjects.split(document), Set.of(), false, null, false), by("me"));
+    }
+
+    private static Signature by(String author) {
+        return new Signature("", author, "");
+    }
+
+    private boolean serves(String site) {
+        return !rehearsing.containsKey(site)
+                && plans.stream().noneMatch(plan -> plan.name().equals(site) && plan.held() != null);
+    }
+
+    /** Both nodes look around, as often as they do in this time. */
+    private Set<Integer> sizesWithin(Duration time) {
+        Set<Integer> sizes = new TreeSet<>();
+        for (Instant end = now.plus(time); now.isBefore(end); now = now.plus(LOOK)) {
+            plans = switch (ConfigReader.read(
+                    editor.document(editor.newest(), Set.of()), ConfigFiles.elsewhere(HERE))) {
+                case ConfigResult.Valid(var frontDoor, var _) -> Plan.of(frontDoor);
+                case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
+            };
+            for (String site : List.of("east", "west")) {
+                loads.computeIfAbsent(site, _ -> new HashMap<>())
+                        .put(now.getEpochSecond() / 60, isWanted && serves(site) ? LOAD : 0);
+            }
+            east.look();
+            west.look();
+            sizes.add(order().size());
+        }
+        return sizes;
+    }
+
+    private Order order() {
+        return Objects.requireNonNull(ScalingLoop.orders(store).get("east"));
+    }
+
+    /** It stays while the site is away, and also when it is back, as what was then is no demand. */
+    private void stays(String why, Runnable away, Runnable back) {
+        sizesWithin(Duration.ofMinutes(5));
+        int size = order().size();
+        assertThat(size).as("three requests for each ten of six machines").isBetween(6, 7);
+        away.run();
+        assertThat(sizesWithin(Duration.ofMinutes(10))).containsExactly(size);
+        assertThat(order().words()).isEqualTo("stays, as site east " + why);
+        back.run();
+        assertThat(sizesWithin(Duration.ofMinutes(5))).containsExactly(size);
+        assertThat(order().held()).isNull();
+        isWanted = false;
+        assertThat(sizesWithin(Duration.ofMinutes(5)))
+                .as("the load decides again")
+                .contains(1);
+    }
+
+    private void drain(@Nullable SiteDrain drain) {
+        editor.apply(List.of(new ConfigChange.Drain("east", drain)), /* force= */ false, by("me"));
+    }
+
+    @Test
+    void aSizeStaysWhileItsSiteIsDrained() {
+        stays("is drained", () -> drain(SiteDrain.AT_ONCE), () -> drain(null));
+    }
+
+    @Test
+    void aSizeStaysWhileItsSiteIsLost() {
+        stays("is drained", east::end, () -> east = new Node("e1", "east"));
+    }
+
+    @Test
+    void aSizeStaysWhileItsSiteRehearses() {
+        stays(
+                "rehearses shop",
+                () -> rehearsing = Map.of("east", "site east rehearses shop"),
+                () -> rehearsing = Map.of());
+    }
+
+    private final class Node extends TestNode {
+        private final String name;
+        private final String site;
+        private final StoreVisit visit;
+        private @Nullable SharedCopy newest;
+        private boolean isThere = true;
+
+        Node(String name, String site) {
+            super(/* found= */ 1);
+            this.name = name;
+            this.site = site;
+            List<FleetLoop<?>> loops = List.of(new SiteKeeper(_ -> {}), new ScalingLoop(name, this));
+            visit = new StoreVisit(name, store, loops, new Random(1));
+        }
+
+        /** As if its lease had run out. */
+        private void end() {
+            visit.close();
+            isThere = false;
+        }
+
+        private void look() {
+            if (isThere) {
+                assertThat(visit.report(NodeReport.starting(name, site, name, null)))
+                        .isTrue();
+                newest = Objects.requireNonNull(visit.newest(newest, null));
+                long nanos = Duration.between(Instant.EPOCH, now).toNanos();
+                visit.runLoops(newest, visit.nodes(), nanos, now);
+            }
+        }
+
+        @Override
+        public List<Plan> plans() {
+            return plans;
+        }
+
+        @Override
+        public Map<String, PoolUse> uses() {
+            Map<Long, Integer> its = loads.getOrDefault(site, Map.of());
+            long minute = now.getEpochSecond() / 60;
+            List<PoolUse.Minute> last = LongStream.range(minute - 10, minute)
+                    .filter(its::containsKey)
+                    .mapToObj(each -> new PoolUse.Minute(each, its.getOrDefault(each, 0)))
+                    .toList();
+            return Map.of("api", new PoolUse(0, last, its.getOrDefault(minute, 0), now.toEpochMilli(), 0, 0, 0, 0));
+        }
+
+        @Override
+        public Map<String, String> held(Store asked) {
+            return rehearsing;
+        }
+    }
+}

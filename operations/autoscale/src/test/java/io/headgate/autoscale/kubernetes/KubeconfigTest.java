@@ -1,0 +1,162 @@
+package io.headgate.autoscale.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsExchange;
+import com.sun.net.httpserver.HttpsParameters;
+import com.sun.net.httpserver.HttpsServer;
+import io.headgate.autoscale.metrics.Login;
+import io.headgate.pki.CertifiedKey;
+import io.headgate.pki.ClientTls;
+import io.headgate.pki.PemFile;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class KubeconfigTest {
+    private static final Path LOCALHOST =
+            Path.of("../autoscale/src/test/resources/io/headgate/autoscale/localhost.pem");
+
+    @TempDir
+    Path folder;
+
+    /** As kubectl and kind write it. */
+    private Path config(int port) throws IOException {
+        byte[] pem = Files.readAllBytes(LOCALHOST);
+        Files.write(folder.resolve("localhost.pem"), pem);
+        return Files.writeString(folder.resolve("config"), """
+                apiVersion: v1
+                kind: Config
+                preferences: {}
+                current-context: kind
+                contexts:
+                - name: kind
+                  context: { cluster: kind, user: by-certificate, namespace: shop }
+                - name: other
+                  context:
+                    cluster: kind
+                    user: by-token
+                - name: strange
+                  context: { cluster: kind, user: strange }
+                clusters:
+                - name: kind
+                  cluster:
+                    server: https://localhost:%1$d
+                    certificate-authority-data: %2$s
+                users:
+                - name: by-certificate
+                  user:
+                    client-certificate-data: %2$s
+                    client-key: localhost.pem
+                - name: by-token
+                  user: { token: "abc.def" }
+                - name: strange
+                  user: { exec: { command: aws } }
+                """.formatted(
+                        port, Base64.getEncoder().encodeToString(pem)));
+    }
+
+    @Test
+    void aClusterIsReachedByCertificateOrToken() throws Exception {
+        BlockingQueue<String> seen = new ArrayBlockingQueue<>(10);
+        HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.setHttpsConfigurator(
+                new HttpsConfigurator(ClientTls.context(PemFile.read(LOCALHOST), CertifiedKey.read(LOCALHOST, null))) {
+                    @Override
+                    public void configure(HttpsParameters parameters) {
+                        var wanted = getSSLContext().getDefaultSSLParameters();
+                        wanted.setWantClientAuth(true);
+                        parameters.setSSLParameters(wanted);
+                    }
+                });
+        server.createContext("/", exchange -> {
+            boolean isCertified = false;
+            try {
+                isCertified = ((HttpsExchange) exchange).getSSLSession().getPeerCertificates().length > 0;
+            } catch (SSLPeerUnverifiedException _) {
+                // It showed none.
+            }
+            seen.add(isCertified + " " + exchange.getRequestHeaders().getFirst("Authorization"));
+            exchange.getResponseHeaders().add("Content-Type", "application/json");
+            exchange.sendResponseHeaders(200, 2);
+            exchange.getResponseBody().write("{}".getBytes(StandardCharsets.US_ASCII));
+            exchange.close();
+        });
+        server.start();
+        try {
+            Path config = config(server.getAddress().getPort());
+            try (Kubernetes byCertificate = Kubernetes.of(Kubeconfig.read(config, null));
+                    Kubernetes byToken = Kubernetes.of(Kubeconfig.read(config, "other"))) {
+                byCertificate.get("/version");
+                byToken.get("/version");
+                assertThat(byCertificate.namespace()).isEqualTo("shop");
+                assertThat(byToken.namespace()).isEqualTo("default");
+                assertThat(seen).containsExactly("true null", "false Bearer abc.def");
+            }
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            current-context: kind | current-context: gone | contexts: no gone (expected: one of [kind, other, strange])
+            current-context: kind | x: y | no current-context (expected: one, or a context by name)
+            current-context: kind | current-context: strange | exec is not supported (expected: client-certificate, token or tokenFile)
+            - name: kind | - name: [ | in YAML
+            """)
+    void whatIsMissingOrNotSupportedIsNamed(String old, String changed, String problem) throws IOException {
+        Path config = config(1);
+        Files.writeString(config, Files.readString(config).replace(old, changed));
+        assertThatIOException()
+                .isThrownBy(() -> Kubeconfig.read(config, null))
+                .withMessageStartingWith(config + ": ")
+                .withMessageContaining(problem);
+    }
+
+    @Test
+    void theCheckOfTheServerCannotBeSwitchedOff() throws IOException {
+        Path config = config(1);
+        Files.writeString(
+                config,
+                Files.readString(config)
+                        .replace("    server: https", "    insecure-skip-tls-verify: true\n    server: https"));
+        assertThatIOException()
+                .isThrownBy(() -> Kubeconfig.read(config, null))
+                .withMessageContaining("insecure-skip-tls-verify is not supported (expected: certificate-authority)");
+    }
+
+    @Test
+    void aPodReachesItsClusterWithWhatItWasGiven() throws IOException {
+        Map<String, String> environment =
+                Map.of("KUBERNETES_SERVICE_HOST", "fd00::1", "KUBERNETES_SERVICE_PORT", "443");
+        assertThatIOException()
+                .isThrownBy(() -> KubernetesAccess.ofPod(environment, folder))
+                .withMessageContaining(
+                        "token does not exist (expected: a pod with a service account, or a kubeconfig)");
+        Path token = Files.writeString(folder.resolve("token"), "t");
+        Files.writeString(folder.resolve("namespace"), "shop");
+        KubernetesAccess access = KubernetesAccess.ofPod(environment, folder);
+        assertThat(access.address()).isEqualTo("https://[fd00::1]:443");
+        assertThat(access.login()).isEqualTo(new Login.TokenFile(token));
+        assertThat(access.namespace()).isEqualTo("shop");
+        assertThat(access.tls().files().make()).containsExactly(folder.resolve("ca.crt"));
+        assertThatIOException()
+                .isThrownBy(() -> KubernetesAccess.ofPod(Map.of(), folder))
+                .withMessageContaining("KUBERNETES_SERVICE_HOST is not set");
+    }
+}

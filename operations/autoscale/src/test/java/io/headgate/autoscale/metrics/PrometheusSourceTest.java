@@ -1,0 +1,157 @@
+package io.headgate.autoscale.metrics;
+
+import static io.headgate.property.Generators.integers;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import com.sun.net.httpserver.HttpServer;
+import io.headgate.autoscale.recommend.Input.Usage;
+import io.headgate.autoscale.recommend.Resource;
+import io.headgate.property.HegelTest;
+import io.headgate.property.TestCase;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Asks one that answers what a test wants, for what a real one says only now and then. */
+final class PrometheusSourceTest {
+    @SuppressWarnings("NullAway.Init") // before each test
+    private HttpServer server;
+
+    @SuppressWarnings("NullAway.Init") // before each test
+    private RemoteApi api;
+
+    /** More minutes than this are too much at once. */
+    private volatile int mostPoints;
+
+    /** Instead of a right answer; nothing for that. */
+    private volatile String answer = "";
+
+    @BeforeEach
+    void start() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/api/v1/query_range", exchange -> {
+            Map<String, String> form =
+                    form(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+            long start = Long.parseLong(form.get("start"));
+            long end = Long.parseLong(form.get("end"));
+            boolean isTooMuch = (end - start) / 60 >= mostPoints;
+            byte[] body = (isTooMuch ? "{\"status\":\"error\",\"error\":\"too many samples\"}" : answer(start, end))
+                    .getBytes(StandardCharsets.UTF_8);
+            exchange.getResponseHeaders().add("Content-Type", "application/json");
+            exchange.sendResponseHeaders(isTooMuch ? 422 : 200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        server.start();
+        api = RemoteApi.of(
+                "http://127.0.0.1:" + server.getAddress().getPort(), new Login.Nobody(), RemoteTls.ofMachine());
+    }
+
+    private static Map<String, String> form(String body) {
+        Map<String, String> form = new HashMap<>();
+        for (String field : body.split("&", -1)) {
+            String[] parts = field.split("=", 2);
+            form.put(parts[0], URLDecoder.decode(parts[1], StandardCharsets.UTF_8));
+        }
+        return form;
+    }
+
+    private String answer(long start, long end) {
+        String values = LongStream.rangeClosed(start / 60, end / 60)
+                .mapToObj(minute -> "[" + 60 * minute + ",\"" + minute + "\"]")
+                .collect(Collectors.joining(","));
+        return answer.isEmpty() ? matrix("{\"metric\":{\"pod\":\"a\"},\"values\":[" + values + "]}") : answer;
+    }
+
+    private static String matrix(String series) {
+        return "{\"status\":\"success\",\"data\":{\"resultType\":\"matrix\",\"result\":[" + series + "]}}";
+    }
+
+    @AfterEach
+    void stop() {
+        api.close();
+        server.stop(0);
+    }
+
+    private Reading read(long first, long end) {
+        try {
+            return new PrometheusSource(
+                            api,
+                            new PrometheusExpression("x", "pod", PrometheusExpression.INTERVAL),
+                            Resource.REQUESTS,
+                            () -> PrometheusRange.time(end))
+                    .read(PrometheusRange.time(first), PrometheusRange.time(end));
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @HegelTest(testCases = 50)
+    void whateverAServerCanAnswerAtOnceEachMinuteComesOnce(TestCase tc) {
+        long first = tc.draw(integers(0, 1_000_000), "first");
+        int count = tc.draw(integers(1, 30_000), "minutes");
+        mostPoints = tc.draw(integers(10, 20_000), "most points");
+        Reading reading = read(first, first + count);
+        assertThat(reading.problems()).isEmpty();
+        assertThat(reading.samples())
+                .isEqualTo(LongStream.range(first, first + count)
+                        .mapToObj(minute -> new Usage("a", Resource.REQUESTS, minute, 60_000 * minute))
+                        .toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"status":"success","warnings":["store-2 is away"],"data":{"resultType":"matrix","result":[{"metric":{"pod":"a"},"values":[[60,"1"]]}]}} | store-2 is away
+            {"status":"success","data":{"resultType":"vector","result":[]}} | its answer has a vector (expected: numbers of a range query
+            {"status":"success","data":{"resultType":"matrix","result":[{"metric":{"pod":"a"},"histograms":[]}]}} | its answer has histograms
+            {"status":"success","data":{"resultType":"matrix","result":[{"metric":{"pod":"a"},"values":[[60,"1,5"]]}]}} | "1,5" where a number should be
+            {"status":"success","data":{"resultType":"matrix","result":[{"metric":{"pod":"a"},"values":[[60,"-1"]]}]}} | x: -1.0 for a (expected: 0 or more)
+            {"status":"success","data":{"resultType":"matrix","result":[{"metric":{"pod":"a"},"values":[[60,"+Inf"]]}]}} | x: Infinity for a (expected: 0 or more)
+            {"status":"success"} | its answer has status success
+            {"kind":"Status"} | its answer has status none
+            [] | its answer has no object
+            {"status":"success","data":{"resultType":"matrix","result":[{"metric":{"pod":"a"},"values":[[60 | its answer is no whole JSON
+            """)
+    void whatIsNotSurelyLoadIsNoSample(String said, String problem) {
+        mostPoints = 100;
+        answer = said;
+        Reading reading = read(1, 2);
+        assertThat(reading.samples()).isEmpty();
+        assertThat(reading.problems()).anyMatch(each -> each.contains(problem));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NaN, 0", "0, 1", "1e-3, 1", "2.5E+3, 1"})
+    void whatIsNoNumberIsMissingAndNotNothing(String value, int samples) {
+        mostPoints = 100;
+        answer = matrix("{\"values\":[[60.0,\"" + value + "\"]],\"metric\":{\"pod\":\"a\"}}");
+        assertThat(read(1, 2).samples()).hasSize(samples);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2026-01-01T00:00:00Z, 0", "2026-01-01T00:00:00.001Z, 1", "2026-01-01T00:01:00Z, 1"})
+    void aTimeBeginsAtItsFirstWholeMinute(Instant time, int after) {
+        assertThat(PrometheusRange.minute(time))
+                .isEqualTo(PrometheusRange.minute(Instant.parse("2026-01-01T00:00:00Z")) + after);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', pod", "x, '1a'", "x, 'a-b'"})
+    void whatCannotBeAskedIsRefused(String text, String label) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new PrometheusExpression(text, label, PrometheusExpression.INTERVAL))
+                .withMessageContaining("expected: ");
+    }
+}

@@ -1,0 +1,89 @@
+package io.headgate.autoscale.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.autoscale.metrics.RemoteApi.Request;
+import io.headgate.testkit.Counterparts;
+import io.headgate.testkit.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * A real Prometheus that scrapes nothing and knows what a test gives it. It speaks TLS and wants a password, as one
+ * that others can reach should.
+ */
+final class RunningPrometheus implements AutoCloseable {
+    static final Path LOCALHOST = Path.of("src/test/resources/io/headgate/autoscale/localhost.pem");
+
+    private static final String PASSWORD = "open sesame";
+
+    private final Process process;
+    private final RemoteApi api;
+    private final Path said;
+
+    /** @param samples in the format OpenMetrics, with times in seconds */
+    RunningPrometheus(Path folder, String samples) throws IOException, InterruptedException {
+        Counterparts.require("promtool");
+        Path data = folder.resolve("data");
+        said = folder.resolve("said");
+        Path openMetrics = Files.writeString(folder.resolve("samples"), samples + "# EOF\n");
+        Process filling =
+                start("promtool", "tsdb", "create-blocks-from", "openmetrics", openMetrics.toString(), data.toString());
+        assertThat(filling.waitFor()).as(Files.readString(said)).isZero();
+
+        Path config = Files.writeString(folder.resolve("prometheus.yaml"), "scrape_configs: []\n");
+        // The hash is that of PASSWORD, by bcrypt.
+        Path web = Files.writeString(folder.resolve("web.yaml"), """
+                tls_server_config: { cert_file: "%1$s", key_file: "%1$s" }
+                basic_auth_users: { me: "$2b$04$Wze/4SfRyY8j6uJosWFNyOPyZO7laTvhd1dF2iZ3vMNtfejdNx/lS" }
+                """.formatted(LOCALHOST.toAbsolutePath()));
+        int port = FreePorts.next();
+        process = start(
+                "prometheus",
+                "--config.file=" + config,
+                "--web.config.file=" + web,
+                "--web.listen-address=127.0.0.1:" + port,
+                "--storage.tsdb.path=" + data,
+                "--storage.tsdb.retention.time=100y");
+        api = api(port, Files.writeString(folder.resolve("password"), PASSWORD));
+        awaitReady();
+    }
+
+    private Process start(String... command) throws IOException {
+        return new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(said.toFile())
+                .start();
+    }
+
+    static RemoteApi api(int port, Path password) throws IOException {
+        return RemoteApi.of(
+                "https://localhost:" + port,
+                new Login.Basic("me", password),
+                RemoteTls.ofFiles(LOCALHOST, /* certificate= */ null, /* key= */ null));
+    }
+
+    private void awaitReady() throws IOException, InterruptedException {
+        while (true) {
+            try {
+                api.ask(Request.get("/api/v1/status/buildinfo", Duration.ofMinutes(1)));
+                return;
+            } catch (RemoteException _) {
+                assertThat(process.isAlive()).as(Files.readString(said)).isTrue();
+                Thread.onSpinWait();
+            }
+        }
+    }
+
+    RemoteApi api() {
+        return api;
+    }
+
+    @Override
+    public void close() {
+        api.close();
+        process.destroyForcibly().onExit().join();
+    }
+}

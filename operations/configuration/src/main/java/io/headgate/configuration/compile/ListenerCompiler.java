@@ -1,0 +1,104 @@
+package io.headgate.configuration.compile;
+
+import io.headgate.configuration.model.CidrBlock;
+import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.model.RouteConfig;
+import io.headgate.http.HeadLimits;
+import io.headgate.http.HostTable;
+import io.headgate.proxy.route.HttpListener;
+import io.headgate.proxy.route.TcpListener;
+import io.headgate.proxy.route.VirtualHost;
+import io.headgate.proxy.tls.ServerTls;
+import io.headgate.proxy.upstream.Pool;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compiles listeners: gives them their certificates, the hosts that they serve and the pools that they pass connections
+ * on to.
+ */
+final class ListenerCompiler {
+    private ListenerCompiler() {}
+
+    /** @param before what a listener of that name showed clients until now; null for nothing */
+    @SuppressWarnings("NullAway") // it does not see @Nullable on a nested type that it reads from a class file
+    static HttpListener listener(
+            ListenerConfig.Http config,
+            List<HostConfig> hosts,
+            IdentityHashMap<List<RouteConfig>, VirtualHost> compiled,
+            @Nullable ServerTls before)
+            throws IOException {
+        Map<String, VirtualHost> byName = new LinkedHashMap<>();
+        for (HostConfig host : hosts) {
+            if (host.listeners().contains(config.name())) {
+                byName.put(host.pattern().toString(), Objects.requireNonNull(compiled.get(host.routes())));
+            }
+        }
+        ServerTls tls = null;
+        io.headgate.proxy.route.Action.Redirect redirect = null;
+        switch (config.transport()) {
+            case ListenerConfig.Transport.ClearText(var toHttps) -> {
+                if (toHttps != null) {
+                    redirect = new io.headgate.proxy.route.Action.Redirect(
+                            toHttps.status(), null, "https", null, toHttps.port(), null, null);
+                }
+            }
+            case ListenerConfig.Transport.Tls(var certificates, var minVersion) ->
+                tls = ServerTls.of(
+                        certificates.stream()
+                                .map(ListenerConfig.Certificate::served)
+                                .toList(),
+                        switch (minVersion) {
+                            case TLS_1_2 -> ServerTls.MinVersion.TLS_1_2;
+                            case TLS_1_3 -> ServerTls.MinVersion.TLS_1_3;
+                        },
+                        config.http2(),
+                        before);
+        }
+        ListenerConfig.Http.Limits limits = config.limits();
+        ListenerConfig.Http.Timeouts timeouts = config.timeouts();
+        return new HttpListener(
+                config.name(),
+                config.bind(),
+                tls,
+                new HeadLimits(limits.requestLineBytes(), limits.headBytes(), limits.headers()),
+                limits.connections(),
+                config.http2() ? limits.streams() : 0,
+                new HttpListener.Timeouts(timeouts.head(), timeouts.idle(), timeouts.body()),
+                CidrBlock.networks(config.trustedProxies()),
+                config.proxyProtocol(),
+                redirect,
+                HostTable.of(byName));
+    }
+
+    static TcpListener listener(ListenerConfig.Tcp config, Map<String, Pool> pools, Duration drain) {
+        return new TcpListener(
+                config.name(),
+                config.bind(),
+                switch (config.target()) {
+                    case ListenerConfig.Target.ToPool(var pool) ->
+                        new TcpListener.Target.ToPool(SnapshotCompiler.named(pools, pool));
+                    case ListenerConfig.Target.ByServerName(var names, var otherwise) -> {
+                        Map<String, Pool> byName = new LinkedHashMap<>();
+                        names.forEach(name ->
+                                byName.put(name.pattern().toString(), SnapshotCompiler.named(pools, name.pool())));
+                        if (otherwise != null) {
+                            byName.put("*", SnapshotCompiler.named(pools, otherwise));
+                        }
+                        yield new TcpListener.Target.ByServerName(HostTable.of(byName));
+                    }
+                },
+                CidrBlock.networks(config.proxyProtocolFrom()),
+                config.headTimeout(),
+                config.idleTimeout(),
+                config.connections(),
+                drain);
+    }
+}

@@ -1,0 +1,194 @@
+package io.headgate.configuration.compile;
+
+import io.headgate.balance.BalancerConfig;
+import io.headgate.balance.BalancerPlan;
+import io.headgate.balance.Ejection;
+import io.headgate.balance.EndpointLimits;
+import io.headgate.balance.EndpointSpec;
+import io.headgate.balance.HealthPolicy;
+import io.headgate.balance.NewWork;
+import io.headgate.balance.Policy;
+import io.headgate.balance.WhenAllDown;
+import io.headgate.configuration.model.Address;
+import io.headgate.configuration.model.EndpointConfig;
+import io.headgate.configuration.model.HealthConfig;
+import io.headgate.configuration.model.PersistenceConfig;
+import io.headgate.configuration.model.PolicyConfig;
+import io.headgate.configuration.model.PoolConfig;
+import io.headgate.configuration.read.AddressReader;
+import io.headgate.preamble.ProxyHeader;
+import io.headgate.proxy.resolve.Destination;
+import io.headgate.proxy.upstream.ClientContexts;
+import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.upstream.Pool.HealthCheck;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Compiles pools: names their endpoints, reads authorities, builds the plan by which endpoints are chosen. */
+final class PoolCompiler {
+    private static final int MAGLEV_TABLE_SIZE = 65_537;
+    private static final int JITTER_PERCENT = 20;
+    private static final int SPILL_OVER_PERCENT = 140;
+
+    private final String ownSite;
+    private final PersistenceSecret secret;
+    private final Function<Address, Destination> named;
+
+    /** @param named where an endpoint is that has a name instead of an address */
+    PoolCompiler(String ownSite, PersistenceSecret secret, Function<Address, Destination> named) {
+        this.ownSite = ownSite;
+        this.secret = secret;
+        this.named = named;
+    }
+
+    /**
+     * @param drainedSites sites whose endpoints are used in need only
+     * @param contexts of TLS, which pools share
+     * @throws IOException naming place and cause when a file cannot be used
+     */
+    @SuppressWarnings("NullAway") // it does not see @Nullable on a nested type that it reads from a class file
+    Pool pool(PoolConfig config, Set<String> drainedSites, ClientContexts contexts) throws IOException {
+        List<EndpointSpec> specs = new ArrayList<>();
+        List<Pool.Endpoint> endpoints = new ArrayList<>();
+        for (EndpointConfig endpoint : config.endpoints()) {
+            String site = endpoint.site() == null ? "" : endpoint.site();
+            String id = endpoint.id();
+            specs.add(new EndpointSpec(id, site, endpoint.weight(), newWork(endpoint, drainedSites)));
+            endpoints.add(new Pool.Endpoint(id, site, destination(endpoint.address())));
+        }
+        // An endpoint whose name has no address is out of use as if a check had failed.
+        boolean isJudged = config.health() != null
+                || endpoints.stream().anyMatch(endpoint -> endpoint.destination() instanceof Destination.Named);
+        PoolConfig.Ejection ejection = config.ejection();
+        BalancerConfig balancer = new BalancerConfig(
+                policy(config),
+                ownSite,
+                config.panicPercent(),
+                switch (config.whenAllDown()) {
+                    case USE_ALL -> WhenAllDown.USE_ALL;
+                    case REFUSE -> WhenAllDown.REFUSE;
+                },
+                ejection == null
+                        ? null
+                        : new Ejection(ejection.consecutiveFailures(), ejection.base(), ejection.maxPercent()),
+                config.slowStart(),
+                new EndpointLimits(
+                        config.limits().connections(),
+                        config.limits().pending(),
+                        config.limits().requests()),
+                SPILL_OVER_PERCENT,
+                isJudged);
+        Pool.Protocol protocol = switch (config.protocol()) {
+            case HTTP1 -> Pool.Protocol.HTTP1;
+            case HTTP2 -> Pool.Protocol.HTTP2;
+        };
+        PoolConfig.Tls tls = config.tls();
+        Pool.Timeouts defaults = Pool.Timeouts.DEFAULT;
+        return new Pool(
+                config.name(),
+                BalancerPlan.compile(balancer, specs),
+                endpoints,
+                hashKey(config),
+                protocol,
+                tls == null ? null : contexts.load(tls.ca(), tls.serverName(), tls.verify(), protocol),
+                header(config.proxyProtocol()),
+                config.persistence() instanceof PersistenceConfig.Cookie(var name, var ttl)
+                        ? new Pool.Persistence.SignedCookie(name, ttl, secret.secrets())
+                        : null,
+                health(config),
+                new Pool.Timeouts(config.timeouts().connect(), config.timeouts().idle(), defaults.response()),
+                new Pool.RetryBudgetPolicy(
+                        config.retryBudget().percent(), config.retryBudget().minPerSecond()));
+    }
+
+    private NewWork newWork(EndpointConfig endpoint, Set<String> drainedSites) {
+        if (endpoint.drain()) {
+            return NewWork.NEVER;
+        }
+        return endpoint.site() != null && drainedSites.contains(endpoint.site()) ? NewWork.IN_NEED : NewWork.ALWAYS;
+    }
+
+    private Destination destination(Address address) {
+        InetAddress ip = AddressReader.unbracketed(address.host());
+        return ip == null ? named.apply(address) : new Destination.Fixed(new InetSocketAddress(ip, address.port()));
+    }
+
+    /** Source and header persistence are consistent hashing by that key: nothing to remember, nothing to replicate. */
+    private static Policy policy(PoolConfig config) {
+        if (config.persistence() instanceof PersistenceConfig.SourceAddress
+                || config.persistence() instanceof PersistenceConfig.Header) {
+            return new Policy.Maglev(MAGLEV_TABLE_SIZE);
+        }
+        return switch (config.policy()) {
+            case PolicyConfig.RoundRobin() -> new Policy.RoundRobin();
+            case PolicyConfig.LeastRequest() -> new Policy.LeastRequest(2);
+            case PolicyConfig.PeakEwma() -> new Policy.PeakEwma(java.time.Duration.ofSeconds(10));
+            case PolicyConfig.Random() -> new Policy.Random();
+            case PolicyConfig.Maglev _ -> new Policy.Maglev(MAGLEV_TABLE_SIZE);
+        };
+    }
+
+    private static Pool.HashKey hashKey(PoolConfig config) {
+        PersistenceConfig persistence = config.persistence();
+        if (persistence instanceof PersistenceConfig.SourceAddress(var prefix4, var prefix6)) {
+            return new Pool.HashKey.Source(prefix4, prefix6);
+        }
+        if (persistence instanceof PersistenceConfig.Header(var name)) {
+            return new Pool.HashKey.Header(name);
+        }
+        if (config.policy() instanceof PolicyConfig.Maglev(var key)) {
+            return switch (key) {
+                case PolicyConfig.HashKey.SourceAddress() -> Pool.HashKey.Source.WHOLE;
+                case PolicyConfig.HashKey.Header(var name) -> new Pool.HashKey.Header(name);
+                case PolicyConfig.HashKey.Cookie(var name) -> new Pool.HashKey.Cookie(name);
+                case PolicyConfig.HashKey.Path() -> new Pool.HashKey.Path();
+            };
+        }
+        return Pool.HashKey.Source.WHOLE;
+    }
+
+    /** Without {@code case null}: Java would make several classes for such a switch, at every start. */
+    private static ProxyHeader.@Nullable Version header(PoolConfig.@Nullable ProxyProtocol version) {
+        if (version == null) {
+            return null;
+        }
+        return switch (version) {
+            case V1 -> ProxyHeader.Version.V1;
+            case V2 -> ProxyHeader.Version.V2;
+        };
+    }
+
+    @SuppressWarnings("NullAway") // it does not see @Nullable on a nested type that it reads from a class file
+    private static @Nullable HealthCheck health(PoolConfig pool) {
+        HealthConfig health = pool.health();
+        if (health == null) {
+            return null;
+        }
+        HealthConfig.Schedule schedule = health.schedule();
+        HealthPolicy policy = new HealthPolicy(
+                schedule.interval(), schedule.timeout(), schedule.healthy(), schedule.unhealthy(), JITTER_PERCENT);
+        HealthCheck.Probe probe = switch (health) {
+            case HealthConfig.Http(var path, var status, var body, var host, var _, var _) ->
+                new HealthCheck.Probe.Http(
+                        path,
+                        status.stream()
+                                .map(range -> new HealthCheck.StatusRange(range.first(), range.last()))
+                                .toList(),
+                        body,
+                        host);
+            case HealthConfig.Tcp _ -> new HealthCheck.Probe.Tcp();
+            case HealthConfig.Grpc grpc -> new HealthCheck.Probe.Grpc(grpc.service());
+            case HealthConfig.Udp udp -> new HealthCheck.Probe.Udp(udp.sendHex(), udp.expectHex(), udp.needsReply());
+            case HealthConfig.Dns dns -> new HealthCheck.Probe.Dns(dns.name());
+        };
+        HealthConfig.Target target = health.target();
+        return new HealthCheck(
+                policy, probe, target.port(), target.proxyProtocol() ? header(pool.proxyProtocol()) : null);
+    }
+}

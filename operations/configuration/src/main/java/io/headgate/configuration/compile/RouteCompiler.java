@@ -1,0 +1,170 @@
+package io.headgate.configuration.compile;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.headgate.configuration.filter.spi.FilterProvider;
+import io.headgate.configuration.model.Action;
+import io.headgate.configuration.model.HeaderEdits;
+import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.MatchConfig;
+import io.headgate.configuration.model.PathRewrite;
+import io.headgate.configuration.model.Redirect;
+import io.headgate.configuration.model.RetryPolicy;
+import io.headgate.configuration.model.RouteConfig;
+import io.headgate.http.FieldMatch;
+import io.headgate.http.Method;
+import io.headgate.http.PathMatch;
+import io.headgate.http.RouteMatch;
+import io.headgate.http.RouteTable;
+import io.headgate.http.ValueMatch;
+import io.headgate.proxy.filter.HttpFilter;
+import io.headgate.proxy.route.Route;
+import io.headgate.proxy.route.VirtualHost;
+import io.headgate.proxy.upstream.Pool;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Compiles the routes of a host into the table that finds one for a request. */
+final class RouteCompiler {
+    private RouteCompiler() {}
+
+    static VirtualHost virtualHost(HostConfig host, Map<String, Pool> pools, List<FilterProvider.Factory> factories) {
+        List<Map.Entry<RouteMatch, Route>> routes = new ArrayList<>();
+        for (RouteConfig route : host.routes()) {
+            RouteMatch match = match(route.match());
+            Route compiled = route(host, route, match.path(), pools);
+            List<HttpFilter> filters = new ArrayList<>(0);
+            for (FilterProvider.Factory factory : factories) {
+                HttpFilter filter = factory.create(host, route);
+                if (filter != null) {
+                    filters.add(filter);
+                }
+            }
+            routes.add(Map.entry(match, filters.isEmpty() ? compiled : compiled.withFilters(filters)));
+        }
+        return new VirtualHost(host.pattern().toString(), RouteTable.of(routes));
+    }
+
+    private static RouteMatch match(MatchConfig match) {
+        PathMatch path = switch (match.path()) {
+            case MatchConfig.PathMatch.Exact(var exact) -> new PathMatch.Exact(exact);
+            case MatchConfig.PathMatch.Prefix(var prefix) -> new PathMatch.Prefix(prefix);
+            case MatchConfig.PathMatch.Regex(var regex) -> new PathMatch.Regex(regex);
+        };
+        return new RouteMatch(path, match.methods(), fields(match.headers()), fields(match.query()));
+    }
+
+    private static List<FieldMatch> fields(List<MatchConfig.FieldMatch> fields) {
+        return fields.stream()
+                .map(field -> new FieldMatch(
+                        field.name(),
+                        switch (field.value()) {
+                            case MatchConfig.ValueMatch.Exact(var value) -> new ValueMatch.Exact(value);
+                            case MatchConfig.ValueMatch.Regex(var regex) -> new ValueMatch.Regex(regex);
+                            case MatchConfig.ValueMatch.Present() -> new ValueMatch.Present();
+                        }))
+                .toList();
+    }
+
+    private static Route route(HostConfig host, RouteConfig route, PathMatch path, Map<String, Pool> pools) {
+        int prefixLength =
+                path instanceof PathMatch.Prefix(var prefix) ? (prefix.equals("/") ? 0 : prefix.length()) : -1;
+        Action.Forwarding forwarding = switch (route.action()) {
+            case Action.ToPool(var pool, var how) -> how;
+            case Action.Split(var split, var how) -> how;
+            case Action.RedirectTo _, Action.Respond _ -> null;
+        };
+        return new Route(
+                host.pattern().toString(),
+                route.name(),
+                action(route.action(), pools),
+                prefixLength,
+                forwarding == null ? null : rewrite(forwarding),
+                edits(route.requestEdits()),
+                edits(route.responseEdits()),
+                forwarding == null ? null : forwarding.timeouts().request(),
+                forwarding == null ? null : forwarding.timeouts().perTry(),
+                forwarding == null ? Route.RetryPolicy.DEFAULT : retries(forwarding.retries()));
+    }
+
+    private static io.headgate.proxy.route.Action action(Action action, Map<String, Pool> pools) {
+        return switch (action) {
+            case Action.ToPool(var pool, var how) ->
+                new io.headgate.proxy.route.Action.ToPool(SnapshotCompiler.named(pools, pool));
+            case Action.Split(var split, var how) ->
+                new io.headgate.proxy.route.Action.Split(
+                        split.stream()
+                                .map(weighted -> SnapshotCompiler.named(pools, weighted.pool()))
+                                .toList(),
+                        split.stream().map(Action.WeightedPool::weight).toList());
+            case Action.RedirectTo(var redirect) -> redirect(redirect);
+            case Action.Respond(var status, var body, var contentType) ->
+                new io.headgate.proxy.route.Action.Respond(status, contentType, body.getBytes(UTF_8));
+        };
+    }
+
+    private static io.headgate.proxy.route.Action redirect(Redirect redirect) {
+        return switch (redirect) {
+            case Redirect.ToLocation(var status, var location) ->
+                new io.headgate.proxy.route.Action.Redirect(status, location, null, null, -1, null, null);
+            case Redirect.Replacing(var status, var scheme, var host, var port, var path) ->
+                new io.headgate.proxy.route.Action.Redirect(
+                        status,
+                        null,
+                        scheme == null ? null : scheme.word(),
+                        host,
+                        port == null ? -1 : port,
+                        path instanceof PathRewrite.Whole(var whole) ? whole : null,
+                        path instanceof PathRewrite.Prefix(var prefix) ? prefix : null);
+        };
+    }
+
+    private static Route.@Nullable Rewrite rewrite(Action.Forwarding forwarding) {
+        PathRewrite path = forwarding.path();
+        return Route.rewrite(
+                path instanceof PathRewrite.Whole(var whole) ? whole : null,
+                path instanceof PathRewrite.Prefix(var prefix) ? prefix : null,
+                forwarding.host());
+    }
+
+    private static io.headgate.proxy.message.HeaderEdits edits(HeaderEdits edits) {
+        Map<String, String> set = new LinkedHashMap<>();
+        edits.set().forEach(field -> set.put(field.name(), field.value()));
+        return new io.headgate.proxy.message.HeaderEdits(
+                set,
+                edits.add().stream()
+                        .map(field -> Map.entry(field.name(), field.value()))
+                        .toList(),
+                edits.remove());
+    }
+
+    private static Route.RetryPolicy retries(RetryPolicy retries) {
+        Set<Method> methods = new HashSet<>();
+        for (String name : retries.methods()) {
+            for (Method method : Method.values()) {
+                if (method != Method.OTHER && method.name().equals(name.toUpperCase(Locale.ROOT))) {
+                    methods.add(method);
+                }
+            }
+        }
+        Set<Integer> statuses = new HashSet<>();
+        for (RetryPolicy.Cause cause : retries.on()) {
+            switch (cause) {
+                case BAD_GATEWAY, SERVICE_UNAVAILABLE, GATEWAY_TIMEOUT -> statuses.add(Integer.valueOf(cause.word()));
+                case CONNECT_FAILURE, RESET -> {}
+            }
+        }
+        return new Route.RetryPolicy(
+                retries.attempts(),
+                methods,
+                retries.on().contains(RetryPolicy.Cause.CONNECT_FAILURE),
+                retries.on().contains(RetryPolicy.Cause.RESET),
+                statuses);
+    }
+}

@@ -1,0 +1,300 @@
+package io.headgate.configuration.compile;
+
+import io.headgate.configuration.filter.FilterTypes;
+import io.headgate.configuration.filter.spi.FilterProvider;
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.Limit;
+import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.model.ObjectKind;
+import io.headgate.configuration.model.PoolConfig;
+import io.headgate.configuration.model.RouteConfig;
+import io.headgate.configuration.model.ScalingConfig;
+import io.headgate.configuration.model.SiteConfig;
+import io.headgate.configuration.read.AddressReader;
+import io.headgate.configuration.yaml.Problem;
+import io.headgate.proxy.resolve.Destination;
+import io.headgate.proxy.resolve.HostName;
+import io.headgate.proxy.resolve.HostNames;
+import io.headgate.proxy.route.HttpListener;
+import io.headgate.proxy.route.Listener;
+import io.headgate.proxy.route.Snapshot;
+import io.headgate.proxy.route.UdpListener;
+import io.headgate.proxy.route.VirtualHost;
+import io.headgate.proxy.tls.ServerTls;
+import io.headgate.proxy.upstream.ClientContexts;
+import io.headgate.proxy.upstream.Pool;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compiles a validated {@link FrontDoor} into what the data plane serves. What a change leaves alone is kept from one
+ * compilation to the next. Not thread-safe; one per node.
+ */
+public final class SnapshotCompiler {
+    /**
+     * How long a compilation waits for names that nobody has looked for yet, for all of them together. Whoever answers
+     * later is used later: the rest of the configuration must not wait.
+     */
+    private static final Duration FIRST_LOOKS = Duration.ofMillis(300);
+
+    private final String ownSite;
+    private final HostNames names;
+    private final PoolCompiler poolCompiler;
+    private final List<FilterProvider> providers;
+
+    /**
+     * Endpoints' names of the last compilation. Held here, so that they are not looked for again if it does not come
+     * into force.
+     */
+    private List<HostName> lastNames = List.of();
+
+    /** Pools of the last compilation that another one would not change, by the very configuration they came from. */
+    private IdentityHashMap<PoolConfig, Pool> known = new IdentityHashMap<>();
+
+    /** Those of the last compilation by their names. */
+    private Map<String, Pool> lastPools = Map.of();
+
+    /** What listeners of the last compilation show their clients, by the listeners' names. */
+    private Map<String, ServerTls> lastTls = Map.of();
+
+    /** Hosts of the last compilation, by the very routes they came from. */
+    private IdentityHashMap<List<RouteConfig>, VirtualHost> knownHosts = new IdentityHashMap<>();
+
+    /** What {@link #knownHosts} go by, besides their routes and pools. */
+    private List<ScalingConfig> scaling = List.of();
+
+    /** Likewise, by their names. */
+    private Map<String, Limit> limits = Map.of();
+
+    /** What {@link #known} goes by. */
+    private Set<String> drainedSites = Set.of();
+
+    /**
+     * @param ownSite the site whose endpoints are preferred; empty for none
+     * @param secret signs persistence cookies; asked for when a pool keeps its clients by cookie
+     */
+    public SnapshotCompiler(String ownSite, PersistenceSecret secret) {
+        this(ownSite, secret, List.of());
+    }
+
+    /** As above, with the filters that the node's components provide. */
+    public SnapshotCompiler(String ownSite, PersistenceSecret secret, List<FilterProvider> providers) {
+        this(ownSite, secret, providers, HostNames.ofMachine());
+    }
+
+    /** As above, with endpoints found by {@code names}. */
+    SnapshotCompiler(String ownSite, PersistenceSecret secret, List<FilterProvider> providers, HostNames names) {
+        this(
+                ownSite,
+                names,
+                providers,
+                new PoolCompiler(
+                        ownSite, secret, address -> new Destination.Named(names.name(address.host()), address.port())));
+    }
+
+    private SnapshotCompiler(
+            String ownSite, HostNames names, List<FilterProvider> providers, PoolCompiler poolCompiler) {
+        this.ownSite = ownSite;
+        this.names = names;
+        this.providers = providers;
+        this.poolCompiler = poolCompiler;
+    }
+
+    /**
+     * Compiles the whole of {@code frontDoor}.
+     *
+     * @throws PartRefused if a part of it cannot be served
+     */
+    public Snapshot compile(FrontDoor frontDoor, long revision) throws PartRefused {
+        lookForNames(frontDoor);
+        return compileParts(frontDoor, revision);
+    }
+
+    /**
+     * What would keep {@code frontDoor} from being served by any machine; null if nothing. Asks for no name and makes
+     * no file.
+     */
+    public static @Nullable Problem refusal(FrontDoor frontDoor) {
+        var pools = new PoolCompiler(
+                "",
+                PersistenceSecret.lasting(new byte[32]),
+                address ->
+                        new Destination.Fixed(new InetSocketAddress(InetAddress.getLoopbackAddress(), address.port())));
+        try {
+            new SnapshotCompiler("", HostNames.ofMachine(), List.of(), pools)
+                    .compileParts(frontDoor, /* revision= */ 1);
+            return null;
+        } catch (PartRefused refused) {
+            return refused.problem();
+        }
+    }
+
+    private Snapshot compileParts(FrontDoor frontDoor, long revision) throws PartRefused {
+        Map<String, Pool> pools = new LinkedHashMap<>();
+        Set<String> drained = drainedElsewhere(frontDoor.sites());
+        if (!drained.equals(drainedSites)) {
+            drainedSites = drained;
+            known.clear();
+        }
+        IdentityHashMap<PoolConfig, Pool> used = new IdentityHashMap<>();
+        var contexts = new ClientContexts(lastPools.values());
+        for (PoolConfig config : frontDoor.pools()) {
+            Pool before = known.get(config);
+            Pool pool = before != null
+                    ? before
+                    : PartRefused.or(
+                            config.source(),
+                            "pools." + config.name(),
+                            () -> poolCompiler.pool(config, drainedSites, contexts));
+            pools.put(config.name(), pool);
+            if (before != null || config.tls() == null) { // files of TLS may change
+                used.put(config, pool);
+            }
+        }
+        known = used;
+        IdentityHashMap<List<RouteConfig>, VirtualHost> hosts = hosts(frontDoor, pools);
+        lastPools = pools;
+        knownHosts = hosts;
+        List<Listener> listeners = new ArrayList<>();
+        Map<String, ServerTls> tls = new HashMap<>();
+        for (ListenerConfig config : frontDoor.listeners()) {
+            // Packets that the kernel forwards do not come by; their pool is among the others, for its health.
+            // Inquiries are answered outside the data plane.
+            if (config instanceof ListenerConfig.Kernel || config instanceof ListenerConfig.Inquiries) {
+                continue;
+            }
+            Listener listener = PartRefused.or(
+                    config.source(),
+                    "listeners." + config.name(),
+                    () -> listener(config, frontDoor, hosts, pools, lastTls.get(config.name())));
+            listeners.add(listener);
+            if (listener instanceof HttpListener http && http.tls() != null) {
+                tls.put(config.name(), http.tls());
+            }
+        }
+        lastTls = tls;
+        return new Snapshot(revision, listeners, List.copyOf(pools.values()));
+    }
+
+    private static Listener listener(
+            ListenerConfig config,
+            FrontDoor frontDoor,
+            IdentityHashMap<List<RouteConfig>, VirtualHost> hosts,
+            Map<String, Pool> pools,
+            @Nullable ServerTls lastTls)
+            throws IOException {
+        return switch (config) {
+            case ListenerConfig.Http http -> ListenerCompiler.listener(http, frontDoor.hosts(), hosts, lastTls);
+            case ListenerConfig.Tcp tcp -> ListenerCompiler.listener(tcp, pools, frontDoor.drain());
+            case ListenerConfig.Udp udp ->
+                new UdpListener(
+                        udp.name(),
+                        udp.bind(),
+                        named(pools, udp.pool()),
+                        udp.idleTimeout(),
+                        udp.sessions(),
+                        frontDoor.drain());
+            case ListenerConfig.Kernel _, ListenerConfig.Inquiries _ ->
+                throw new IllegalArgumentException(config + " (expected: a listener of the data plane)");
+        };
+    }
+
+    private void lookForNames(FrontDoor frontDoor) {
+        lastNames = frontDoor.pools().stream()
+                .flatMap(pool -> pool.endpoints().stream())
+                .map(endpoint -> endpoint.address().host())
+                .filter(host -> AddressReader.unbracketed(host) == null)
+                .distinct()
+                .map(names::name)
+                .toList();
+        try {
+            HostNames.awaitFirstLooks(lastNames, FIRST_LOOKS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Compiles those whose routes, or a pool of theirs, are others than before. */
+    private IdentityHashMap<List<RouteConfig>, VirtualHost> hosts(FrontDoor frontDoor, Map<String, Pool> pools)
+            throws PartRefused {
+        Set<String> changed = new HashSet<>();
+        pools.forEach((name, pool) -> {
+            if (!isSame(pool, lastPools.get(name))) {
+                changed.add(name);
+            }
+        });
+        List<FilterProvider.Factory> filters = FilterTypes.factories(frontDoor, providers);
+        forgetHostsWithStaleFilters(frontDoor);
+        IdentityHashMap<List<RouteConfig>, VirtualHost> hosts = new IdentityHashMap<>();
+        for (HostConfig config : frontDoor.hosts()) {
+            if (config.routes().isEmpty()) {
+                continue; // only DNS answers for it
+            }
+            VirtualHost before = knownHosts.get(config.routes());
+            boolean isKept = before != null
+                    && before.name().equals(config.pattern().toString())
+                    && config.routes().stream()
+                            .flatMap(route -> route.pools().stream())
+                            .noneMatch(changed::contains);
+            hosts.put(
+                    config.routes(),
+                    isKept
+                            ? before
+                            : PartRefused.or(
+                                    config.source(),
+                                    "hosts." + config.pattern(),
+                                    () -> RouteCompiler.virtualHost(config, pools, filters)));
+        }
+        return hosts;
+    }
+
+    /** Forgets all compiled hosts if their filters change although their routes do not. */
+    private void forgetHostsWithStaleFilters(FrontDoor frontDoor) {
+        boolean isOther = !frontDoor.all(ObjectKind.SCALING).equals(scaling);
+        Map<String, Limit> named = new HashMap<>();
+        for (Limit limit : frontDoor.all(ObjectKind.LIMITS)) {
+            named.put(limit.name(), limit);
+            isOther |= limits.getOrDefault(limit.name(), limit).getClass() != limit.getClass();
+        }
+        scaling = frontDoor.all(ObjectKind.SCALING);
+        limits = named;
+        if (isOther) {
+            knownHosts = new IdentityHashMap<>();
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // one that was compiled again is another one
+    private static boolean isSame(Pool pool, @Nullable Pool before) {
+        return pool == before;
+    }
+
+    /** Sites that are being emptied; not this node's, whose own clients may stay. */
+    private Set<String> drainedElsewhere(List<SiteConfig> sites) {
+        return sites.stream()
+                .filter(SiteConfig::isDrained)
+                .map(SiteConfig::name)
+                .filter(site -> !site.equals(ownSite))
+                .collect(Collectors.toSet());
+    }
+
+    static Pool named(Map<String, Pool> pools, String name) {
+        Pool pool = pools.get(name);
+        if (pool == null) {
+            throw new IllegalArgumentException("pool: " + name + " (expected: one of " + pools.keySet() + ")");
+        }
+        return pool;
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.configuration.compile;
+
+import org.jspecify.annotations.NullMarked;

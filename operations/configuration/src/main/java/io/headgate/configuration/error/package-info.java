@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.configuration.error;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.configuration.file;
+
+import org.jspecify.annotations.NullMarked;

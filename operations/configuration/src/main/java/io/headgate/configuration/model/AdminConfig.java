@@ -1,0 +1,65 @@
+package io.headgate.configuration.model;
+
+import io.headgate.configuration.yaml.Source;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The admin listener.
+ *
+ * @param bind a loopback address, unless there are a certificate and tokens
+ * @param certificate null: it speaks in plain text
+ * @param tokens who may do what; none: whoever reaches it may look, and nobody change anything
+ */
+public record AdminConfig(
+        Source source, InetSocketAddress bind, ListenerConfig.@Nullable Certificate certificate, List<Token> tokens) {
+
+    /**
+     * Somebody who may ask.
+     *
+     * @param sha256 of the token, in hexadecimal digits: the configuration does not give it away
+     */
+    public record Token(String name, AdminRole role, String sha256) {
+        /** As it stands in the configuration. */
+        public static String hash(String token) {
+            try {
+                return HexFormat.of()
+                        .formatHex(MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
+            } catch (NoSuchAlgorithmException e) {
+                throw new IllegalStateException("every Java has SHA-256", e);
+            }
+        }
+    }
+
+    public AdminConfig {
+        tokens = List.copyOf(tokens);
+        if (!bind.getAddress().isLoopbackAddress() && (certificate == null || tokens.isEmpty())) {
+            throw new IllegalArgumentException(
+                    "bind: " + bind + " (expected: a loopback address, or a certificate and tokens)");
+        }
+    }
+
+    /** For who may open a socket on this machine, to look. */
+    public static AdminConfig onLoopback(Source source, InetSocketAddress bind) {
+        return new AdminConfig(source, bind, null, List.of());
+    }
+
+    /** Whose token this is. */
+    public Optional<Token> owner(String token) {
+        return owner(tokens, token);
+    }
+
+    /** Whose of these a token is. Hashes are compared in a time that does not depend on them. */
+    public static Optional<Token> owner(List<Token> tokens, String token) {
+        byte[] hash = Token.hash(token).getBytes(StandardCharsets.US_ASCII);
+        return tokens.stream()
+                .filter(each -> MessageDigest.isEqual(hash, each.sha256().getBytes(StandardCharsets.US_ASCII)))
+                .findFirst();
+    }
+}

@@ -1,0 +1,24 @@
+package io.headgate.configuration.model;
+
+import io.headgate.configuration.yaml.Word;
+import java.util.Locale;
+
+/** What a token allows; each one also what those before it do. */
+public enum AdminRole implements Word {
+    /** To look. */
+    READ,
+    /** To drain sites and bring them back. */
+    OPERATE,
+    /** To change the configuration. */
+    ADMIN;
+
+    @Override
+    public String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Whether who has this role may do what needs that one. */
+    public boolean covers(AdminRole needed) {
+        return compareTo(needed) >= 0;
+    }
+}

@@ -1,0 +1,49 @@
+package io.headgate.configuration.model;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** What clients miss in a configuration, as far as it can tell by itself. Stateless. */
+public final class ConfigRisks {
+
+    private ConfigRisks() {}
+
+    /**
+     * One sentence for each host without an endpoint for new clients or a site to send them to, and one if no site is
+     * left at all.
+     */
+    public static List<String> of(FrontDoor frontDoor) {
+        List<String> found = new ArrayList<>();
+        List<SiteConfig> sites = frontDoor.sites();
+        Set<String> open = sites.stream()
+                .filter(site -> !site.isDrained())
+                .map(SiteConfig::name)
+                .collect(Collectors.toSet());
+        if (!sites.isEmpty() && open.isEmpty()) {
+            found.add("every site is drained: DNS has nowhere to send new clients");
+        }
+        for (HostConfig host : frontDoor.hosts()) {
+            if (!open.isEmpty()
+                    && host.dns() != null
+                    && Collections.disjoint(open, host.dns().policy().sites())) {
+                found.add("host " + host.pattern() + ": every site that it is at is drained, "
+                        + String.join(", ", host.dns().policy().sites()) + ": DNS has nowhere to send new clients");
+            }
+            Set<String> pools = host.reachablePools();
+            // A pool without any is asleep, and wakes for the first client.
+            boolean isDead = !pools.isEmpty()
+                    && pools.stream()
+                            .flatMap(pool -> frontDoor.pool(pool).stream())
+                            .allMatch(pool -> !pool.endpoints().isEmpty()
+                                    && pool.endpoints().stream().allMatch(EndpointConfig::drain));
+            if (isDead) {
+                found.add("host " + host.pattern() + ": no endpoint of " + String.join(", ", pools)
+                        + " takes new clients");
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,14 @@
+package io.headgate.configuration.model;
+
+import io.headgate.configuration.yaml.Source;
+import io.headgate.dns.steering.SiteMap;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which sites suit which clients, for hosts whose policy is nearest.
+ *
+ * @param file where it stands by itself, so that {@code headgate dns solve} can write it; null: nowhere
+ */
+public record DnsMapConfig(
+        Source source, String name, SiteMap map, @Nullable Path file) {}

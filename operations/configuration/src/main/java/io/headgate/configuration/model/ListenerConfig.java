@@ -1,0 +1,427 @@
+package io.headgate.configuration.model;
+
+import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.IntRange;
+import io.headgate.configuration.yaml.SizeRange;
+import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.yaml.Word;
+import io.headgate.nftables.KernelListener;
+import io.headgate.pki.CertifiedKey;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** An address on which clients are served. */
+public sealed interface ListenerConfig {
+
+    /** How long a client may take for what it says first. */
+    DurationRange HEAD = new DurationRange(Duration.ofMillis(100), Duration.ofMinutes(10));
+
+    /** How long a client may be silent. */
+    DurationRange IDLE = new DurationRange(Duration.ofSeconds(1), Duration.ofHours(24));
+
+    /** Clients at a time. */
+    IntRange CONNECTIONS = new IntRange(1, 10_000_000);
+
+    int DEFAULT_CONNECTIONS = 10_000;
+
+    Source source();
+
+    String name();
+
+    /** An IP literal and a port. */
+    InetSocketAddress bind();
+
+    /** How the file calls what is spoken there. */
+    String protocol();
+
+    /**
+     * Requests, which hosts and their routes distribute.
+     *
+     * @param transport clear text or TLS
+     * @param http2 whether HTTP/2 is spoken beside HTTP/1.1: by ALPN under TLS, by prior knowledge in clear text
+     * @param trustedProxies peers whose {@code Forwarded} and {@code X-Forwarded-*} are believed
+     * @param proxyProtocol whether trusted peers begin with a PROXY header, which names the client
+     */
+    record Http(
+            Source source,
+            String name,
+            InetSocketAddress bind,
+            Transport transport,
+            boolean http2,
+            List<CidrBlock> trustedProxies,
+            boolean proxyProtocol,
+            Timeouts timeouts,
+            Limits limits)
+            implements ListenerConfig {
+
+        public Http {
+            trustedProxies = List.copyOf(trustedProxies);
+            if (proxyProtocol && trustedProxies.isEmpty()) {
+                throw new IllegalArgumentException("trustedProxies: none (expected: at least one with proxyProtocol)");
+            }
+        }
+
+        @Override
+        public String protocol() {
+            return switch (transport) {
+                case Transport.ClearText _ -> "http";
+                case Transport.Tls _ -> "https";
+            };
+        }
+
+        /**
+         * How long a client may take.
+         *
+         * @param head from the first byte of a request to the end of its head
+         * @param idle without a request on the connection
+         * @param body the longest gap between two reads or writes of a body
+         */
+        public record Timeouts(Duration head, Duration idle, Duration body) {
+            public static final DurationRange BODY = new DurationRange(Duration.ofSeconds(1), Duration.ofHours(1));
+            public static final Timeouts DEFAULT =
+                    new Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(60), Duration.ofSeconds(30));
+
+            public Timeouts {
+                HEAD.check("head", head);
+                IDLE.check("idle", idle);
+                BODY.check("body", body);
+            }
+        }
+
+        /**
+         * How much a client may ask.
+         *
+         * @param connections open at a time, all clients together
+         * @param headBytes of a request's whole head
+         * @param headers fields in a head
+         * @param requestLineBytes of the request line, at most {@code headBytes}
+         * @param streams HTTP/2 streams open at a time on one connection
+         */
+        public record Limits(int connections, int headBytes, int headers, int requestLineBytes, int streams) {
+            public static final SizeRange HEAD = new SizeRange(1 << 10, 1 << 20);
+            public static final IntRange HEADERS = new IntRange(1, 1_000);
+            public static final SizeRange REQUEST_LINE = new SizeRange(256, 64 << 10);
+            public static final IntRange STREAMS = new IntRange(1, 10_000);
+            public static final Limits DEFAULT = new Limits(DEFAULT_CONNECTIONS, 32 << 10, 100, 8 << 10, 128);
+
+            public Limits {
+                CONNECTIONS.check("connections", connections);
+                HEAD.check("headBytes", headBytes);
+                HEADERS.check("headers", headers);
+                REQUEST_LINE.check("requestLineBytes", requestLineBytes);
+                STREAMS.check("streams", streams);
+                if (requestLineBytes > headBytes) {
+                    throw new IllegalArgumentException("requestLineBytes: " + requestLineBytes
+                            + " (expected: at most headBytes, " + headBytes + ")");
+                }
+            }
+        }
+    }
+
+    /** What is passed on as it comes, without being read as requests. */
+    sealed interface Layer4 extends ListenerConfig {
+
+        /** Names of the pools that its clients may get to, in the order of the file, each once. */
+        Set<String> pools();
+    }
+
+    /**
+     * Connections.
+     *
+     * @param proxyProtocolFrom peers that begin with a PROXY header, which names the client; empty: nobody does
+     * @param headTimeout for what is read before an endpoint is chosen: a PROXY header, a ClientHello
+     * @param idleTimeout without a byte in either direction
+     * @param connections open at a time
+     */
+    record Tcp(
+            Source source,
+            String name,
+            InetSocketAddress bind,
+            Target target,
+            List<CidrBlock> proxyProtocolFrom,
+            Duration headTimeout,
+            Duration idleTimeout,
+            int connections)
+            implements Layer4 {
+        public static final Duration DEFAULT_HEAD = Duration.ofSeconds(10);
+        public static final Duration DEFAULT_IDLE = Duration.ofHours(1);
+
+        public Tcp {
+            proxyProtocolFrom = List.copyOf(proxyProtocolFrom);
+            HEAD.check("headTimeout", headTimeout);
+            IDLE.check("idleTimeout", idleTimeout);
+            CONNECTIONS.check("connections", connections);
+        }
+
+        @Override
+        public String protocol() {
+            return "tcp";
+        }
+
+        @Override
+        public Set<String> pools() {
+            return target.pools();
+        }
+    }
+
+    /** Where connections go. */
+    sealed interface Target {
+
+        /** See {@link Layer4#pools}. */
+        Set<String> pools();
+
+        /** All of them to one pool. */
+        record ToPool(String pool) implements Target {
+            @Override
+            public Set<String> pools() {
+                return Set.of(pool);
+            }
+        }
+
+        /**
+         * To the pool of the name that a TLS client asks for, which is read and not decrypted.
+         *
+         * @param names at least one, no pattern twice; the most exact one wins
+         * @param otherwise for other names, for clients that give none, and for what is not TLS; null: these are closed
+         */
+        record ByServerName(
+                List<ServerName> names, @Nullable String otherwise) implements Target {
+            public ByServerName {
+                names = List.copyOf(names);
+                if (names.isEmpty()) {
+                    throw new IllegalArgumentException("names: none (expected: at least one)");
+                }
+            }
+
+            @Override
+            public Set<String> pools() {
+                Set<String> pools = new LinkedHashSet<>();
+                names.forEach(name -> pools.add(name.pool()));
+                if (otherwise != null) {
+                    pools.add(otherwise);
+                }
+                return pools;
+            }
+        }
+    }
+
+    /** Who is asked for, never {@link HostPattern.Any}, and the pool that answers. */
+    record ServerName(HostPattern pattern, String pool) {}
+
+    /**
+     * Datagrams.
+     *
+     * @param idleTimeout how long a client keeps its endpoint without a datagram in either direction
+     * @param sessions clients that have an endpoint, at a time
+     */
+    record Udp(Source source, String name, InetSocketAddress bind, String pool, Duration idleTimeout, int sessions)
+            implements Layer4 {
+        public static final Duration DEFAULT_IDLE = Duration.ofSeconds(30);
+
+        public Udp {
+            IDLE.check("idleTimeout", idleTimeout);
+            CONNECTIONS.check("sessions", sessions);
+        }
+
+        @Override
+        public String protocol() {
+            return "udp";
+        }
+
+        @Override
+        public Set<String> pools() {
+            return Set.of(pool);
+        }
+    }
+
+    /**
+     * Connections or datagrams that do not come by: the kernel forwards them.
+     *
+     * @param dataPlane never {@link DataPlane#PROXY}
+     */
+    record Kernel(
+            Source source,
+            String name,
+            InetSocketAddress bind,
+            KernelListener.Protocol transport,
+            DataPlane dataPlane,
+            String pool)
+            implements Layer4 {
+
+        public Kernel {
+            if (dataPlane == DataPlane.PROXY) {
+                throw new IllegalArgumentException("dataPlane: proxy (expected: one that the kernel has)");
+            }
+        }
+
+        @Override
+        public String protocol() {
+            return transport.word();
+        }
+
+        @Override
+        public Set<String> pools() {
+            return Set.of(pool);
+        }
+    }
+
+    /**
+     * Questions of proxies elsewhere, whether what they have is within limits: Envoys ask their rate limit service.
+     *
+     * @param tls null: it speaks in plain text
+     * @param trustedProxies the only ones that may ask; empty: everybody who can reach it
+     * @param connections open at a time
+     * @param descriptors what may be asked about, in the order of the file
+     */
+    record Inquiries(
+            Source source,
+            String name,
+            InetSocketAddress bind,
+            @Nullable InquiriesTls tls,
+            List<CidrBlock> trustedProxies,
+            int connections,
+            List<Descriptor> descriptors)
+            implements ListenerConfig {
+
+        public Inquiries {
+            trustedProxies = List.copyOf(trustedProxies);
+            descriptors = List.copyOf(descriptors);
+            CONNECTIONS.check("connections", connections);
+        }
+
+        @Override
+        public String protocol() {
+            return "rate-limit";
+        }
+    }
+
+    /**
+     * What a listener for inquiries speaks.
+     *
+     * @param clientAuthority whose certificates clients have to show; null: none
+     */
+    record InquiriesTls(
+            Certificate certificate,
+            TlsVersion minVersion,
+            @Nullable Path clientAuthority) {}
+
+    /**
+     * What proxies say of a request, and the limit that is for it.
+     *
+     * @param domain whose words these are
+     * @param entries at least one; those without a value say the key of the limit, part by part
+     */
+    record Descriptor(String domain, List<Entry> entries, String limit) {
+        public Descriptor {
+            entries = List.copyOf(entries);
+        }
+
+        /**
+         * A name, and what it has to have.
+         *
+         * @param value null: anything
+         */
+        public record Entry(String name, @Nullable String value) {}
+    }
+
+    /** Who forwards a layer-4 listener's packets, and how. */
+    enum DataPlane implements Word {
+        /** This process. */
+        PROXY("proxy"),
+        /** The kernel, which translates addresses: endpoints see this machine's. */
+        NAT("nat"),
+        /** The kernel; endpoints see the client's address, and route replies through this machine. */
+        TRANSPARENT_NAT("transparent-nat"),
+        /**
+         * The kernel, which sends packets on as they are; endpoints have the listener's address, and reply directly.
+         */
+        DIRECT("direct");
+
+        private final String word;
+
+        DataPlane(String word) {
+            this.word = word;
+        }
+
+        @Override
+        public String word() {
+            return word;
+        }
+    }
+
+    /** What is under HTTP. */
+    sealed interface Transport {
+
+        /** Protocol {@code http}; with {@code redirect} every request is answered with a redirect to https. */
+        record ClearText(@Nullable HttpsRedirect redirect) implements Transport {}
+
+        /** Protocol {@code https}; the certificates are in order of preference, at least one. */
+        record Tls(List<Certificate> certificates, TlsVersion minVersion) implements Transport {
+            public Tls {
+                certificates = List.copyOf(certificates);
+                if (certificates.isEmpty()) {
+                    throw new IllegalArgumentException("certificates: none (expected: at least one)");
+                }
+            }
+        }
+    }
+
+    /** The oldest TLS version accepted. */
+    enum TlsVersion implements Word {
+        TLS_1_2("1.2"),
+        TLS_1_3("1.3");
+
+        private final String word;
+
+        TlsVersion(String word) {
+            this.word = word;
+        }
+
+        @Override
+        public String word() {
+            return word;
+        }
+    }
+
+    /**
+     * A certificate chain and its key, both PEM, both absolute, checked to belong together.
+     *
+     * @param key the same file as {@code cert} where they stand together
+     * @param certified what was read from them; null where they are on other machines only
+     */
+    record Certificate(
+            Source source, Path cert, Path key, @Nullable CertifiedKey certified) {
+        /**
+         * What clients are shown.
+         *
+         * @throws IllegalStateException if the files were not there
+         */
+        public CertifiedKey served() {
+            if (certified == null) {
+                throw new IllegalStateException(cert + ", " + key + " (expected: files of this machine)");
+            }
+            return certified;
+        }
+    }
+
+    /**
+     * Where everything on a clear-text listener is sent.
+     *
+     * @param status 301, 302, 303, 307 or 308
+     * @param port of the https listener as clients see it
+     */
+    record HttpsRedirect(int status, int port) {
+        public static final int DEFAULT_STATUS = 308;
+        public static final int DEFAULT_PORT = 443;
+
+        public HttpsRedirect {
+            Redirect.checkStatus(status);
+            Address.PORT.check("port", port);
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.headgate.configuration.model;
+
+import java.util.List;
+
+/**
+ * A kind of named configuration object that has its own top-level key, such as {@code limits}. A new kind needs:
+ *
+ * <ol>
+ *   <li>a record for one object, and a reader that reports each problem with its position, value and accepted values;
+ *   <li>a constant below, listed in {@link #ALL}, and a line in {@code NamedObjectsReader.READERS};
+ *   <li>a definition {@code $defs/NOUN} in {@code front.schema.json}, to which the top-level key refers. {@code
+ *       SchemaTest} reports what is missing there and in docs/configuration.md.
+ * </ol>
+ *
+ * <p>Objects of the kind are then validated, compared and shared one by one, {@link FrontDoor#all} returns them, and
+ * other readers can refer to their names. Listeners, hosts and pools are not such kinds, because each is validated
+ * against the others.
+ *
+ * @param key the top-level key
+ * @param noun the singular, for messages and for the schema
+ * @param isForOthers whether an object that no other object refers to causes a warning
+ * @param <T> the record of one object
+ */
+@SuppressWarnings("UnusedTypeParameter") // it gives FrontDoor.all its result type
+public record ObjectKind<T>(String key, String noun, boolean isForOthers) {
+    public static final ObjectKind<SiteConfig> SITES = new ObjectKind<>("sites", "site", /* isForOthers= */ false);
+
+    public static final ObjectKind<Limit> LIMITS = new ObjectKind<>("limits", "limit", /* isForOthers= */ true);
+
+    public static final ObjectKind<ScalingConfig> SCALING =
+            new ObjectKind<>("scaling", "scaling", /* isForOthers= */ false);
+
+    public static final List<ObjectKind<?>> ALL = List.of(SITES, LIMITS, SCALING);
+
+    @Override
+    public String toString() {
+        return key;
+    }
+}

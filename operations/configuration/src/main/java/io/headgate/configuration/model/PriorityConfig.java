@@ -1,0 +1,19 @@
+package io.headgate.configuration.model;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How important the requests of a route are.
+ *
+ * @param otherwise of requests that do not say it themselves, or whose clients may not
+ * @param header where requests say it, in lower case; null: nowhere
+ * @param from clients that are believed; none without a header
+ */
+public record PriorityConfig(Priority otherwise, @Nullable String header, List<CidrBlock> from) {
+    public static final PriorityConfig DEFAULT = new PriorityConfig(Priority.NORMAL, null, List.of());
+
+    public PriorityConfig {
+        from = List.copyOf(from);
+    }
+}

@@ -1,0 +1,51 @@
+package io.headgate.configuration.model;
+
+import io.headgate.configuration.yaml.Source;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One route of a host: what it matches and what happens then.
+ *
+ * @param name unique within its host; without a name in the file {@code shop.example.com[0]}, counted from 0
+ * @param limits names of the limits that its requests are counted against; only on a route to a pool
+ * @param priority of its requests; the default on a route to no pool
+ * @param filters the settings of the filters that the route's own keys configure, one record per filter type
+ * @param requestEdits applied before the request is forwarded
+ * @param responseEdits applied before the response is sent, generated ones included
+ */
+public record RouteConfig(
+        Source source,
+        String name,
+        MatchConfig match,
+        Action action,
+        List<String> limits,
+        PriorityConfig priority,
+        List<Record> filters,
+        HeaderEdits requestEdits,
+        HeaderEdits responseEdits) {
+    public RouteConfig {
+        limits = List.copyOf(limits);
+        filters = List.copyOf(filters);
+    }
+
+    /** Returns the route's settings for one filter type, if it has that type's key. */
+    public <S extends Record> Optional<S> filter(Class<S> settingsType) {
+        for (Record settings : filters) {
+            if (settingsType.isInstance(settings)) {
+                return Optional.of(settingsType.cast(settings));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The pools that it names, in the order of the file. */
+    public List<String> pools() {
+        return switch (action) {
+            case Action.ToPool(var pool, var _) -> List.of(pool);
+            case Action.Split(var shares, var _) ->
+                shares.stream().map(Action.WeightedPool::pool).toList();
+            case Action.RedirectTo _, Action.Respond _ -> List.of();
+        };
+    }
+}

@@ -1,0 +1,34 @@
+package io.headgate.configuration.model;
+
+import io.headgate.configuration.yaml.IntRange;
+import io.headgate.configuration.yaml.Source;
+import io.headgate.dns.wire.IpAddress;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A data centre.
+ *
+ * @param addresses what DNS answers for hosts that are served here; none when DNS never sends anybody here
+ * @param drain since when and how DNS sends no new clients here unless there is nowhere else, or not all of them; null:
+ *     it does send them
+ * @param capacity new connections a second that it can bear, {@code 1..1000000000}; null: not known
+ */
+public record SiteConfig(
+        Source source,
+        String name,
+        List<IpAddress> addresses,
+        @Nullable SiteDrain drain,
+        @Nullable Integer capacity) {
+
+    public static final IntRange CAPACITY = new IntRange(1, 1_000_000_000);
+
+    public SiteConfig {
+        addresses = List.copyOf(addresses);
+    }
+
+    /** Whether it is given up until somebody says otherwise, and not only tried without a part of its clients. */
+    public boolean isDrained() {
+        return drain != null && drain.isWhole();
+    }
+}

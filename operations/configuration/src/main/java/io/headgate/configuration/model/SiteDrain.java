@@ -1,0 +1,98 @@
+package io.headgate.configuration.model;
+
+import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.IntRange;
+import io.headgate.dns.steering.SiteStates;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a site is emptied, wholly or in part: its clients leave one after the other from a moment on, or all at once, and
+ * may come back by themselves.
+ *
+ * @param since when it begins, by the clock of whoever asked for it
+ * @param over how long it takes; zero: at once
+ * @param percent of the clients that leave, {@code 1..100}
+ * @param lasting how long after {@code since} they come back; null: when somebody says so
+ */
+public record SiteDrain(
+        Instant since, Duration over, int percent, @Nullable Duration lasting) {
+    /** Before what is checked by it. */
+    public static final IntRange PERCENT = new IntRange(1, 100);
+
+    public static final SiteDrain AT_ONCE = new SiteDrain(Instant.EPOCH, Duration.ZERO);
+
+    /** Resolvers keep answers for some seconds, so less would be as good as at once; nobody waits for longer. */
+    public static final DurationRange OVER = new DurationRange(Duration.ofSeconds(10), Duration.ofHours(24));
+
+    /** What is to last longer should be somebody's decision again. */
+    public static final DurationRange LASTING = new DurationRange(Duration.ofSeconds(10), Duration.ofDays(3));
+
+    /** In how many steps clients leave. */
+    private static final int STEPS = 100;
+
+    /** All clients, until somebody says otherwise. */
+    public SiteDrain(Instant since, Duration over) {
+        this(since, over, 100, null);
+    }
+
+    public SiteDrain {
+        PERCENT.check("percent", percent);
+    }
+
+    /** From now on. */
+    public static SiteDrain slowly(Duration over) {
+        return new SiteDrain(Instant.now().truncatedTo(ChronoUnit.SECONDS), over);
+    }
+
+    /**
+     * A part of the clients, at once.
+     *
+     * @param lasting null: until somebody says otherwise
+     */
+    public static SiteDrain part(int percent, @Nullable Duration lasting) {
+        return new SiteDrain(
+                lasting == null ? Instant.EPOCH : Instant.now().truncatedTo(ChronoUnit.SECONDS),
+                Duration.ZERO,
+                percent,
+                lasting);
+    }
+
+    /** Whether the site is given up until somebody says otherwise: others need not count on it. */
+    public boolean isWhole() {
+        return percent == 100 && lasting == null;
+    }
+
+    /** How many thousandths of the clients have left after a time. */
+    public int share(Duration elapsed) {
+        if (lasting != null && elapsed.compareTo(lasting) >= 0) {
+            return 0;
+        }
+        return elapsed.isNegative() ? 0 : steps(elapsed) * (SiteStates.ALL_CLIENTS / STEPS) * percent / 100;
+    }
+
+    /** When more have left than after {@code elapsed}, or come back, counted from the beginning; null: never. */
+    public @Nullable Duration next(Duration elapsed) {
+        if (elapsed.isNegative()) {
+            return over.isZero() ? Duration.ZERO : over.dividedBy(STEPS);
+        }
+        if (lasting != null && elapsed.compareTo(lasting) >= 0) {
+            return null;
+        }
+        Duration step = elapsed.compareTo(over) >= 0
+                ? null
+                : over.multipliedBy(steps(elapsed) + 1).dividedBy(STEPS);
+        return step == null || (lasting != null && lasting.compareTo(step) < 0) ? lasting : step;
+    }
+
+    /** After this nothing changes any more. */
+    public Duration settled() {
+        return lasting == null || lasting.compareTo(over) < 0 ? over : lasting;
+    }
+
+    private int steps(Duration elapsed) {
+        return elapsed.compareTo(over) >= 0 ? STEPS : (int) (elapsed.toMillis() * STEPS / over.toMillis());
+    }
+}

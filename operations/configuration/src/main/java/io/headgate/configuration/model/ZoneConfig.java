@@ -1,0 +1,22 @@
+package io.headgate.configuration.model;
+
+import io.headgate.configuration.yaml.Source;
+import io.headgate.dns.wire.RecordData;
+import io.headgate.dns.zone.Zone;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A zone that this node is an authority for.
+ *
+ * @param soa what the zone says of itself
+ * @param ttlSeconds of records of the configuration that have none of their own
+ * @param zone the zone, compiled: every record, and the hosts that are served in it
+ * @param file that has its records, but for some perhaps; null: they stand in the configuration
+ */
+public record ZoneConfig(
+        Source source,
+        RecordData.Soa soa,
+        int ttlSeconds,
+        Zone zone,
+        @Nullable Path file) {}

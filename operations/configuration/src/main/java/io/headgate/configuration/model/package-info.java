@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.configuration.model;
+
+import org.jspecify.annotations.NullMarked;

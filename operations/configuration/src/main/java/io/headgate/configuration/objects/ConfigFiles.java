@@ -1,0 +1,117 @@
+package io.headgate.configuration.objects;
+
+import io.headgate.configuration.error.ConfigRefused;
+import io.headgate.configuration.read.AcceptedParts;
+import io.headgate.configuration.read.FileReader;
+import io.headgate.configuration.yaml.Problem;
+import io.headgate.configuration.yaml.Problems;
+import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.yaml.YamlNode.Mapping;
+import io.headgate.configuration.yaml.YamlNode.Member;
+import io.headgate.configuration.yaml.YamlReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Files, and folders of files, that are objects of one configuration together.
+ *
+ * @param objects each with its place
+ * @param folder where names of other files are taken from: that of the first one
+ */
+public record ConfigFiles(SortedMap<ObjectId, Member> objects, Path folder) {
+
+    /**
+     * Reads them; of folders every {@code .yaml} and {@code .yml} right in them.
+     *
+     * @throws ConfigRefused saying what is wrong with them; what is in the objects is not looked at
+     */
+    public static ConfigFiles read(List<Path> paths) {
+        var problems = new Problems();
+        SortedMap<ObjectId, Member> objects = new TreeMap<>();
+        List<Path> files = files(paths);
+        for (Path file : files) {
+            if (YamlReader.read(file, problems) instanceof Mapping document) {
+                ConfigObjects.split(document).forEach((id, member) -> {
+                    Member earlier = objects.putIfAbsent(id, member);
+                    if (earlier != null) {
+                        problems.error(
+                                Problem.Kind.DUPLICATE,
+                                member.keyAt(),
+                                id.toString(),
+                                "it is at " + earlier.keyAt() + " too (expected: once)");
+                    }
+                });
+            } else if (!problems.refused()) {
+                problems.error(
+                        Problem.Kind.TYPE,
+                        Source.wholeFile(file.toString()),
+                        "",
+                        "expected: a mapping with hosts and pools");
+            }
+        }
+        if (problems.refused()) {
+            throw new ConfigRefused(problems.texts());
+        }
+        Path folder = files.getFirst().toAbsolutePath().normalize().getParent();
+        return new ConfigFiles(objects, folder == null ? Path.of("").toAbsolutePath() : folder);
+    }
+
+    /**
+     * The objects of one text.
+     *
+     * @param name what problems call it
+     * @throws ConfigRefused if it is no mapping in YAML or JSON
+     */
+    public static SortedMap<ObjectId, Member> objects(String name, String text) {
+        var problems = new Problems();
+        if (YamlReader.read(name, text, problems) instanceof Mapping document && !problems.refused()) {
+            return ConfigObjects.split(document);
+        }
+        throw new ConfigRefused(
+                problems.refused() ? problems.texts() : List.of(name + ": expected: a mapping with hosts and pools"));
+    }
+
+    private static List<Path> files(List<Path> paths) {
+        List<Path> files = new ArrayList<>();
+        for (Path path : paths) {
+            if (!Files.isDirectory(path)) {
+                files.add(path);
+                continue;
+            }
+            try (Stream<Path> entries = Files.list(path)) {
+                entries.filter(entry -> entry.toString().matches(".*\\.ya?ml") && Files.isRegularFile(entry))
+                        .sorted()
+                        .forEach(files::add);
+            } catch (IOException e) {
+                throw unreadable(path, e);
+            }
+        }
+        if (files.isEmpty()) {
+            throw new ConfigRefused(List.of(paths + ": no .yaml in it (expected: at least one)"));
+        }
+        return files;
+    }
+
+    private static ConfigRefused unreadable(Path path, IOException e) {
+        return new ConfigRefused(List.of(path + ": " + e + " (expected: a YAML file, or a folder of them)"));
+    }
+
+    /** Looks for the files that the configuration names. They may be on the nodes only. */
+    public static FileReader elsewhere(Path folder) {
+        return new FileReader(
+                folder,
+                Instant.now(),
+                _ -> {},
+                new AcceptedParts(),
+                FileReader.Missing.ELSEWHERE,
+                /* bounds= */ null,
+                /* isFromOthers= */ false);
+    }
+}

@@ -1,0 +1,133 @@
+package io.headgate.configuration.objects;
+
+import io.headgate.configuration.yaml.Json;
+import io.headgate.configuration.yaml.ObjectLine;
+import io.headgate.configuration.yaml.Problems;
+import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.yaml.YamlNode;
+import io.headgate.configuration.yaml.YamlNode.Mapping;
+import io.headgate.configuration.yaml.YamlNode.Member;
+import io.headgate.configuration.yaml.YamlNode.Scalar;
+import io.headgate.configuration.yaml.YamlNode.Sequence;
+import io.headgate.configuration.yaml.YamlReader;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+
+/** A configuration taken apart into objects, and put together again. Stateless. */
+public final class ConfigObjects {
+
+    private ConfigObjects() {}
+
+    /**
+     * The objects of a document, each with its place in it. What is no mapping where objects have names is one object
+     * as a whole: whoever reads it will refuse it.
+     */
+    public static SortedMap<ObjectId, Member> split(Mapping document) {
+        SortedMap<ObjectId, Member> objects = new TreeMap<>();
+        document.members().forEach((kind, member) -> {
+            if (ObjectId.NAMED.contains(kind) && member.value() instanceof Mapping entries) {
+                entries.members().forEach((name, entry) -> objects.put(new ObjectId(kind, name), entry));
+            } else {
+                objects.put(new ObjectId(kind, ""), member);
+            }
+        });
+        return objects;
+    }
+
+    /** The document that has these objects. They keep their places. */
+    public static Mapping join(Source at, SortedMap<ObjectId, Member> objects) {
+        var document = new LinkedHashMap<String, Member>();
+        objects.forEach((id, member) -> {
+            if (id.name().isEmpty()) {
+                document.put(id.kind(), member);
+            } else {
+                Member kind = document.computeIfAbsent(
+                        id.kind(), _ -> new Member(at, new Mapping(at, new LinkedHashMap<>())));
+                ((Mapping) kind.value()).members().put(id.name(), member);
+            }
+        });
+        return new Mapping(at, document);
+    }
+
+    /** An object as one line of JSON, which YAML can read, too. */
+    public static String text(YamlNode node) {
+        return Json.line(plain(node));
+    }
+
+    /**
+     * Reads what {@link #text} wrote.
+     *
+     * @param name what problems call it
+     * @throws IllegalStateException if it is something else
+     */
+    public static Member member(String name, String text) {
+        try {
+            YamlNode node = ObjectLine.read(name, text);
+            return new Member(node.at(), node);
+        } catch (JacksonException _) {
+            return yaml(name, text);
+        }
+    }
+
+    /** Somebody else has written it, or it is nothing at all: then this says why. */
+    private static Member yaml(String name, String text) {
+        var problems = new Problems();
+        YamlNode node = YamlReader.read(name, text, problems);
+        if (node == null || problems.refused()) {
+            throw new IllegalStateException(name + ": not an object of a configuration: " + problems.sorted());
+        }
+        return new Member(node.at(), node);
+    }
+
+    /** Maps, lists, text, numbers, booleans and nulls, as JSON has them. */
+    public static @Nullable Object plain(YamlNode node) {
+        return switch (node) {
+            case Mapping mapping -> {
+                Map<String, @Nullable Object> map = new LinkedHashMap<>();
+                mapping.members().forEach((key, member) -> map.put(key, plain(member.value())));
+                yield map;
+            }
+            case Sequence sequence -> {
+                List<@Nullable Object> list = new ArrayList<>();
+                sequence.items().forEach(item -> list.add(plain(item)));
+                yield list;
+            }
+            case Scalar scalar -> plain(scalar);
+        };
+    }
+
+    private static @Nullable Object plain(Scalar scalar) {
+        String text = scalar.text();
+        return switch (scalar.kind()) {
+            case NULL -> null;
+            case BOOLEAN -> text.toLowerCase(Locale.ROOT).equals("true");
+            case INTEGER -> integer(text);
+            case DECIMAL -> decimal(text);
+            case TEXT -> text;
+        };
+    }
+
+    /**
+     * Octal and hexadecimal numbers mean nothing in a configuration, and stay what they are: text that no number is.
+     */
+    private static Object integer(String text) {
+        return text.startsWith("0x") || text.startsWith("0o") ? text : new BigInteger(text);
+    }
+
+    private static Object decimal(String text) {
+        try {
+            return new BigDecimal(text);
+        } catch (NumberFormatException _) {
+            return text; // .inf and .nan
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.configuration.objects;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,166 @@
+package io.headgate.configuration.read;
+
+import io.headgate.configuration.error.Attempt;
+import io.headgate.configuration.file.FileStamp;
+import io.headgate.configuration.model.DnsMapConfig;
+import io.headgate.configuration.read.DnsMapDatabase.Codes;
+import io.headgate.configuration.read.DnsMapDatabase.Located;
+import io.headgate.configuration.yaml.Names;
+import io.headgate.configuration.yaml.Problem.Kind;
+import io.headgate.configuration.yaml.Section;
+import io.headgate.configuration.yaml.TextRule;
+import io.headgate.configuration.yaml.Value;
+import io.headgate.configuration.yaml.Value.Named;
+import io.headgate.dns.steering.SiteMap;
+import io.headgate.dns.wire.IpPrefix;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the maps of {@code dns}, which hosts refer to and so have to be there before them. */
+final class DnsMapReader {
+
+    private final Names sites;
+    private final FileReader files;
+
+    DnsMapReader(Names sites, FileReader files) {
+        this.sites = sites;
+        this.files = files;
+    }
+
+    /** The maps by name, in the order of the file; {@code dns} may be absent. */
+    SequencedMap<String, DnsMapConfig> read(@Nullable Value dns) {
+        SequencedMap<String, DnsMapConfig> maps = new LinkedHashMap<>();
+        Value value = dns == null ? null : dns.peek("maps");
+        for (Named entry : value == null ? List.<Named>of() : value.named()) {
+            DnsMapConfig map = entry.value().object(section -> map(section, entry));
+            if (map != null) {
+                maps.put(entry.name(), map);
+            }
+        }
+        return maps;
+    }
+
+    private @Nullable DnsMapConfig map(Section section, Named entry) {
+        if (!TextRule.NAME.accepts(entry.name())) {
+            entry.refuseName(Kind.VALUE, Value.shown(entry.name()) + " (expected: " + TextRule.NAME.expected() + ")");
+        }
+        String kind = section.exactlyOne("networks", "file", "database");
+        Map<String, List<String>> countries = section.read("countries", Map.of(), this::places);
+        Map<String, List<String>> continents = section.read("continents", Map.of(), this::places);
+        if (!"database".equals(kind)) {
+            section.conflict("countries", "without database (expected: only with database)");
+            section.conflict("continents", "without database (expected: only with database)");
+        }
+        Path file = section.read("file", files::file);
+        SiteMap map = switch (kind) {
+            case "networks" -> section.read(kind, this::networks);
+            case "file" -> section.read(kind, value -> file == null ? null : ofFile(file, value));
+            case "database" ->
+                section.read(kind, value -> ofDatabase(section, value, new DnsMapDatabase(countries, continents)));
+            case null, default -> null;
+        };
+        return map == null ? null : new DnsMapConfig(entry.keyAt(), entry.name(), map, file);
+    }
+
+    private Map<String, List<String>> places(Value value) {
+        Map<String, List<String>> places = new HashMap<>();
+        for (Named entry : value.named()) {
+            if (!DnsMapDatabase.CODE.matcher(entry.name()).matches()) {
+                entry.refuseName(
+                        Kind.VALUE, Value.shown(entry.name()) + " (expected: a code of two letters, such as DE or EU)");
+            }
+            List<String> order = entry.value().list(sites::refer);
+            if (order != null) {
+                places.put(entry.name(), order);
+            }
+        }
+        return places;
+    }
+
+    private @Nullable SiteMap ofFile(Path file, Value value) {
+        String text = files.mapText(file, value);
+        if (text == null) {
+            return null;
+        }
+        return switch (Attempt.at(() -> SiteMap.of(DnsMapFile.parse(text, sites.all()), List.of()))) {
+            case Attempt.Made<SiteMap>(var map) -> map;
+            case Attempt.Failed<SiteMap>(var why) -> value.error(Kind.FILE, file + ", " + why);
+        };
+    }
+
+    private @Nullable SiteMap ofDatabase(Section section, Value value, DnsMapDatabase places) {
+        Path file = files.file(value);
+        if (file == null) {
+            return null;
+        }
+        var sources = new AcceptedParts.MapSources(file, FileStamp.of(file), places);
+        Located known = files.accepted().map(sources);
+        Attempt<Located> reading = known == null ? Attempt.at(() -> places.read(file)) : new Attempt.Made<>(known);
+        return switch (reading) {
+            case Attempt.Made<Located>(var located) -> {
+                files.accepted().keep(sources, located);
+                warnOfNowhere(section, value, places, located.known());
+                yield located.map();
+            }
+            case Attempt.Failed<Located>(var why) ->
+                value.error(
+                        Kind.FILE, file + " cannot be used: " + why + " (expected: a database in MaxMind's format)");
+        };
+    }
+
+    /**
+     * Warns of what sends nobody anywhere: a database without places, a map without them, and codes that the database
+     * has not.
+     */
+    private static void warnOfNowhere(Section section, Value database, DnsMapDatabase places, Codes known) {
+        if (known.isEmpty()) {
+            database.warning(
+                    Kind.UNUSED,
+                    "says of no network where it is, so the map is empty (expected: a database of countries or cities, such as"
+                            + " GeoLite2-Country.mmdb)");
+        } else if (places.countries().isEmpty() && places.continents().isEmpty()) {
+            database.warning(Kind.UNUSED, "the map is empty (expected: countries, continents or both beside it)");
+        } else {
+            warnOfUnknown(section.find("countries"), known.countries());
+            warnOfUnknown(section.find("continents"), known.continents());
+        }
+    }
+
+    private static void warnOfUnknown(@Nullable Value places, SortedSet<String> known) {
+        for (Named entry : places == null ? List.<Named>of() : places.named()) {
+            if (!known.contains(entry.name())) {
+                entry.warnOfName(
+                        Kind.UNUSED,
+                        "the database has no network there (expected: a code that it has"
+                                + (known.isEmpty() ? "" : ", such as " + known.first()) + ")");
+            }
+        }
+    }
+
+    private SiteMap networks(Value value) {
+        Map<IpPrefix, List<String>> orders = new HashMap<>();
+        for (Named entry : value.named()) {
+            IpPrefix network = network(entry);
+            List<String> order = entry.value().list(sites::refer);
+            if (network != null && order != null && orders.putIfAbsent(network, order) != null) {
+                entry.refuseName(Kind.DUPLICATE, network + " is there already (expected: once)");
+            }
+        }
+        return SiteMap.of(orders, List.of());
+    }
+
+    private static @Nullable IpPrefix network(Named entry) {
+        try {
+            return IpPrefix.parse(entry.name());
+        } catch (IllegalArgumentException e) {
+            entry.refuseName(Kind.VALUE, String.valueOf(e.getMessage()));
+            return null;
+        }
+    }
+}

@@ -1,0 +1,188 @@
+package io.headgate.configuration.read;
+
+import io.headgate.configuration.model.MatchConfig;
+import io.headgate.configuration.model.MatchConfig.PathMatch;
+import io.headgate.configuration.read.ForeignVariables.Use;
+import io.headgate.configuration.yaml.Problem.Kind;
+import io.headgate.configuration.yaml.Value;
+import io.headgate.configuration.yaml.Value.Named;
+import io.headgate.configuration.yaml.YamlNode.Mapping;
+import io.headgate.configuration.yaml.YamlNode.Scalar;
+import io.headgate.configuration.yaml.YamlNode.ScalarKind;
+import io.headgate.configuration.yaml.YamlNode.Sequence;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Warns about syntax of nginx, Caddy, Traefik and HAProxy in a host name or a route, where it has no special meaning.
+ * It inspects the YAML rather than the parsed route, so that a rejected value gets the advice too. Confined to one
+ * reading.
+ */
+final class ForeignSyntax {
+    private static final Pattern TRAEFIK_RULE = Pattern.compile("(?:Path|Host)\\w{0,10}\\(`");
+    private static final Pattern NGINX_MODIFIER = Pattern.compile("(?:=|~\\*?|\\^~) ");
+    private static final Pattern REGEX_IN_PATH = Pattern.compile("^\\^|\\.[*+]|\\$$");
+    private static final Pattern PATH_PARAMETER = Pattern.compile("/\\{\\w+[:}]");
+
+    /** Anchored at one end only, as for a proxy that searches the path: {@code ^/api/} or {@code \.php$}. */
+    private static final Pattern PARTIAL_REGEX = Pattern.compile("\\^[^|]*[\\w/]|\\\\\\..*\\$");
+
+    /** A slash and an asterisk at the end, before another slash, or before a file extension. */
+    private static final Pattern GLOB_IN_REGEX = Pattern.compile("/\\*(?:$|/|\\\\?\\.\\w)");
+
+    /** Caddy's prefix and suffix matches; not a media range or the asterisk alone. */
+    private static final Pattern WILDCARD_VALUE = Pattern.compile("\\*[^/].*|.*[^/]\\*");
+
+    private final int groups;
+
+    private ForeignSyntax(int groups) {
+        this.groups = groups;
+    }
+
+    /** @param match the route's conditions; null if they were rejected */
+    static void review(Value route, @Nullable MatchConfig match) {
+        int groups = match != null && match.path() instanceof PathMatch.Regex(var regex)
+                ? Pattern.compile(regex).matcher("").groupCount()
+                : 0;
+        new ForeignSyntax(groups).route(route);
+    }
+
+    static void reviewHostName(Named host) {
+        if (host.name().equals("_")) {
+            host.warnOfName(
+                    Kind.VALUE,
+                    "_ looks like the catch-all server name of nginx, but matches only the host _. Write \"*\".");
+        }
+    }
+
+    private void route(Value route) {
+        path(at(route, "match", "path"));
+        path(at(route, "match", "path", "prefix"));
+        path(at(route, "match", "path", "exact"));
+        regex(at(route, "match", "path", "regex"));
+        entries(at(route, "match", "headers")).forEach(header -> condition(header.value()));
+        entries(at(route, "match", "query")).forEach(parameter -> condition(parameter.value()));
+        for (String key : List.of("location", "scheme", "host", "path", "prefix")) {
+            variables(at(route, "redirect", key), Use.REDIRECT);
+        }
+        variables(at(route, "rewrite", "host"), Use.REWRITE_HOST);
+        variables(at(route, "rewrite", "path"), Use.REWRITE_PATH);
+        variables(at(route, "rewrite", "prefix"), Use.REWRITE_PATH);
+        variables(at(route, "respond", "body"), Use.BODY);
+        headers(at(route, "headers", "request"), Use.REQUEST_HEADER);
+        headers(at(route, "headers", "response"), Use.RESPONSE_HEADER);
+    }
+
+    private static void path(@Nullable Value value) {
+        if (value == null || !value.isText()) {
+            return;
+        }
+        String path = text(value);
+        if (TRAEFIK_RULE.matcher(path).lookingAt()) {
+            warn(value, "looks like a Traefik rule. Write the prefix alone, or use exact or regex.");
+        } else if (NGINX_MODIFIER.matcher(path).lookingAt()) {
+            warn(value, "begins with a modifier of nginx. Use exact for =, regex for ~, and the prefix alone for ^~.");
+        } else if (REGEX_IN_PATH.matcher(path).find()) {
+            warn(value, "looks like a regular expression, but Headgate takes it literally. Write { regex: ... }.");
+        } else if (path.endsWith("/*") && path.indexOf('*') == path.length() - 1) {
+            String prefix = path.equals("/*") ? "/" : path.substring(0, path.length() - 2);
+            warn(
+                    value,
+                    "matches only a literal *. Write the prefix " + Value.shown(prefix)
+                            + ", which covers all paths below it.");
+        } else if (path.contains("*")) {
+            warn(value, "matches only a literal *. Write { regex: ... } with .* in its place.");
+        } else if (PATH_PARAMETER.matcher(path).find()) {
+            warn(value, "has a path parameter. Write { regex: ... } with [^/]+ in its place.");
+        }
+    }
+
+    private static void regex(@Nullable Value value) {
+        if (value == null) {
+            return;
+        }
+        if (NGINX_MODIFIER.matcher(text(value)).lookingAt()) {
+            warn(value, "begins with a modifier of nginx. Remove it; (?i) ignores case.");
+        } else if (PARTIAL_REGEX.matcher(text(value)).matches()) {
+            warn(
+                    value,
+                    "must match the whole path, unlike in nginx, Caddy and Traefik."
+                            + " Add .* at the open end, or anchor both ends.");
+        } else if (GLOB_IN_REGEX.matcher(text(value)).find()) {
+            warn(
+                    value,
+                    "looks like a wildcard, but /* in a regular expression matches only slashes. Write /.* instead.");
+        }
+    }
+
+    private void condition(Value value) {
+        if (WILDCARD_VALUE.matcher(text(value)).matches()) {
+            warn(value, "matches only a literal *. Write { regex: ... } with .* in its place.");
+        } else {
+            variables(value, Use.CONDITION);
+        }
+    }
+
+    private void headers(@Nullable Value edits, Use use) {
+        for (String operation : List.of("set", "add")) {
+            for (Named header : entries(at(edits, operation))) {
+                String name = header.name();
+                if (name.length() > 1 && (name.startsWith("-") || name.startsWith("+"))) {
+                    header.warnOfName(
+                            Kind.VALUE,
+                            "the " + name.charAt(0) + " of Caddy becomes part of the header's name. Put "
+                                    + Value.shown(name.substring(1)) + " under "
+                                    + (name.startsWith("-") ? "remove." : "add."));
+                } else if (header.value().isWord("")) {
+                    warn(
+                            header.value(),
+                            "sends an empty header, whereas nginx and Traefik send none."
+                                    + " To drop the header, list it under remove.");
+                }
+                variables(header.value(), use);
+            }
+        }
+        Value removed = at(edits, "remove");
+        if (removed != null && removed.node() instanceof Sequence) {
+            for (Value name : removed.items()) {
+                if (text(name).contains("*")) {
+                    warn(name, "matches only a literal *. List each header by its name.");
+                }
+            }
+        }
+    }
+
+    private void variables(@Nullable Value value, Use use) {
+        if (value != null) {
+            ForeignVariables.warning(text(value), use, groups).ifPresent(text -> value.warning(Kind.VALUE, text));
+        }
+    }
+
+    private static void warn(Value value, String text) {
+        value.warning(Kind.VALUE, value.shown() + " " + text);
+    }
+
+    /** A scalar's text, or a placeholder without quotes, which YAML reads as a mapping. Otherwise empty. */
+    private static String text(Value value) {
+        if (value.node() instanceof Mapping(var _, var members)
+                && members.size() == 1
+                && members.firstEntry().getValue().value() instanceof Scalar only
+                && only.kind() == ScalarKind.NULL) {
+            return "{" + members.firstEntry().getKey() + "}";
+        }
+        return value.node() instanceof Scalar scalar ? scalar.text() : "";
+    }
+
+    private static List<Named> entries(@Nullable Value value) {
+        return value != null && value.isMapping() ? value.named() : List.of();
+    }
+
+    private static @Nullable Value at(@Nullable Value from, String... keys) {
+        Value value = from;
+        for (int i = 0; i < keys.length && value != null; i++) {
+            value = value.peek(keys[i]);
+        }
+        return value;
+    }
+}

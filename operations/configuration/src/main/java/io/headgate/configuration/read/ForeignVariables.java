@@ -1,0 +1,150 @@
+package io.headgate.configuration.read;
+
+import io.headgate.configuration.yaml.Value;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Recognises the variables of other proxies in a value, and names what replaces them here. Stateless.
+ *
+ * <p>A warning cannot be switched off, so only names that those proxies define are recognised. Prices, JSON, OData's
+ * {@code $metadata} and URI templates such as {@code /users/{id}} are ordinary text.
+ */
+final class ForeignVariables {
+    /** The kinds of value, which differ in what is ordinary text and in what to write instead. */
+    enum Use {
+        REQUEST_HEADER,
+        RESPONSE_HEADER,
+        REWRITE_HOST,
+        /** The path or prefix of a rewrite. */
+        REWRITE_PATH,
+        /** Part of a redirect. */
+        REDIRECT,
+        BODY,
+        /** A value that requests are compared with. */
+        CONDITION
+    }
+
+    private static final String NGINX_NAMES = "host|hostname|scheme|https|uri|args|is_args|query_string|request|status"
+            + "|msec|binary_remote_addr|content_(?:type|length)|time_(?:iso8601|local)|document_(?:uri|root)"
+            + "|(?:arg|cookie|geoip2?|http|proxy|realip|remote|request|sent_http|server|ssl|upstream)_\\w+";
+
+    private static final String CADDY_NAMES = "host|hostport|port|scheme|method|uri|path|query|uuid|remote|remote_host"
+            + "|remote_port|client_ip|(?:tls|upstream)_\\w+|[>?][A-Z][\\w-]*"
+            + "|(?:http|header|cookie|query|path|labels|re|rp|vars|err|system|time)\\.[\\w.-]+";
+
+    private record Syntax(String description, Pattern pattern) {
+        Syntax(String description, String pattern) {
+            this(description, Pattern.compile(pattern));
+        }
+    }
+
+    private static final List<Syntax> EVERYWHERE = List.of(
+            new Syntax("an nginx variable", "\\$(?:" + NGINX_NAMES + ")\\b"),
+            new Syntax("a Caddy placeholder", "(?<![${])\\{(?:" + CADDY_NAMES + ")}"));
+
+    /** In a body these may belong to a script or a template for the client. */
+    private static final List<Syntax> OUTSIDE_BODIES = List.of(
+            new Syntax("an nginx variable", "\\$\\{(?:" + NGINX_NAMES + ")}"),
+            new Syntax("a Go template, as in Traefik", "\\{\\{-? ?(?:\\.|env )[^{}]{1,80}}}"),
+            new Syntax("an HAProxy expression", "%\\[[^\\[\\]]{1,80}]"));
+
+    /** The whole value of a header: a variable that an nginx {@code map} or {@code set} defines. */
+    private static final Pattern USER_DEFINED = Pattern.compile("\\$[a-z][a-z0-9_]+");
+
+    private static final Pattern ENVIRONMENT =
+            Pattern.compile("\\$\\{[A-Z][A-Z0-9_]*(?::-[^{}]{0,80})?}|\\{\\$\\w+(?::[^{}]{0,80})?}|\\{env\\.\\w+}");
+
+    /** Not the beginning of {@code $15}, {@code $1.99} or {@code $2b$}. */
+    private static final Pattern CAPTURE = Pattern.compile("\\$(?:([1-9])(?!\\p{Alnum}|[.,]\\d)|\\{([1-9])})");
+
+    private static final Pattern CLIENT_ADDRESS =
+            Pattern.compile("remote(?!_(?:user|port))|client_ip|forwarded_for|src");
+
+    private ForeignVariables() {}
+
+    /**
+     * Returns the warning for the first variable in the text.
+     *
+     * @param groups the number of capture groups in the route's regular expression; 0 without one
+     */
+    static Optional<String> warning(String text, Use use, int groups) {
+        if (text.indexOf('$') < 0 && text.indexOf('{') < 0 && text.indexOf('%') < 0) {
+            return Optional.empty();
+        }
+        boolean hasPath = use == Use.REWRITE_PATH || use == Use.REDIRECT;
+        for (Matcher capture = CAPTURE.matcher(text); capture.find(); ) {
+            int group = Integer.parseInt(capture.group(capture.group(1) == null ? 2 : 1));
+            if (hasPath || group <= groups) {
+                String advice = hasPath ? prefixAdvice(use) : "Write a route with a fixed value for each case.";
+                return warning(capture.group(), "a reference to a capture group", advice);
+            }
+        }
+        Optional<String> known = find(EVERYWHERE, text, use);
+        if (known.isPresent() || use == Use.BODY) {
+            return known;
+        }
+        Matcher environment = ENVIRONMENT.matcher(text);
+        if (environment.find()) {
+            return warning(
+                    environment.group(), "an environment variable", "Substitute it before Headgate reads the file.");
+        }
+        boolean isHeader = use == Use.REQUEST_HEADER || use == Use.RESPONSE_HEADER;
+        return find(OUTSIDE_BODIES, text, use)
+                .or(() -> isHeader && USER_DEFINED.matcher(text).matches()
+                        ? warning(text, "an nginx variable", advice(text, use))
+                        : Optional.empty());
+    }
+
+    private static Optional<String> find(List<Syntax> syntaxes, String text, Use use) {
+        for (Syntax syntax : syntaxes) {
+            Matcher found = syntax.pattern().matcher(text);
+            if (found.find()) {
+                return warning(found.group(), syntax.description(), advice(found.group(), use));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> warning(String found, String description, String advice) {
+        return Optional.of(
+                Value.shown(found) + " looks like " + description + ", but Headgate takes it literally. " + advice);
+    }
+
+    private static String advice(String variable, Use use) {
+        return switch (use) {
+            case REQUEST_HEADER -> requestHeaderAdvice(variable);
+            case REDIRECT ->
+                "Set only the parts that change (scheme, host, port, path or prefix); the rest of the URL is kept.";
+            case REWRITE_HOST -> "Write a fixed name, or remove rewrite.host to keep the client's Host.";
+            case REWRITE_PATH -> "The query is kept. " + prefixAdvice(use);
+            case RESPONSE_HEADER, BODY -> "Write a fixed value, or let the endpoint generate it.";
+            case CONDITION -> "Write a fixed value, or use regex.";
+        };
+    }
+
+    private static String prefixAdvice(Use use) {
+        return "To keep the rest of the path, match a prefix and replace it with "
+                + (use == Use.REWRITE_PATH ? "rewrite" : "redirect") + ".prefix.";
+    }
+
+    private static String requestHeaderAdvice(String variable) {
+        String name = variable.replaceAll("[${}]", "");
+        if (CLIENT_ADDRESS.matcher(name).find()) {
+            return "Remove this header: endpoints get the client's address in X-Forwarded-For.";
+        } else if (name.endsWith("scheme") || name.endsWith("forwarded_proto") || name.equals("https")) {
+            return "Remove this header: endpoints get the scheme in X-Forwarded-Proto.";
+        } else if (name.matches("(http_|http\\.request\\.)?host(port)?|server_name")) {
+            return "Remove this header: endpoints get the client's Host, or X-Forwarded-Host after rewrite.host.";
+        } else if (name.endsWith("request_id") || name.endsWith("uuid")) {
+            return "Remove this header: endpoints get X-Request-Id.";
+        } else if (name.endsWith("upgrade")) {
+            return "Remove this header: upgrades such as WebSocket need no configuration.";
+        } else if (name.startsWith("http_") || name.contains("header.") || name.startsWith(">")) {
+            return "The client's headers are forwarded by default, under their own names.";
+        }
+        return "Write a fixed value, or remove this header.";
+    }
+}

@@ -1,0 +1,218 @@
+package io.headgate.configuration.read;
+
+import io.headgate.configuration.model.DnsMapConfig;
+import io.headgate.configuration.model.HostPattern;
+import io.headgate.configuration.model.SiteConfig;
+import io.headgate.configuration.yaml.IntRange;
+import io.headgate.configuration.yaml.Names;
+import io.headgate.configuration.yaml.Problem.Kind;
+import io.headgate.configuration.yaml.Problems;
+import io.headgate.configuration.yaml.Section;
+import io.headgate.configuration.yaml.TextRule;
+import io.headgate.configuration.yaml.Value;
+import io.headgate.configuration.yaml.Value.Named;
+import io.headgate.configuration.yaml.Word;
+import io.headgate.dns.steering.SiteHost;
+import io.headgate.dns.steering.SiteMap;
+import io.headgate.dns.steering.SitePolicy;
+import io.headgate.dns.steering.WhenAllDown;
+import io.headgate.dns.wire.DnsName;
+import io.headgate.dns.wire.IpAddress;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+
+/** Reads what DNS answers for a host. Confined to one reading. */
+final class HostDnsReader {
+
+    static final int DEFAULT_TTL_SECONDS = 30;
+
+    private static final IntRange WEIGHT = new IntRange(0, SitePolicy.Weighted.MAX_WEIGHT);
+
+    /** A map that suits everybody alike. Made when a host wants one: most starts are without DNS. */
+    private static final class NoMap {
+        static final SiteMap MAP = SiteMap.of(Map.of(), List.of());
+    }
+
+    private enum Policy implements Word {
+        FAILOVER("failover"),
+        WEIGHTED("weighted"),
+        NEAREST("nearest"),
+        ALL("all");
+
+        private final String word;
+
+        Policy(String word) {
+            this.word = word;
+        }
+
+        @Override
+        public String word() {
+            return word;
+        }
+    }
+
+    /** {@link WhenAllDown} as written. */
+    private enum AllDown implements Word {
+        USE_ALL("use-all", WhenAllDown.USE_ALL),
+        FAIL("fail", WhenAllDown.FAIL);
+
+        private final String word;
+        private final WhenAllDown meaning;
+
+        AllDown(String word, WhenAllDown meaning) {
+            this.word = word;
+            this.meaning = meaning;
+        }
+
+        @Override
+        public String word() {
+            return word;
+        }
+    }
+
+    private final Names sites;
+    private final SequencedMap<String, SiteConfig> configs = new LinkedHashMap<>();
+    private final SequencedMap<String, DnsMapConfig> maps;
+
+    HostDnsReader(Names sites, List<SiteConfig> configs, SequencedMap<String, DnsMapConfig> maps) {
+        this.sites = sites;
+        configs.forEach(site -> this.configs.put(site.name(), site));
+        this.maps = maps;
+    }
+
+    /** @param pattern whose it is; null when that is wrong, which is recorded */
+    @Nullable
+    SiteHost read(Value value, @Nullable HostPattern pattern) {
+        if (pattern instanceof HostPattern.Any) {
+            return value.error(Kind.CONFLICT, "for the host * (expected: a host with a name)");
+        }
+        return value.object(section -> host(section, value, pattern));
+    }
+
+    private @Nullable SiteHost host(Section section, Value value, @Nullable HostPattern pattern) {
+        SitePolicy policy = policy(section, value);
+        int ttlSeconds = section.read("ttl", (Integer) DEFAULT_TTL_SECONDS, TimeToLive::read);
+        var whenAllDown = section.word("when-all-down", AllDown.USE_ALL, AllDown.values());
+        if (policy == null || pattern == null) {
+            return null;
+        }
+        Map<String, List<IpAddress>> addresses = new LinkedHashMap<>();
+        int count = 0;
+        for (String name : policy.sites()) {
+            SiteConfig site = configs.get(name);
+            if (site == null || site.addresses().isEmpty()) {
+                return value.error(
+                        Kind.VALUE,
+                        "site " + name + " has no addresses to answer with (expected: sites." + name + ".addresses)");
+            }
+            addresses.put(name, site.addresses());
+            count += site.addresses().size();
+        }
+        if (count > SiteHost.MAX_ADDRESSES) {
+            return value.error(
+                    Kind.VALUE,
+                    count + " addresses at all its sites (expected: at most " + SiteHost.MAX_ADDRESSES + ")");
+        }
+        return new SiteHost(DnsName.parse(pattern.toString()), ttlSeconds, policy, whenAllDown.meaning, addresses);
+    }
+
+    private @Nullable SitePolicy policy(Section section, Value value) {
+        var policy = section.word("policy", Policy.FAILOVER, Policy.values());
+        if (policy == Policy.WEIGHTED) {
+            section.conflict("sites", "with policy weighted (expected: the sites in weights)");
+        } else {
+            section.conflict("weights", "with policy " + policy.word() + " (expected: only with policy weighted)");
+        }
+        if (policy != Policy.NEAREST) {
+            section.conflict("map", "with policy " + policy.word() + " (expected: only with policy nearest)");
+        }
+        if (policy == Policy.WEIGHTED) {
+            return weighted(section);
+        }
+        SiteMap map = policy == Policy.NEAREST ? map(section, value) : NoMap.MAP;
+        List<String> chosen = sites(section, value);
+        if (chosen == null) {
+            return null;
+        }
+        return switch (policy) {
+            case FAILOVER, WEIGHTED -> new SitePolicy.Failover(chosen);
+            case ALL -> new SitePolicy.All(chosen);
+            case NEAREST -> new SitePolicy.Nearest(map, chosen);
+        };
+    }
+
+    private @Nullable List<String> sites(Section section, Value value) {
+        if (section.has("sites")) {
+            return section.read("sites", this::sites);
+        }
+        List<String> answering = configs.values().stream()
+                .filter(site -> !site.addresses().isEmpty())
+                .map(SiteConfig::name)
+                .toList();
+        return answering.isEmpty()
+                ? value.error(Kind.VALUE, "no site has addresses (expected: sites.NAME.addresses)")
+                : answering;
+    }
+
+    private @Nullable List<String> sites(Value value) {
+        List<String> named = value.list(sites::refer);
+        if (named == null || named.size() != value.items().size()) {
+            return null;
+        }
+        return named.isEmpty() || new HashSet<>(named).size() != named.size()
+                ? value.wrong("at least one site, each once")
+                : named;
+    }
+
+    private @Nullable SitePolicy weighted(Section section) {
+        SequencedMap<String, Integer> weights = section.require("weights", value -> {
+            SequencedMap<String, Integer> all = new LinkedHashMap<>();
+            List<Named> entries = value.named();
+            for (Named entry : entries) {
+                Integer weight = entry.value().integer(WEIGHT);
+                if (sites.refer(entry) && weight != null) {
+                    all.put(entry.name(), weight);
+                }
+            }
+            if (value.isMapping() && entries.isEmpty()) {
+                return value.wrong("at least one site");
+            }
+            return all.size() == entries.size() ? all : null;
+        });
+        return weights == null || weights.isEmpty() ? null : new SitePolicy.Weighted(weights);
+    }
+
+    private SiteMap map(Section section, Value value) {
+        if (section.has("map")) {
+            DnsMapConfig map = section.read("map", this::named);
+            return map == null ? NoMap.MAP : map.map();
+        }
+        if (maps.size() > 1) {
+            value.error(
+                    Kind.VALUE,
+                    "policy nearest does not say by which map (expected: map: one of "
+                            + Problems.listed(List.copyOf(maps.keySet())) + ")");
+        } else if (maps.isEmpty()) {
+            value.warning(
+                    Kind.CONFLICT,
+                    "policy nearest without a map sends everybody to the first site (expected: dns.maps.NAME)");
+        }
+        return maps.isEmpty() ? NoMap.MAP : maps.firstEntry().getValue().map();
+    }
+
+    private @Nullable DnsMapConfig named(Value value) {
+        String name = value.text(TextRule.NAME);
+        DnsMapConfig map = name == null ? null : maps.get(name);
+        return name == null || map != null
+                ? map
+                : value.wrong(
+                        List.copyOf(maps.keySet()),
+                        maps.isEmpty()
+                                ? "a map of dns.maps, there is none"
+                                : "one of " + Problems.listed(List.copyOf(maps.keySet())));
+    }
+}

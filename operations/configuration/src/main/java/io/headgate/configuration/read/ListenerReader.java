@@ -1,0 +1,312 @@
+package io.headgate.configuration.read;
+
+import io.headgate.configuration.model.Address;
+import io.headgate.configuration.model.HostPattern;
+import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.model.ListenerConfig.Certificate;
+import io.headgate.configuration.model.ListenerConfig.DataPlane;
+import io.headgate.configuration.model.ListenerConfig.Http.Limits;
+import io.headgate.configuration.model.ListenerConfig.Http.Timeouts;
+import io.headgate.configuration.model.ListenerConfig.HttpsRedirect;
+import io.headgate.configuration.model.ListenerConfig.ServerName;
+import io.headgate.configuration.model.ListenerConfig.Target;
+import io.headgate.configuration.model.ListenerConfig.TlsVersion;
+import io.headgate.configuration.model.ListenerConfig.Transport;
+import io.headgate.configuration.model.Redirect;
+import io.headgate.configuration.yaml.Names;
+import io.headgate.configuration.yaml.Problem.Kind;
+import io.headgate.configuration.yaml.Section;
+import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.yaml.Value;
+import io.headgate.configuration.yaml.Value.Named;
+import io.headgate.configuration.yaml.Word;
+import io.headgate.nftables.KernelListener;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Reads one listener. */
+final class ListenerReader {
+
+    enum Protocol implements Word {
+        HTTP("http"),
+        HTTPS("https"),
+        TCP("tcp"),
+        UDP("udp"),
+        RATE_LIMIT("rate-limit");
+
+        private final String word;
+
+        Protocol(String word) {
+            this.word = word;
+        }
+
+        @Override
+        public String word() {
+            return word;
+        }
+    }
+
+    private final Names pools;
+    private final InquiriesReader inquiries;
+    private final FileReader files;
+
+    ListenerReader(Names pools, InquiriesReader inquiries, FileReader files) {
+        this.pools = pools;
+        this.inquiries = inquiries;
+        this.files = files;
+    }
+
+    @Nullable
+    ListenerConfig read(Named entry) {
+        return entry.value().object(section -> listener(section, entry));
+    }
+
+    private @Nullable ListenerConfig listener(Section section, Named entry) {
+        var bind = section.require("bind", AddressReader::bind);
+        var protocol = section.word("protocol", Protocol.HTTP, Protocol.values());
+        return switch (protocol) {
+            case HTTP, HTTPS -> http(section, entry, bind, protocol);
+            case TCP, UDP -> layer4(section, entry, bind, protocol);
+            case RATE_LIMIT -> inquiries.read(section, entry, bind);
+        };
+    }
+
+    /** Refuses keys that mean nothing with this protocol. */
+    static void onlyWith(Section section, Protocol protocol, String others, String... keys) {
+        for (String key : keys) {
+            section.conflict(
+                    key, "on a listener with protocol " + protocol.word() + " (expected: protocol " + others + ")");
+        }
+    }
+
+    // Requests.
+
+    private @Nullable ListenerConfig http(
+            Section section, Named entry, @Nullable InetSocketAddress bind, Protocol protocol) {
+        onlyWith(section, protocol, "tcp or udp", "pool", "data-plane");
+        onlyWith(section, protocol, "tcp", "sni");
+        onlyWith(section, protocol, "rate-limit", "domains", "client-ca");
+        var transport = protocol == Protocol.HTTP ? clearText(section) : tls(section);
+        var http2 = section.flag("http2", true);
+        var trustedProxies = section.list("trusted-proxies", AddressReader::cidr);
+        var proxyProtocol = proxyProtocol(section);
+        var timeouts = section.object("timeouts", ListenerReader::timeouts);
+        var limits = section.object("limits", ListenerReader::limits);
+        if (bind == null || transport == null || timeouts == null || limits == null) {
+            return null;
+        }
+        return new ListenerConfig.Http(
+                entry.keyAt(),
+                entry.name(),
+                bind,
+                transport,
+                http2,
+                trustedProxies,
+                proxyProtocol && !trustedProxies.isEmpty(),
+                timeouts,
+                limits);
+    }
+
+    private static boolean proxyProtocol(Section section) {
+        boolean proxyProtocol = section.flag("proxy-protocol", false);
+        if (proxyProtocol && !section.has("trusted-proxies")) {
+            section.conflict("proxy-protocol", "without trusted-proxies (expected: the networks it comes from)");
+        }
+        return proxyProtocol;
+    }
+
+    private static Transport clearText(Section section) {
+        onlyWith(section, Protocol.HTTP, "https or rate-limit", "certificates", "tls");
+        return new Transport.ClearText(section.read("redirect-to-https", ListenerReader::redirect));
+    }
+
+    private @Nullable Transport tls(Section section) {
+        onlyWith(section, Protocol.HTTPS, "http", "redirect-to-https");
+        var minVersion = section.object("tls", tls -> tls.word("min-version", TlsVersion.TLS_1_2, TlsVersion.values()));
+        List<Certificate> certificates = section.require("certificates", value -> {
+            List<Value> entries = new ArrayList<>();
+            List<Certificate> list = value.list(item -> {
+                entries.add(item);
+                return item.object(its -> certificate(its, files));
+            });
+            if (list != null && list.size() == entries.size()) {
+                UnusedCertificates.warn(list, entries);
+            }
+            return value.isEmptyList() ? value.wrong("at least one certificate") : list;
+        });
+        if (certificates == null || certificates.isEmpty() || minVersion == null) {
+            return null;
+        }
+        return new Transport.Tls(certificates, minVersion);
+    }
+
+    static @Nullable Certificate certificate(Section section, FileReader files) {
+        Value cert = section.require("cert", value -> value);
+        Value key = section.find("key");
+        return cert == null ? null : files.certificate(section.at(), cert, key);
+    }
+
+    private static @Nullable HttpsRedirect redirect(Value value) {
+        if (value.isMapping()) {
+            return value.object(section -> new HttpsRedirect(
+                    section.read(
+                            "status",
+                            (Integer) HttpsRedirect.DEFAULT_STATUS,
+                            status -> status.oneOfNumbers(Redirect.STATUSES)),
+                    section.integer("port", HttpsRedirect.DEFAULT_PORT, Address.PORT)));
+        }
+        Integer status = value.oneOfNumbers(Redirect.STATUSES);
+        return status == null ? null : new HttpsRedirect(status, HttpsRedirect.DEFAULT_PORT);
+    }
+
+    private static Timeouts timeouts(Section section) {
+        Timeouts otherwise = Timeouts.DEFAULT;
+        return new Timeouts(
+                section.duration("head", otherwise.head(), ListenerConfig.HEAD),
+                section.duration("idle", otherwise.idle(), ListenerConfig.IDLE),
+                section.duration("body", otherwise.body(), Timeouts.BODY));
+    }
+
+    private static Limits limits(Section section) {
+        Limits otherwise = Limits.DEFAULT;
+        int head = section.size("head", otherwise.headBytes(), Limits.HEAD);
+        int requestLine =
+                section.size("request-line", Math.min(otherwise.requestLineBytes(), head), Limits.REQUEST_LINE);
+        if (requestLine > head) {
+            section.conflict(
+                    "request-line", requestLine + " bytes (expected: at most limits.head, " + head + " bytes)");
+        }
+        return new Limits(
+                section.integer("connections", otherwise.connections(), ListenerConfig.CONNECTIONS),
+                head,
+                section.integer("headers", otherwise.headers(), Limits.HEADERS),
+                Math.min(requestLine, head),
+                section.integer("streams", otherwise.streams(), Limits.STREAMS));
+    }
+
+    // Layer 4.
+
+    private @Nullable ListenerConfig layer4(
+            Section section, Named entry, @Nullable InetSocketAddress bind, Protocol protocol) {
+        var dataPlane = section.word("data-plane", DataPlane.PROXY, DataPlane.values());
+        if (dataPlane != DataPlane.PROXY) {
+            return kernel(section, entry, bind, protocol, dataPlane);
+        }
+        return protocol == Protocol.TCP ? tcp(section, entry, bind) : udp(section, entry, bind);
+    }
+
+    private @Nullable ListenerConfig kernel(
+            Section section, Named entry, @Nullable InetSocketAddress bind, Protocol protocol, DataPlane dataPlane) {
+        refuseHttp(section, protocol);
+        for (String key : List.of("sni", "trusted-proxies", "proxy-protocol", "timeouts", "limits")) {
+            section.conflict(
+                    key, "with data-plane " + dataPlane.word() + ", which reads no byte (expected: data-plane proxy)");
+        }
+        if (dataPlane == DataPlane.DIRECT && bind != null && bind.getAddress().isAnyLocalAddress()) {
+            section.conflict("bind", "with data-plane direct (expected: the one address that endpoints have too)");
+        }
+        var pool = section.require("pool", pools::refer);
+        if (bind == null || pool == null) {
+            return null;
+        }
+        var transport = protocol == Protocol.TCP ? KernelListener.Protocol.TCP : KernelListener.Protocol.UDP;
+        return new ListenerConfig.Kernel(entry.keyAt(), entry.name(), bind, transport, dataPlane, pool);
+    }
+
+    private @Nullable ListenerConfig tcp(Section section, Named entry, @Nullable InetSocketAddress bind) {
+        refuseHttp(section, Protocol.TCP);
+        var target = target(section);
+        var proxies = section.list("trusted-proxies", AddressReader::cidr);
+        if (!proxyProtocol(section)) {
+            section.conflict("trusted-proxies", "without proxy-protocol (expected: proxy-protocol: true)");
+        }
+        var timeouts = section.object("timeouts", ListenerReader::tcpTimeouts);
+        var connections = section.object("limits", limits -> layer4Limits(limits, Protocol.TCP));
+        if (bind == null || target == null || timeouts == null || connections == null) {
+            return null;
+        }
+        return new ListenerConfig.Tcp(
+                entry.keyAt(), entry.name(), bind, target, proxies, timeouts.head(), timeouts.idle(), connections);
+    }
+
+    private @Nullable ListenerConfig udp(Section section, Named entry, @Nullable InetSocketAddress bind) {
+        refuseHttp(section, Protocol.UDP);
+        onlyWith(section, Protocol.UDP, "tcp", "sni");
+        onlyWith(section, Protocol.UDP, "http, https or tcp", "trusted-proxies", "proxy-protocol");
+        var pool = section.require("pool", pools::refer);
+        var idle = section.object("timeouts", timeouts -> {
+            onlyWith(timeouts, Protocol.UDP, "http, https or tcp", "head");
+            onlyWith(timeouts, Protocol.UDP, "http or https", "body");
+            return timeouts.duration("idle", ListenerConfig.Udp.DEFAULT_IDLE, ListenerConfig.IDLE);
+        });
+        var sessions = section.object("limits", limits -> layer4Limits(limits, Protocol.UDP));
+        if (bind == null || pool == null || idle == null || sessions == null) {
+            return null;
+        }
+        return new ListenerConfig.Udp(entry.keyAt(), entry.name(), bind, pool, idle, sessions);
+    }
+
+    private static void refuseHttp(Section section, Protocol protocol) {
+        onlyWith(section, protocol, "https or rate-limit", "certificates", "tls");
+        onlyWith(section, protocol, "http", "redirect-to-https");
+        onlyWith(section, protocol, "http or https", "http2");
+        onlyWith(section, protocol, "rate-limit", "domains", "client-ca");
+    }
+
+    private @Nullable Target target(Section section) {
+        var pool = section.read("pool", pools::refer);
+        if (!section.has("sni")) {
+            if (!section.has("pool")) {
+                section.missingOneOf("pool", "sni");
+            }
+            return pool == null ? null : new Target.ToPool(pool);
+        }
+        List<ServerName> names = section.read("sni", List.of(), this::serverNames);
+        return names.isEmpty() ? null : new Target.ByServerName(names, pool);
+    }
+
+    private @Nullable List<ServerName> serverNames(Value value) {
+        Map<HostPattern, Source> seen = new HashMap<>();
+        List<ServerName> names = new ArrayList<>();
+        List<Named> entries = value.named();
+        for (Named entry : entries) {
+            HostPattern pattern = HostPattern.parse(entry.name());
+            String pool = pools.refer(entry.value());
+            Source earlier = pattern == null ? null : seen.putIfAbsent(pattern, entry.keyAt());
+            if (pattern == null || pattern instanceof HostPattern.Any) {
+                entry.refuseName(
+                        Kind.VALUE,
+                        Value.shown(entry.name())
+                                + " (expected: a name such as shop.example.com or *.example.com; pool is for all"
+                                + " others)");
+            } else if (earlier != null) {
+                entry.refuseName(
+                        Kind.DUPLICATE,
+                        "the same name as at line " + earlier.line() + ", " + pattern + " (expected: once)");
+            } else if (pool != null) {
+                names.add(new ServerName(pattern, pool));
+            }
+        }
+        return value.isMapping() && entries.isEmpty() ? value.wrong("at least one name") : names;
+    }
+
+    private record TcpTimeouts(Duration head, Duration idle) {}
+
+    private static TcpTimeouts tcpTimeouts(Section section) {
+        onlyWith(section, Protocol.TCP, "http or https", "body");
+        return new TcpTimeouts(
+                section.duration("head", ListenerConfig.Tcp.DEFAULT_HEAD, ListenerConfig.HEAD),
+                section.duration("idle", ListenerConfig.Tcp.DEFAULT_IDLE, ListenerConfig.IDLE));
+    }
+
+    /** How many at a time; there is nothing else to limit. */
+    static int layer4Limits(Section section, Protocol protocol) {
+        onlyWith(section, protocol, "http or https", "head", "headers", "request-line", "streams");
+        return section.integer("connections", ListenerConfig.DEFAULT_CONNECTIONS, ListenerConfig.CONNECTIONS);
+    }
+}

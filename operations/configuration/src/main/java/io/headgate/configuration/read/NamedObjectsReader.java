@@ -1,0 +1,88 @@
+package io.headgate.configuration.read;
+
+import io.headgate.configuration.model.NamedObjects;
+import io.headgate.configuration.model.ObjectKind;
+import io.headgate.configuration.yaml.Names;
+import io.headgate.configuration.yaml.Section;
+import io.headgate.configuration.yaml.Value;
+import io.headgate.configuration.yaml.Value.Named;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the objects whose kinds are in {@link ObjectKind#ALL}: their names first, so that everything else can refer to
+ * them, then the objects. Confined to one reading.
+ */
+final class NamedObjectsReader {
+    private static final Map<ObjectKind<?>, Value.Reader<Named, ?>> READERS = Map.ofEntries(
+            reader(ObjectKind.SITES, SiteReader::read),
+            reader(ObjectKind.LIMITS, LimitReader::read),
+            reader(ObjectKind.SCALING, ScalingReader::read));
+
+    private record Declared(Names names, List<Named> entries) {}
+
+    private final Map<ObjectKind<?>, Declared> declared = new LinkedHashMap<>();
+
+    NamedObjectsReader(Section top) {
+        for (ObjectKind<?> kind : ObjectKind.ALL) {
+            List<Named> entries = named(top.find(kind.key()));
+            declared.put(kind, new Declared(new Names(kind.noun(), entries), entries));
+        }
+    }
+
+    /** Pairs a kind with its reader, so that the compiler checks that their types agree. */
+    private static <T> Map.Entry<ObjectKind<?>, Value.Reader<Named, ?>> reader(
+            ObjectKind<T> kind, Value.Reader<Named, T> reader) {
+        return Map.entry(kind, reader);
+    }
+
+    /** The entries of a top-level key; none if it is absent. */
+    static List<Named> named(@Nullable Value value) {
+        return value == null ? List.of() : value.named();
+    }
+
+    /** The names of one kind, to refer to. */
+    Names names(ObjectKind<?> kind) {
+        return declared(kind).names;
+    }
+
+    private Declared declared(ObjectKind<?> kind) {
+        Declared known = declared.get(kind);
+        if (known == null) {
+            throw new IllegalArgumentException(kind.key() + " (expected: one of ObjectKind.ALL)");
+        }
+        return known;
+    }
+
+    NamedObjects read() {
+        Map<ObjectKind<?>, List<?>> byKind = new LinkedHashMap<>();
+        declared.forEach((kind, its) ->
+                byKind.put(kind, all(its.entries, Objects.requireNonNull(READERS.get(kind), kind.key()))));
+        return new NamedObjects(byKind);
+    }
+
+    /** What a reader gives of each entry; those that are refused are left out. */
+    static <T> List<T> all(List<Named> entries, Value.Reader<Named, T> reader) {
+        List<T> all = new ArrayList<>(entries.size());
+        for (Named entry : entries) {
+            T one = reader.read(entry);
+            if (one != null) {
+                all.add(one);
+            }
+        }
+        return List.copyOf(all);
+    }
+
+    /** To be called when everything has been read that may refer to an object. */
+    void warnOfUnused() {
+        declared.forEach((kind, its) -> {
+            if (kind.isForOthers()) {
+                its.names.warnOfUnused();
+            }
+        });
+    }
+}

@@ -1,0 +1,311 @@
+package io.headgate.configuration.read;
+
+import io.headgate.configuration.model.EndpointConfig;
+import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.model.PersistenceConfig;
+import io.headgate.configuration.model.PolicyConfig;
+import io.headgate.configuration.model.PolicyConfig.HashKey;
+import io.headgate.configuration.model.PoolConfig;
+import io.headgate.configuration.model.PoolConfig.Ejection;
+import io.headgate.configuration.model.PoolConfig.Limits;
+import io.headgate.configuration.model.PoolConfig.Protocol;
+import io.headgate.configuration.model.PoolConfig.ProxyProtocol;
+import io.headgate.configuration.model.PoolConfig.RetryBudget;
+import io.headgate.configuration.model.PoolConfig.Timeouts;
+import io.headgate.configuration.model.PoolConfig.Tls;
+import io.headgate.configuration.model.PoolConfig.WhenAllDown;
+import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.Names;
+import io.headgate.configuration.yaml.Nearest;
+import io.headgate.configuration.yaml.Problem;
+import io.headgate.configuration.yaml.Section;
+import io.headgate.configuration.yaml.TextRule;
+import io.headgate.configuration.yaml.Value;
+import io.headgate.configuration.yaml.Value.Named;
+import io.headgate.configuration.yaml.Word;
+import io.headgate.nftables.KernelListener;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Reads one pool. */
+final class PoolReader {
+
+    private enum Policy implements Word {
+        ROUND_ROBIN("round-robin"),
+        LEAST_REQUEST("least-request"),
+        PEAK_EWMA("peak-ewma"),
+        RANDOM("random"),
+        MAGLEV("maglev");
+
+        private final String word;
+
+        Policy(String word) {
+            this.word = word;
+        }
+
+        @Override
+        public String word() {
+            return word;
+        }
+    }
+
+    private final EndpointReader endpoints;
+    private final Names limitNames;
+    private final PoolUsers users;
+    private final Predicate<String> isFilled;
+    private final FileReader files;
+
+    /** @param isFilled whether replicas of a pool bring their own endpoints, so that it may have none */
+    PoolReader(Names sites, Names limits, PoolUsers users, Predicate<String> isFilled, FileReader files) {
+        this.endpoints = new EndpointReader(sites);
+        limitNames = limits;
+        this.users = users;
+        this.isFilled = isFilled;
+        this.files = files;
+    }
+
+    @Nullable
+    PoolConfig read(Named entry) {
+        Value value = entry.value();
+        boolean isFree = users.ofLayer4(entry.name()) == null;
+        PoolConfig known = isFree ? files.accepted().pool(value.node()) : null;
+        if (known != null && known.source().equals(entry.keyAt()) && limitNames.referAll(known.rateLimits())) {
+            endpoints.refer(value.peek("endpoints"));
+            return known;
+        }
+        int before = value.problems().count();
+        PoolConfig pool = value.object(section -> pool(section, entry));
+        // What else it depends on: files of TLS, for whom the PROXY protocol is spoken, and whether it may be empty.
+        if (isFree
+                && pool != null
+                && !pool.endpoints().isEmpty()
+                && pool.tls() == null
+                && pool.proxyProtocol() == null
+                && value.problems().count() == before) {
+            files.accepted().keep(value.node(), pool);
+        }
+        return pool;
+    }
+
+    private @Nullable PoolConfig pool(Section section, Named entry) {
+        var policy = policy(section);
+        var persistence = section.read("persistence", value -> value.object(PersistenceReader::persistence));
+        var protocol = section.word("protocol", Protocol.HTTP1, Protocol.values());
+        var tls = section.read("tls", value -> value.object(this::tls));
+        var proxyProtocol = section.read("proxy-protocol", value -> value.word(ProxyProtocol.values()));
+        var health = section.read("health", value -> HealthReader.health(value, protocol, proxyProtocol != null));
+        var ejection = ejectionOrOff(section);
+        var limits = section.object("limits", PoolReader::limits);
+        var retryBudget = section.object("retry-budget", PoolReader::retryBudget);
+        var timeouts = section.object("timeouts", PoolReader::timeouts);
+        var slowStart = section.read("slow-start", Duration.ZERO, PoolReader::slowStart);
+        var panic = section.percent("panic", PoolConfig.DEFAULT_PANIC_PERCENT);
+        var whenAllDown = section.word("when-all-down", WhenAllDown.USE_ALL, WhenAllDown.values());
+        List<String> rateLimits = section.read("rate-limits", List.of(), limitNames::referEach);
+        boolean mayBeEmpty = isFilled.test(entry.name());
+        var servers = section.require("endpoints", value -> endpoints.read(value, mayBeEmpty));
+        if (policy instanceof PolicyConfig.Maglev(var hash) && persistence != null && sameKey(hash, persistence)) {
+            section.warn("persistence", "maglev already keeps this key on its endpoint (expected: one of the two)");
+        }
+        refuseMisfits(section, entry.name(), policy, persistence);
+        if (servers != null) {
+            refuseUnforwardable(entry, servers);
+        }
+        if (limits == null || retryBudget == null || timeouts == null || servers == null) {
+            return null;
+        }
+        return new PoolConfig(
+                entry.keyAt(),
+                entry.name(),
+                policy,
+                persistence,
+                protocol,
+                tls,
+                proxyProtocol,
+                health,
+                ejection,
+                slowStart,
+                limits,
+                retryBudget,
+                panic,
+                whenAllDown,
+                timeouts,
+                rateLimits,
+                servers);
+    }
+
+    /** Refuses what cannot be done for those who use the pool. */
+    private void refuseMisfits(
+            Section section, String name, PolicyConfig policy, @Nullable PersistenceConfig persistence) {
+        String layer4 = users.ofLayer4(name);
+        if (layer4 != null) {
+            section.conflict(
+                    "rate-limits", "on a pool of " + layer4 + ", which reads no requests (expected: no rate-limits)");
+            section.conflict(
+                    "tls", "on a pool of " + layer4 + " (expected: no tls, what clients send passes as it is)");
+            if (policy instanceof PolicyConfig.Maglev(var hash) && !(hash instanceof HashKey.SourceAddress)) {
+                section.conflict("hash", "on a pool of " + layer4 + ", which reads no requests (expected: source)");
+            }
+            if (persistence != null && !(persistence instanceof PersistenceConfig.SourceAddress)) {
+                section.conflict(
+                        "persistence", "on a pool of " + layer4 + ", which reads no requests (expected: source)");
+            }
+        }
+        String kernel = users.ofKernel(name);
+        if (kernel != null) {
+            section.conflict(
+                    "proxy-protocol", "on a pool of " + kernel + ", whose bytes the kernel forwards (expected: none)");
+            if (policy instanceof PolicyConfig.LeastRequest || policy instanceof PolicyConfig.PeakEwma) {
+                section.conflict(
+                        "policy",
+                        "on a pool of " + kernel + ", whose load only the kernel knows (expected: maglev, random or"
+                                + " round-robin)");
+            }
+        }
+        String sharing = users.withoutConnections(name);
+        if (sharing != null) {
+            section.conflict(
+                    "proxy-protocol",
+                    "on a pool of " + sharing + " (expected: only on pools of tcp listeners, where each client has a"
+                            + " connection of its own)");
+        }
+    }
+
+    /** Refuses endpoints that the kernel cannot send a listener's packets to. What is behind a name shows later. */
+    private void refuseUnforwardable(Named entry, List<EndpointConfig> endpoints) {
+        for (ListenerConfig.Kernel listener : users.forwardedTo(entry.name())) {
+            boolean direct = listener.dataPlane() == ListenerConfig.DataPlane.DIRECT;
+            for (EndpointConfig endpoint : endpoints) {
+                InetAddress ip = AddressReader.unbracketed(endpoint.address().host());
+                String expected = ip == null
+                        ? null
+                        : KernelListener.misfit(
+                                listener.bind(),
+                                direct,
+                                new InetSocketAddress(ip, endpoint.address().port()));
+                if (expected != null) {
+                    entry.value()
+                            .problems()
+                            .error(
+                                    Problem.Kind.CONFLICT,
+                                    endpoint.source(),
+                                    entry.value().path() + ".endpoints",
+                                    endpoint.address() + " behind listener " + listener.name() + " at "
+                                            + TakenAddresses.shown(listener.bind()) + " (expected: " + expected + ")");
+                }
+            }
+        }
+    }
+
+    private static @Nullable Duration slowStart(Value value) {
+        DurationRange upToLongest = new DurationRange(Duration.ZERO, PoolConfig.SLOW_START.max());
+        Duration slowStart = value.duration(upToLongest);
+        return slowStart == null || slowStart.isZero() || PoolConfig.SLOW_START.contains(slowStart)
+                ? slowStart
+                : value.wrong("0s, or " + PoolConfig.SLOW_START);
+    }
+
+    private static PolicyConfig policy(Section section) {
+        var policy = section.word("policy", Policy.ROUND_ROBIN, Policy.values());
+        HashKey hash = section.read("hash", new HashKey.SourceAddress(), PoolReader::hashKey);
+        if (policy != Policy.MAGLEV) {
+            section.conflict("hash", "with policy " + policy.word() + " (expected: only with policy maglev)");
+        }
+        return switch (policy) {
+            case ROUND_ROBIN -> new PolicyConfig.RoundRobin();
+            case LEAST_REQUEST -> new PolicyConfig.LeastRequest();
+            case PEAK_EWMA -> new PolicyConfig.PeakEwma();
+            case RANDOM -> new PolicyConfig.Random();
+            case MAGLEV -> new PolicyConfig.Maglev(hash);
+        };
+    }
+
+    private static @Nullable HashKey hashKey(Value value) {
+        String expected = "source, path, header:NAME or cookie:NAME";
+        String text = value.text(new TextRule(TextRule.ANY.pattern(), 256, expected));
+        if (text == null) {
+            return null;
+        }
+        int colon = text.indexOf(':');
+        String kind = colon < 0 ? text : text.substring(0, colon + 1);
+        String name = colon < 0 ? "" : text.substring(colon + 1);
+        boolean named = TextRule.TOKEN.accepts(name);
+        return switch (kind) {
+            case "source" -> new HashKey.SourceAddress();
+            case "path" -> new HashKey.Path();
+            case "header:" -> named ? new HashKey.Header(name.toLowerCase(Locale.ROOT)) : value.wrong(expected);
+            case "cookie:" -> named ? new HashKey.Cookie(name) : value.wrong(expected);
+            default -> {
+                var nearest = Nearest.to(kind, List.of("source", "path", "header:", "cookie:"));
+                yield value.wrong(
+                        nearest.stream()
+                                .map(n -> n.endsWith(":") ? n + name : n)
+                                .toList(),
+                        expected);
+            }
+        };
+    }
+
+    private static boolean sameKey(HashKey hash, PersistenceConfig persistence) {
+        return switch (hash) {
+            case HashKey.SourceAddress() -> persistence instanceof PersistenceConfig.SourceAddress;
+            case HashKey.Header(var name) -> persistence.equals(new PersistenceConfig.Header(name));
+            case HashKey.Cookie _, HashKey.Path _ -> false;
+        };
+    }
+
+    private Tls tls(Section section) {
+        Path named = section.read("ca", files::authorities);
+        return new Tls(
+                named == null ? files.systemAuthorities() : named,
+                section.read("server-name", value -> value.text(TextRule.HOST)),
+                section.flag("verify", true));
+    }
+
+    private static @Nullable Ejection ejectionOrOff(Section section) {
+        Value value = section.find("ejection");
+        if (value == null) {
+            return Ejection.DEFAULT;
+        }
+        if (value.isWord("off")) {
+            return null;
+        }
+        return value.isScalar() ? value.wrong(List.of("off"), "off or a mapping") : value.object(PoolReader::ejection);
+    }
+
+    private static Ejection ejection(Section section) {
+        Ejection otherwise = Ejection.DEFAULT;
+        return new Ejection(
+                section.integer("consecutive-failures", otherwise.consecutiveFailures(), Ejection.FAILURES),
+                section.duration("base", otherwise.base(), Ejection.BASE),
+                section.percent("max", otherwise.maxPercent()));
+    }
+
+    private static Limits limits(Section section) {
+        Limits otherwise = Limits.DEFAULT;
+        return new Limits(
+                section.integer("connections", otherwise.connections(), Limits.RANGE),
+                section.integer("pending", otherwise.pending(), Limits.RANGE),
+                section.integer("requests", otherwise.requests(), Limits.RANGE));
+    }
+
+    private static RetryBudget retryBudget(Section section) {
+        RetryBudget otherwise = RetryBudget.DEFAULT;
+        return new RetryBudget(
+                section.percent("percent", otherwise.percent()),
+                section.integer("min-per-second", otherwise.minPerSecond(), RetryBudget.MIN_PER_SECOND));
+    }
+
+    private static Timeouts timeouts(Section section) {
+        Timeouts otherwise = Timeouts.DEFAULT;
+        return new Timeouts(
+                section.duration("connect", otherwise.connect(), Timeouts.CONNECT),
+                section.duration("idle", otherwise.idle(), Timeouts.IDLE));
+    }
+}

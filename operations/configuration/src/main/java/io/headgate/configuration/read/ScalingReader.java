@@ -1,0 +1,320 @@
+package io.headgate.configuration.read;
+
+import io.headgate.configuration.model.ScalingConfig;
+import io.headgate.configuration.model.ScalingConfig.Actuator;
+import io.headgate.configuration.model.ScalingConfig.Behavior;
+import io.headgate.configuration.model.ScalingConfig.Metrics;
+import io.headgate.configuration.model.ScalingConfig.Replica;
+import io.headgate.configuration.model.ScalingConfig.Sleep;
+import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.Problem.Kind;
+import io.headgate.configuration.yaml.Section;
+import io.headgate.configuration.yaml.TextRule;
+import io.headgate.configuration.yaml.Value;
+import io.headgate.configuration.yaml.Value.Named;
+import io.headgate.configuration.yaml.YamlNode.Scalar;
+import io.headgate.configuration.yaml.YamlNode.ScalarKind;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Reads how a pool is scaled. What only shows with pools and sites in sight is up to {@link ScalingUses}. */
+final class ScalingReader {
+    private static final String ADVISE = "advise";
+
+    /** Class paths are long. */
+    private static final TextRule WORD = new TextRule(
+            Pattern.compile("[^\\x00]*"),
+            65_536,
+            "a word of a command, at most 65536 characters, such as --port={port}");
+
+    private static final TextRule KUBERNETES_NAME = new TextRule(
+            Pattern.compile("[a-z0-9]([-a-z0-9.]*[a-z0-9])?"),
+            253,
+            "a name in Kubernetes: lower-case letters, digits, - and .");
+
+    private static final Pattern CORES = Pattern.compile("([0-9]{1,6}(\\.[0-9]{1,3})?)(m?)");
+
+    private static final TextRule BYTES =
+            new TextRule(Pattern.compile("[1-9][0-9]{0,5}(MiB|GiB)"), 9, "a size such as 512MiB or 4GiB");
+
+    private static final TextRule ADDRESS = new TextRule(
+            Pattern.compile("https?://[^\\s/?#@]+(/[^\\s?#]*)?"),
+            1_024,
+            "http:// or https://, a host, perhaps a port and a path; no user, password or query");
+
+    private static final TextRule EXPRESSION = new TextRule(
+            Pattern.compile("[^\\x00]*[^\\x00\\s][^\\x00]*"),
+            10_000,
+            "an expression in PromQL, at most 10000 characters");
+
+    private static final TextRule LABEL =
+            new TextRule(Pattern.compile("[a-zA-Z_][a-zA-Z0-9_]*"), 256, "a label's name, such as pod");
+
+    private static final TextRule USER =
+            new TextRule(Pattern.compile("[^:\\p{Cntrl}]+"), 256, "a name without a colon");
+
+    private ScalingReader() {}
+
+    static @Nullable ScalingConfig read(Named entry) {
+        return entry.value().object(section -> scaling(section, entry));
+    }
+
+    private static @Nullable ScalingConfig scaling(Section section, Named entry) {
+        String pool = section.require("pool", value -> value.text(TextRule.ANY));
+        String site = section.read("site", value -> value.text(TextRule.ANY));
+        int least = section.integer("min-replicas", ScalingConfig.DEFAULT_LEAST, ScalingConfig.LEAST);
+        Integer most = section.read("max-replicas", value -> value.integer(ScalingConfig.MOST));
+        List<Integer> sizes = section.read("sizes", ScalingReader::sizes);
+        boolean reserve = section.flag("reserve", /* otherwise= */ true);
+        Replica replica = section.require("replica", value -> value.object(ScalingReader::replica));
+        Metrics metrics = section.read("metrics", value -> value.object(ScalingReader::metrics));
+        Behavior behavior = section.object("behavior", ScalingReader::behavior);
+        Sleep sleep = section.object("sleep", ScalingReader::sleep);
+        Actuator actuator = section.read("actuator", new Actuator.Advise(), ScalingReader::actuator);
+        // Last: min-replicas would pass for a misspelt max-replicas before it was read.
+        boolean isResized = "sizes".equals(section.exactlyOne("max-replicas", "sizes"));
+        if (!isResized && most != null && least > most) {
+            section.read("min-replicas", value -> value.wrong("at most max-replicas, " + most));
+            return null;
+        }
+        for (String key : List.of("cpu", "memory")) {
+            checkMeasured(section, key, actuator.measuresReplicas());
+        }
+        checkResized(section, isResized, actuator);
+        if (least > 0 || isResized) {
+            section.conflict("sleep", "with min-replicas " + least + " (expected: only with min-replicas 0)");
+        }
+        Integer last = !isResized ? most : sizes == null ? null : sizes.getLast();
+        return pool == null || last == null || replica == null || behavior == null || sleep == null
+                ? null
+                : new ScalingConfig(
+                        entry.keyAt(),
+                        entry.name(),
+                        pool,
+                        site,
+                        isResized && sizes != null ? sizes.getFirst() : least,
+                        last,
+                        isResized && sizes != null ? sizes : List.of(),
+                        reserve,
+                        replica,
+                        metrics,
+                        behavior,
+                        sleep,
+                        actuator);
+    }
+
+    /** The watermarks are a factor of two apart: over a wider gap a change could be undone by the next. */
+    private static @Nullable List<Integer> sizes(Value value) {
+        String expected = "sizes in ascending order, each at most twice the one before, such as [1, 2, 4]";
+        List<Integer> sizes = value.list(each -> each.integer(ScalingConfig.MOST));
+        if (sizes == null || sizes.isEmpty()) {
+            return value.isEmptyList() ? value.wrong(expected) : null;
+        }
+        for (int i = 1; i < sizes.size(); i++) {
+            if (sizes.get(i) <= sizes.get(i - 1) || sizes.get(i) > 2 * sizes.get(i - 1)) {
+                return value.error(
+                        Kind.VALUE, sizes.get(i) + " after " + sizes.get(i - 1) + " (expected: " + expected + ")");
+            }
+        }
+        return sizes;
+    }
+
+    /** Larger replicas do not answer to requests alone, and somebody has to make them larger. */
+    private static void checkResized(Section section, boolean isResized, Actuator actuator) {
+        if (!isResized) {
+            if (actuator instanceof Actuator.Kubernetes cluster && cluster.container() != null) {
+                section.conflict("actuator", "container without sizes (expected: both, or neither)");
+            }
+            return;
+        }
+        section.conflict("min-replicas", "with sizes (expected: only with max-replicas)");
+        if (actuator instanceof Actuator.Local) {
+            section.conflict("sizes", "with actuator local (expected: advise, exec or kubernetes)");
+        }
+        if (actuator instanceof Actuator.Kubernetes cluster && cluster.container() == null) {
+            section.conflict("sizes", "without actuator.kubernetes.container (expected: whose size it is)");
+        }
+        section.read("replica", value -> {
+            Value requests = value.peek("requests");
+            return requests == null
+                    ? null
+                    : requests.error(Kind.CONFLICT, "with sizes (expected: cpu and memory, which each replica has)");
+        });
+    }
+
+    private static @Nullable Metrics metrics(Section section) {
+        String address = section.require("prometheus", value -> value.text(ADDRESS));
+        String cores = section.read("cpu", value -> value.text(EXPRESSION));
+        String bytes = section.read("memory", value -> value.text(EXPRESSION));
+        String label = section.read("label", value -> value.text(LABEL));
+        Duration interval = section.duration("interval", Metrics.DEFAULT_INTERVAL, Metrics.INTERVAL);
+        String authority = section.read("ca", value -> value.text(TextRule.FILE));
+        String user = section.read("user", value -> value.text(USER));
+        String passwordFile = section.read("password-file", value -> value.text(TextRule.FILE));
+        String tokenFile = section.read("token-file", value -> value.text(TextRule.FILE));
+        if (!section.has("cpu") && !section.has("memory")) {
+            section.missingOneOf("cpu", "memory");
+        }
+        if (section.has("user") != section.has("password-file")) {
+            String alone = section.has("user") ? "user" : "password-file";
+            section.conflict(alone, "alone (expected: user and password-file, or neither)");
+        }
+        if (section.has("user")) {
+            section.conflict("token-file", "beside user (expected: only one of them)");
+        }
+        return address == null
+                ? null
+                : new Metrics(address, cores, bytes, label, interval, authority, user, passwordFile, tokenFile);
+    }
+
+    private static @Nullable Replica replica(Section section) {
+        Integer requests = section.read("requests", value -> value.integer(Replica.REQUESTS));
+        Double cores = section.read("cpu", ScalingReader::cores);
+        Long bytes = section.read("memory", ScalingReader::bytes);
+        if (!section.has("requests") && !section.has("cpu") && !section.has("memory")) {
+            section.missingOneOf("requests", "cpu", "memory");
+        }
+        return requests == null && cores == null && bytes == null ? null : new Replica(requests, cores, bytes);
+    }
+
+    private static @Nullable Double cores(Value value) {
+        String expected = "cores, such as 2, 0.5 or 500m";
+        if (!(value.node() instanceof Scalar scalar)
+                || scalar.kind() == ScalarKind.BOOLEAN
+                || scalar.kind() == ScalarKind.NULL) {
+            return value.wrongType(expected);
+        }
+        Matcher cores = CORES.matcher(scalar.text());
+        if (!cores.matches()) {
+            return value.wrong(expected);
+        }
+        double number = Double.parseDouble(cores.group(1)) / (cores.group(3).isEmpty() ? 1 : 1_000);
+        return number > 0 ? (Double) number : value.wrong(expected);
+    }
+
+    private static @Nullable Long bytes(Value value) {
+        String text = value.text(BYTES);
+        return text == null
+                ? null
+                : (Long) (Long.parseLong(text.substring(0, text.length() - 3)) << (text.endsWith("GiB") ? 30 : 20));
+    }
+
+    private static Behavior behavior(Section section) {
+        Behavior otherwise = Behavior.DEFAULT;
+        Duration small = section.duration("small-window", otherwise.smallWindow(), Behavior.WINDOW);
+        Duration large = section.duration("large-window", longer(small, otherwise.largeWindow()), Behavior.WINDOW);
+        Duration median = section.duration("median", shorter(small, otherwise.median()), Behavior.WINDOW);
+        if (large.compareTo(small) < 0) {
+            section.read("large-window", value -> value.wrong("at least small-window, " + DurationRange.format(small)));
+        }
+        if (median.compareTo(small) > 0) {
+            section.read("median", value -> value.wrong("at most small-window, " + DurationRange.format(small)));
+        }
+        return new Behavior(
+                small,
+                longer(small, large),
+                shorter(small, median),
+                section.duration("evaluate", otherwise.evaluate(), Behavior.EVALUATE),
+                section.duration("cool-down", otherwise.coolDown(), Behavior.COOL_DOWN),
+                section.duration("drain", otherwise.drain(), Behavior.DRAIN),
+                section.duration("ready", otherwise.ready(), Behavior.READY));
+    }
+
+    private static Duration longer(Duration one, Duration other) {
+        return one.compareTo(other) > 0 ? one : other;
+    }
+
+    private static Duration shorter(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? one : other;
+    }
+
+    private static Sleep sleep(Section section) {
+        Sleep otherwise = Sleep.DEFAULT;
+        return new Sleep(
+                section.duration("after", otherwise.after(), Sleep.AFTER),
+                section.duration("max-wait", otherwise.maxWait(), Sleep.MAX_WAIT),
+                section.integer("max-waiting", otherwise.maxWaiting(), Sleep.MAX_WAITING),
+                section.list("probes", value -> value.text(TextRule.PATH)));
+    }
+
+    private static @Nullable Actuator actuator(Value value) {
+        if (value.isWord(ADVISE)) {
+            return new Actuator.Advise();
+        }
+        if (value.isScalar()) {
+            return value.wrong(List.of(ADVISE), "advise, or a mapping with exec, kubernetes or local");
+        }
+        return value.object(section -> {
+            Actuator exec = section.read("exec", its -> its.object(ScalingReader::exec));
+            Actuator kubernetes = section.read("kubernetes", its -> its.object(ScalingReader::kubernetes));
+            Actuator local = section.read("local", its -> its.object(ScalingReader::local));
+            String which = section.exactlyOne("exec", "kubernetes", "local");
+            return which == null
+                    ? null
+                    : switch (which) {
+                        case "exec" -> exec;
+                        case "kubernetes" -> kubernetes;
+                        default -> local;
+                    };
+        });
+    }
+
+    /** What decides has to be measured by somebody, and nobody is asked for what does not. */
+    private static void checkMeasured(Section section, String key, boolean isByActuator) {
+        Value replica = section.find("replica");
+        Value metrics = section.find("metrics");
+        Value limit = replica == null ? null : replica.peek(key);
+        Value expression = metrics == null ? null : metrics.peek(key);
+        if (limit != null && (metrics == null ? !isByActuator : expression == null)) {
+            limit.error(
+                    Kind.CONFLICT,
+                    "nobody measures it (expected: metrics." + key
+                            + (metrics == null ? ", or actuator kubernetes or local)" : ", too)"));
+        }
+        if (expression != null && limit == null) {
+            expression.error(Kind.CONFLICT, "without replica." + key + " (expected: both, or neither)");
+        }
+    }
+
+    private static @Nullable Actuator kubernetes(Section section) {
+        String namespace = section.read("namespace", value -> value.text(KUBERNETES_NAME));
+        String deployment = section.read("deployment", value -> value.text(KUBERNETES_NAME));
+        String statefulSet = section.read("stateful-set", value -> value.text(KUBERNETES_NAME));
+        String service = section.read("service", value -> value.text(KUBERNETES_NAME));
+        String port = section.read("port", value -> value.text(KUBERNETES_NAME));
+        String container = section.read("container", value -> value.text(KUBERNETES_NAME));
+        String kubeconfig = section.read("kubeconfig", value -> value.text(TextRule.FILE));
+        if (service == null) {
+            section.conflict("port", "without service (expected: both, or neither)");
+        }
+        boolean isNamed = section.exactlyOne("deployment", "stateful-set") != null;
+        String workload = deployment == null ? statefulSet : deployment;
+        return !isNamed || workload == null
+                ? null
+                : new Actuator.Kubernetes(
+                        namespace, deployment == null, workload, service, port, container, kubeconfig);
+    }
+
+    private static @Nullable Actuator exec(Section section) {
+        List<String> command = section.require("command", ScalingReader::command);
+        Duration timeout = section.duration("timeout", Actuator.Exec.DEFAULT_TIMEOUT, Actuator.Exec.TIMEOUT);
+        return command == null ? null : new Actuator.Exec(command, timeout);
+    }
+
+    private static @Nullable Actuator local(Section section) {
+        List<String> command = section.require("command", ScalingReader::command);
+        Duration stopTimeout =
+                section.duration("stop-timeout", Actuator.Local.DEFAULT_STOP_TIMEOUT, Actuator.Local.STOP_TIMEOUT);
+        return command == null ? null : new Actuator.Local(command, stopTimeout);
+    }
+
+    private static @Nullable List<String> command(Value value) {
+        List<String> words = value.list(word -> word.text(WORD));
+        return words != null && value.isEmptyList()
+                ? value.error(Kind.VALUE, "an empty list (expected: a program and its arguments)")
+                : words;
+    }
+}

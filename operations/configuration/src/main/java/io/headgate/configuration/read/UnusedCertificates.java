@@ -1,0 +1,48 @@
+package io.headgate.configuration.read;
+
+import io.headgate.configuration.model.ListenerConfig.Certificate;
+import io.headgate.configuration.yaml.Problem.Kind;
+import io.headgate.configuration.yaml.Value;
+import io.headgate.pki.CertifiedKey;
+import io.headgate.proxy.tls.CertificateChoice;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Objects;
+
+/** Warns of certificates that no client is ever shown. */
+final class UnusedCertificates {
+    private UnusedCertificates() {}
+
+    /**
+     * @param certificates of one listener, in order
+     * @param entries where each of them stands
+     */
+    static void warn(List<Certificate> certificates, List<Value> entries) {
+        if (certificates.size() < 2) {
+            return;
+        }
+        List<X509Certificate> leaves = certificates.stream()
+                .map(Certificate::certified)
+                .filter(Objects::nonNull)
+                .map(CertifiedKey::leaf)
+                .toList();
+        if (leaves.size() < certificates.size()) {
+            return; // some are on the nodes only
+        }
+        try {
+            var choice = CertificateChoice.of(leaves);
+            for (int i = 0; i < leaves.size(); i++) {
+                if (choice.isNeverChosen(i)) {
+                    entries.get(i)
+                            .warning(
+                                    Kind.UNUSED,
+                                    "never shown: certificates before it have the same names and kind of key"
+                                            + " (expected: a name or a kind of key of its own)");
+                }
+            }
+        } catch (CertificateParsingException e) {
+            throw new IllegalStateException("names that could be read before", e);
+        }
+    }
+}

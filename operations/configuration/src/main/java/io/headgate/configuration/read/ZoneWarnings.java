@@ -1,0 +1,33 @@
+package io.headgate.configuration.read;
+
+import io.headgate.dns.zone.Zone;
+import io.headgate.dns.zone.ZoneReview;
+import io.headgate.dns.zone.ZoneReview.Finding;
+import io.headgate.dns.zone.ZoneSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.function.Consumer;
+
+/**
+ * Warns of records that lead nowhere, once all zones are read: a name may be in another one. Confined to one reading.
+ */
+final class ZoneWarnings {
+    private final SequencedMap<Zone, Consumer<List<Finding>>> authors = new LinkedHashMap<>();
+
+    /** @param author knows where the zone's records are written, and warns there of what is found */
+    void add(Zone zone, Consumer<List<Finding>> author) {
+        authors.put(zone, author);
+    }
+
+    /** Looks at all zones that were added. */
+    void tell() {
+        var review = new ZoneReview(ZoneSet.of(authors.sequencedKeySet()));
+        authors.forEach((zone, author) -> {
+            List<Finding> findings = review.of(zone);
+            if (!findings.isEmpty()) {
+                author.accept(findings);
+            }
+        });
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.configuration.read;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,94 @@
+package io.headgate.configuration.yaml;
+
+import java.io.IOException;
+import java.io.Serial;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+
+/**
+ * Text as people's editors and shells save it: UTF-8 with or without a byte-order mark, or UTF-16, as Windows'
+ * PowerShell writes it. Other encodings cannot be told from one another, and a guess would change names and tokens; so
+ * they are refused with their place.
+ */
+public final class TextFile {
+    private static final char REPLACEMENT = '\uFFFD';
+
+    private TextFile() {}
+
+    /** Bytes that are no text in an encoding that is read here. */
+    public static final class Undecodable extends IOException {
+        @Serial
+        private static final long serialVersionUID = 1;
+
+        private final transient Source at;
+        private final String problem;
+
+        private Undecodable(Source at, String problem) {
+            super("line " + at.line() + ": " + problem);
+            this.at = at;
+            this.problem = problem;
+        }
+
+        /** The place of the first byte that is none. */
+        Source at(String file) {
+            return new Source(file, at.line(), at.column());
+        }
+
+        /** The message without its line, for who shows the place. */
+        String problem() {
+            return problem;
+        }
+    }
+
+    /** The text of a file. */
+    public static String read(Path file) throws IOException {
+        return decode(Files.readAllBytes(file));
+    }
+
+    /**
+     * Writes a file whole or not at all, in UTF-8: whoever reads it meanwhile has what it was. Where the name is a
+     * link, that stays, and the file that it leads to is another one.
+     */
+    public static void replace(Path file, String text) throws IOException {
+        Path whole = Files.exists(file) ? file.toRealPath() : file;
+        Path next = whole.resolveSibling(whole.getFileName() + ".new");
+        Files.writeString(next, text);
+        Files.move(next, whole, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /** The text that these bytes are, without a byte-order mark. */
+    public static String decode(byte[] bytes) throws Undecodable {
+        int first = bytes.length < 2 ? -1 : (bytes[0] & 0xFF) << 8 | (bytes[1] & 0xFF);
+        return switch (first) {
+            case 0xFEFF -> decode(bytes, 2, StandardCharsets.UTF_16BE);
+            case 0xFFFE -> decode(bytes, 2, StandardCharsets.UTF_16LE);
+            case 0xEFBB -> decode(bytes, bytes.length > 2 && bytes[2] == (byte) 0xBF ? 3 : 0, StandardCharsets.UTF_8);
+            default -> decode(bytes, 0, StandardCharsets.UTF_8);
+        };
+    }
+
+    private static String decode(byte[] bytes, int from, Charset charset) throws Undecodable {
+        String text = new String(bytes, from, bytes.length - from, charset);
+        // It may have been written so. To ask the strict decoder only then takes half the time and memory.
+        if (text.indexOf(REPLACEMENT) >= 0) {
+            refuseMalformed(ByteBuffer.wrap(bytes, from, bytes.length - from), charset);
+        }
+        return text;
+    }
+
+    private static void refuseMalformed(ByteBuffer bytes, Charset charset) throws Undecodable {
+        CharBuffer decoded = CharBuffer.allocate(bytes.remaining());
+        if (!charset.newDecoder().decode(bytes, decoded, /* endOfInput= */ true).isError()) {
+            return;
+        }
+        String before = decoded.flip().toString();
+        throw new Undecodable(
+                Source.of("", before, before.length()),
+                String.format("byte 0x%02X is no %s (expected: text in UTF-8: save as UTF-8)", bytes.get(), charset));
+    }
+}

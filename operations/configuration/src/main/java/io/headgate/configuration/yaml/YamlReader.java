@@ -1,0 +1,396 @@
+package io.headgate.configuration.yaml;
+
+import io.headgate.configuration.yaml.Problem.Kind;
+import io.headgate.configuration.yaml.YamlNode.Mapping;
+import io.headgate.configuration.yaml.YamlNode.Member;
+import io.headgate.configuration.yaml.YamlNode.Scalar;
+import io.headgate.configuration.yaml.YamlNode.ScalarKind;
+import io.headgate.configuration.yaml.YamlNode.Sequence;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.common.Anchor;
+import org.snakeyaml.engine.v2.common.ScalarStyle;
+import org.snakeyaml.engine.v2.events.AliasEvent;
+import org.snakeyaml.engine.v2.events.DocumentStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.MappingStartEvent;
+import org.snakeyaml.engine.v2.events.NodeEvent;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
+import org.snakeyaml.engine.v2.events.SequenceStartEvent;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.ReaderException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.scanner.StreamReader;
+
+/**
+ * Reads one YAML 1.2 document into a {@link YamlNode} tree, from parser events, so that nothing is resolved, expanded
+ * or constructed that is not asked for here. Confined to one reading.
+ *
+ * <p>Refused, each with its place: a second document, tags, keys that are not text, a key twice in one mapping, and
+ * whatever exceeds the limits. An alias stands for the very node it names; what it would expand to counts against
+ * {@link #MAX_NODES}, so that the tree can be walked as if it were expanded.
+ */
+public final class YamlReader {
+
+    /** Deep enough for any configuration, shallow enough for recursion. */
+    static final int MAX_DEPTH = 32;
+
+    /** A million names of DNS with two addresses each. */
+    static final int MAX_NODES = 8_000_000;
+
+    /** Characters of a file: room for the same. Larger is a mistake, not a configuration. */
+    static final int MAX_CHARACTERS = 128 << 20;
+
+    private static final int MIN_BUFFER = 1 << 10;
+
+    // YAML 1.2.2, 10.3.2: the core schema's tag resolution.
+    private static final Pattern NULL = Pattern.compile("null|Null|NULL|~|");
+    private static final Pattern BOOLEAN = Pattern.compile("true|True|TRUE|false|False|FALSE");
+    private static final Pattern INTEGER = Pattern.compile("[-+]?[0-9]+|0o[0-7]+|0x[0-9a-fA-F]+");
+    private static final Pattern DECIMAL = Pattern.compile(
+            "[-+]?(\\.[0-9]+|[0-9]+(\\.[0-9]*)?)([eE][-+]?[0-9]+)?|[-+]?\\.(inf|Inf|INF)|\\.(nan|NaN|NAN)");
+
+    /** Only an escape can write it, and UTF-8 has no place for it. */
+    private static final Pattern HALF_CHARACTER = Pattern.compile("\\p{Cs}");
+
+    /** A finished node that an alias may name, with the nodes and levels it adds wherever it is named. */
+    private record Anchored(YamlNode node, int nodes, int height) {}
+
+    /** Ends the reading at the first problem that leaves no tree to go on with. */
+    private static final class Stop extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+        private final transient Source at;
+
+        Stop(Source at, String message) {
+            super(message, null, false, false);
+            this.at = at;
+        }
+    }
+
+    private final String file;
+    private final Problems problems;
+    private final Iterator<Event> events;
+    private final Map<Anchor, Anchored> anchors = new HashMap<>();
+    /** What leads to the value being read: keys, and positions in lists. */
+    private final ArrayDeque<Object> path = new ArrayDeque<>();
+
+    /** Aliases counted as what they stand for. */
+    private int nodes;
+
+    /** Those that are there. */
+    private int made;
+
+    private final HeapRoom room;
+
+    private YamlReader(String file, String text, Problems problems) {
+        this.file = file;
+        this.problems = problems;
+        this.room = HeapRoom.forText(text.length());
+        var settings = LoadSettings.builder()
+                .setLabel(file)
+                .setBufferSize(bufferSize(text))
+                .setCodePointLimit(MAX_CHARACTERS)
+                .build();
+        this.events = new Parse(settings).parseString(text).iterator();
+    }
+
+    /** As {@link #read(String, String, Problems)}, from a file. */
+    public static @Nullable YamlNode read(Path file, Problems problems) {
+        String name = file.toString();
+        try {
+            long bytes = Files.size(file);
+            if (bytes <= MAX_CHARACTERS) {
+                return read(name, TextFile.read(file), problems);
+            }
+            unreadable(name, bytes + " bytes (expected: at most " + MAX_CHARACTERS + ")", problems);
+        } catch (TextFile.Undecodable e) {
+            problems.error(Kind.FILE, e.at(name), "", e.problem());
+        } catch (NoSuchFileException _) {
+            unreadable(name, "no such file (expected: a readable YAML file)", problems);
+        } catch (IOException e) {
+            unreadable(name, "cannot be read: " + e + " (expected: a readable YAML file)", problems);
+        }
+        return null;
+    }
+
+    private static void unreadable(String name, String message, Problems problems) {
+        problems.error(Kind.FILE, Source.wholeFile(name), "", message);
+    }
+
+    /**
+     * The library looks ahead to the end of a line, and copies what it has seen of it each time that it reads more.
+     * With room for the longest line that is done twice at most.
+     */
+    private static int bufferSize(String text) {
+        int longest = MIN_BUFFER;
+        int start = 0;
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == '\n' || c == '\r') {
+                longest = Math.max(longest, i - start);
+                start = i + 1;
+            }
+        }
+        return Math.max(longest, text.length() - start) + 2;
+    }
+
+    /** The document's root, or null when there is none; then at least one error has been recorded. */
+    public static @Nullable YamlNode read(String file, String text, Problems problems) {
+        if (text.length() > MAX_CHARACTERS) {
+            problems.error(
+                    Kind.SYNTAX,
+                    Source.wholeFile(file),
+                    "",
+                    text.length() + " characters (expected: at most " + MAX_CHARACTERS + ")");
+            return null;
+        }
+        try {
+            return new YamlReader(file, text, problems).document();
+        } catch (Stop stop) {
+            problems.error(Kind.SYNTAX, stop.at, "", String.valueOf(stop.getMessage()));
+        } catch (MarkedYamlEngineException e) {
+            problems.error(
+                    Kind.SYNTAX, place(file, e.getProblemMark()), "", "not YAML: " + e.getProblem() + hint(text, e));
+        } catch (ReaderException _) {
+            refuseUnprintable(file, text, problems);
+        } catch (YamlEngineException e) {
+            problems.error(Kind.SYNTAX, Source.wholeFile(file), "", "not YAML: " + e.getMessage());
+        }
+        return null;
+    }
+
+    /** What the library cannot know: how people come to write something that is no YAML. */
+    private static String hint(String text, MarkedYamlEngineException mistake) {
+        Mark at = mistake.getProblemMark().orElse(null);
+        if (at == null) {
+            return "";
+        }
+        int[] near = at.getBuffer();
+        int index = at.getPointer();
+        if (index + 1 < near.length && near[index] == ':' && near[index + 1] > ' ') {
+            return "; in brackets, text that begins with a colon needs quotes, such as \":8080\"";
+        }
+        if (index < near.length && near[index] == '`') {
+            return "; a fence of Markdown is no part of the file (expected: what stands between two of them)";
+        }
+        // Copied from a page. In the line of the mistake, or the one before.
+        boolean hasNoBreakSpace =
+                text.lines().skip(Math.max(0, at.getLine() - 1)).limit(2).anyMatch(line -> line.indexOf('\u00A0') >= 0);
+        return hasNoBreakSpace
+                ? "; a space is a no-break space, U+00A0 (expected: spaces as a keyboard types them)"
+                : "";
+    }
+
+    private static void refuseUnprintable(String file, String text, Problems problems) {
+        int index = 0;
+        while (index < text.length() && StreamReader.isPrintable(text.codePointAt(index))) {
+            index += Character.charCount(text.codePointAt(index));
+        }
+        problems.error(
+                Kind.SYNTAX,
+                Source.of(file, text, index),
+                "",
+                String.format(
+                        "character U+%04X (expected: printable text; others as \"\\u0007\")",
+                        index < text.length() ? text.codePointAt(index) : 0));
+    }
+
+    private @Nullable YamlNode document() {
+        YamlNode root = null;
+        while (events.hasNext()) {
+            Event event = events.next();
+            if (event instanceof DocumentStartEvent && root != null) {
+                throw new Stop(place(event), "a second document begins (expected: one document in a file)");
+            }
+            if (event instanceof NodeEvent start) {
+                root = node(start, 1);
+            }
+        }
+        if (root == null) {
+            throw new Stop(new Source(file, 1, 1), "empty (expected: a mapping with listeners, hosts and pools)");
+        }
+        return root;
+    }
+
+    private YamlNode node(NodeEvent event, int depth) {
+        Source at = place(event);
+        if (depth > MAX_DEPTH) {
+            throw new Stop(at, "nested deeper than " + MAX_DEPTH + " levels");
+        }
+        if (event instanceof AliasEvent alias) {
+            return aliased(alias, at, depth);
+        }
+        int before = nodes;
+        count(at, 1);
+        made++;
+        if (!room.has(made)) {
+            throw new Stop(
+                    at,
+                    "more values than there is memory for (expected: at most " + room.mostValues() + ", as it is now)");
+        }
+        YamlNode node = switch (event) {
+            case ScalarEvent scalar -> scalar(scalar, at);
+            case SequenceStartEvent sequence -> sequence(sequence, at, depth);
+            case MappingStartEvent mapping -> mapping(mapping, at, depth);
+            default -> throw new Stop(at, "unexpected " + event.getEventId());
+        };
+        event.getAnchor().ifPresent(anchor -> anchors.put(anchor, new Anchored(node, nodes - before, height(node))));
+        return node;
+    }
+
+    private YamlNode aliased(AliasEvent alias, Source at, int depth) {
+        Anchored anchored = anchors.get(alias.getAlias());
+        if (anchored == null) {
+            throw new Stop(
+                    at, "*" + alias.getAlias().getValue() + " (expected: an anchor that ends before this place)");
+        }
+        if (depth + anchored.height - 1 > MAX_DEPTH) {
+            throw new Stop(at, "nested deeper than " + MAX_DEPTH + " levels");
+        }
+        count(at, anchored.nodes);
+        return anchored.node;
+    }
+
+    private static int height(YamlNode node) {
+        int below = switch (node) {
+            case Scalar _ -> 0;
+            case Sequence sequence ->
+                sequence.items().stream().mapToInt(YamlReader::height).max().orElse(0);
+            case Mapping mapping ->
+                mapping.members().values().stream()
+                        .mapToInt(member -> height(member.value()))
+                        .max()
+                        .orElse(0);
+        };
+        return below + 1;
+    }
+
+    private void count(Source at, int more) {
+        nodes += more;
+        if (nodes > MAX_NODES) {
+            throw new Stop(at, "more than " + MAX_NODES + " values, aliases counted where they are used");
+        }
+    }
+
+    private Scalar scalar(ScalarEvent event, Source at) {
+        refuseTag(event.getTag(), at);
+        String text = event.getValue();
+        if (event.getScalarStyle() == ScalarStyle.DOUBLE_QUOTED
+                && HALF_CHARACTER.matcher(text).find()) {
+            throw new Stop(at, "half of a character (expected: both escapes of a pair, such as \"\\ud83d\\ude00\")");
+        }
+        ScalarKind kind = event.isPlain() ? plainKind(text) : ScalarKind.TEXT;
+        return new Scalar(at, kind, text, contentColumns(event));
+    }
+
+    private static ScalarKind plainKind(String text) {
+        char first = text.isEmpty() ? '~' : text.charAt(0);
+        if ("nN~".indexOf(first) >= 0 && NULL.matcher(text).matches()) {
+            return ScalarKind.NULL;
+        }
+        if ("tTfF".indexOf(first) >= 0 && BOOLEAN.matcher(text).matches()) {
+            return ScalarKind.BOOLEAN;
+        }
+        if ("+-.0123456789".indexOf(first) < 0) {
+            return ScalarKind.TEXT;
+        }
+        if (INTEGER.matcher(text).matches()) {
+            return ScalarKind.INTEGER;
+        }
+        return DECIMAL.matcher(text).matches() ? ScalarKind.DECIMAL : ScalarKind.TEXT;
+    }
+
+    private static int contentColumns(ScalarEvent event) {
+        ScalarStyle style = event.getScalarStyle();
+        int quote = style == ScalarStyle.PLAIN ? 0 : 1;
+        boolean onOneLine = style != ScalarStyle.LITERAL && style != ScalarStyle.FOLDED;
+        int written = event.getEndMark().map(Mark::getIndex).orElse(0)
+                - event.getStartMark().map(Mark::getIndex).orElse(0);
+        String text = event.getValue();
+        return onOneLine && written == text.codePointCount(0, text.length()) + 2 * quote ? quote : -1;
+    }
+
+    private Sequence sequence(SequenceStartEvent start, Source at, int depth) {
+        refuseTag(start.getTag(), at);
+        List<YamlNode> items = new ArrayList<>(1); // as most are, in a large file
+        while (events.next() instanceof NodeEvent event) {
+            path.addLast(items.size());
+            items.add(node(event, depth + 1));
+            path.removeLast();
+        }
+        return new Sequence(at, items);
+    }
+
+    private Mapping mapping(MappingStartEvent start, Source at, int depth) {
+        refuseTag(start.getTag(), at);
+        var members = LinkedHashMap.<String, Member>newLinkedHashMap(1);
+        while (events.next() instanceof NodeEvent event) {
+            Source keyAt = place(event);
+            String key = key(node(event, depth + 1), keyAt);
+            path.addLast(key);
+            YamlNode value = node((NodeEvent) events.next(), depth + 1);
+            Member earlier = members.putIfAbsent(key, new Member(keyAt, value));
+            if (earlier != null) {
+                problems.error(
+                        Kind.DUPLICATE,
+                        keyAt,
+                        pathText(),
+                        "this key is already at line " + earlier.keyAt().line() + " (expected: once)");
+            }
+            path.removeLast();
+        }
+        return new Mapping(at, members);
+    }
+
+    private String pathText() {
+        var text = new StringBuilder();
+        for (Object step : path) {
+            if (step instanceof Integer position) {
+                text.append('[').append(position).append(']');
+            } else {
+                text.append(text.isEmpty() ? "" : ".").append(step);
+            }
+        }
+        return text.toString();
+    }
+
+    private static String key(YamlNode key, Source at) {
+        if (key instanceof Scalar(var _, var kind, var text, var _)) {
+            if (kind == ScalarKind.TEXT) {
+                return text;
+            }
+            throw new Stop(at, "key " + text + " is " + kind.words() + " (expected: text: \"" + text + "\")");
+        }
+        throw new Stop(at, "a key that is a list or a mapping (expected: text)");
+    }
+
+    private static void refuseTag(Optional<String> tag, Source at) {
+        tag.ifPresent(name -> {
+            throw new Stop(at, "tag " + name + " (expected: no tags)");
+        });
+    }
+
+    private Source place(Event event) {
+        return place(file, event.getStartMark());
+    }
+
+    private static Source place(String file, Optional<Mark> mark) {
+        return mark.map(m -> new Source(file, m.getLine() + 1, m.getColumn() + 1))
+                .orElseGet(() -> Source.wholeFile(file));
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.configuration.yaml;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,78 @@
+package io.headgate.fleet.config;
+
+import io.headgate.configuration.model.Address;
+import io.headgate.configuration.model.SiteDrain;
+import io.headgate.configuration.objects.ObjectId;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a program wants of one object of the shared configuration. Whatever a change says nothing of stays as its author
+ * wrote it, in the same order. {@link ConfigEditor#apply(List, boolean, ConfigEditor.Signature)} makes changes, and
+ * checks the whole configuration as it does for people.
+ */
+public sealed interface ConfigChange {
+    /** The object that it changes. */
+    ObjectId object();
+
+    /**
+     * Has a site drained, or brings it back.
+     *
+     * @param how null: clients come again
+     */
+    record Drain(String site, @Nullable SiteDrain how) implements ConfigChange {
+        @Override
+        public ObjectId object() {
+            return new ObjectId("sites", site);
+        }
+    }
+
+    /**
+     * Gives a pool other endpoints, all of them or those at one site. An endpoint that stays keeps its weight and what
+     * else is said of it.
+     *
+     * @param site whose endpoints these are; null: the pool's endpoints have no sites
+     * @param endpoints all that shall be there, in the order in which new ones are added
+     */
+    record Endpoints(String pool, @Nullable String site, List<Address> endpoints) implements ConfigChange {
+        public Endpoints {
+            endpoints = List.copyOf(endpoints);
+        }
+
+        @Override
+        public ObjectId object() {
+            return new ObjectId("pools", pool);
+        }
+    }
+
+    /**
+     * Changes how much a limit lets through.
+     *
+     * @param rate such as {@code 100/s}; null: as it was
+     * @param burst null: as it was
+     */
+    record Quota(
+            String limit, @Nullable String rate, @Nullable Integer burst) implements ConfigChange {
+        @Override
+        public ObjectId object() {
+            return new ObjectId("limits", limit);
+        }
+    }
+
+    /**
+     * Puts an object in the place of the one that is there, if there is one.
+     *
+     * @param value as JSON has it: maps, lists, texts, numbers, booleans and nulls
+     */
+    record Put(ObjectId object, SequencedMap<String, @Nullable Object> value) implements ConfigChange {
+        public Put {
+            value = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(value));
+        }
+    }
+
+    /** Takes an object away. */
+    record Remove(ObjectId object) implements ConfigChange {}
+}

@@ -1,0 +1,452 @@
+package io.headgate.fleet.config;
+
+import io.headgate.configuration.ConfigReader;
+import io.headgate.configuration.ConfigResult;
+import io.headgate.configuration.error.ConfigRefused;
+import io.headgate.configuration.model.ConfigRisks;
+import io.headgate.configuration.objects.ConfigDiff;
+import io.headgate.configuration.objects.ConfigObjects;
+import io.headgate.configuration.objects.ObjectId;
+import io.headgate.configuration.read.FileReader;
+import io.headgate.configuration.yaml.Nearest;
+import io.headgate.configuration.yaml.Problem;
+import io.headgate.configuration.yaml.Problems;
+import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.yaml.YamlNode.Mapping;
+import io.headgate.configuration.yaml.YamlNode.Member;
+import io.headgate.fleet.config.SharedConfiguration.Difference;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes the shared configuration on somebody's behalf: puts their objects into it, checks the whole as a node would,
+ * and says what differs. Confined to one thread.
+ */
+public final class ConfigEditor {
+    private final SharedConfiguration shared;
+    private final FileReader files;
+
+    /** Objects that have been read, by where they are kept: those never change. */
+    private final Map<String, Piece> known = new HashMap<>();
+
+    /** @param files looks for what the configuration names; it may be on the nodes only */
+    public ConfigEditor(SharedConfiguration shared, FileReader files) {
+        this.shared = shared;
+        this.files = files;
+    }
+
+    /** Who changes the configuration, and why. */
+    public record Signature(String time, String author, String message) {}
+
+    /**
+     * What somebody wants.
+     *
+     * @param objects as they shall be
+     * @param removed objects that shall not be there
+     * @param isWhole whether there shall be no objects but these
+     * @param base the revision that this was made from; null: the one that is there now
+     * @param force whether clients may lose what they would lose
+     * @param isDecision whether this decides which sites are drained; if not, a site of which that is not said stays as
+     *     it is
+     */
+    public record Wish(
+            SortedMap<ObjectId, Member> objects,
+            Set<ObjectId> removed,
+            boolean isWhole,
+            @Nullable Long base,
+            boolean force,
+            boolean isDecision) {
+        /** What somebody has written down, who may know nothing of the moment. */
+        public Wish(
+                SortedMap<ObjectId, Member> objects,
+                Set<ObjectId> removed,
+                boolean isWhole,
+                @Nullable Long base,
+                boolean force) {
+            this(objects, removed, isWhole, base, force, /* isDecision= */ false);
+        }
+    }
+
+    /**
+     * A change, made or not.
+     *
+     * @param before the revision it was made from
+     * @param after the revision it made; {@code before} if there was nothing to change, or if nothing was to be written
+     * @param warnings of the whole configuration
+     */
+    public record Outcome(
+            ConfigRevision before, ConfigRevision after, List<ConfigDiff> diffs, List<Problem> warnings) {}
+
+    /** An object, read, and its text. */
+    private record Piece(Member member, String text) {
+        boolean isLike(@Nullable Piece other) {
+            return other != null && other.text.equals(text);
+        }
+    }
+
+    /** What would become of a revision. */
+    private record Plan(
+            ConfigRevision current, Difference difference, List<ConfigDiff> diffs, List<Problem> warnings) {}
+
+    /**
+     * Fulfils a wish, whole or not at all. Who else has changed one of its objects since {@code base} is not
+     * overwritten.
+     *
+     * @throws ConfigRefused saying what is in the way
+     */
+    public Outcome apply(Wish wish, Signature signature) {
+        var base = new Base(wish.base());
+        return commit(signature, current -> plan(current, wish, base));
+    }
+
+    /**
+     * Makes changes for a program, all or none. What else is said of the objects stays as it is.
+     *
+     * @param force whether clients may lose what they would lose
+     * @throws ConfigRefused saying what is in the way
+     */
+    public Outcome apply(List<? extends ConfigChange> changes, boolean force, Signature signature) {
+        ConfigRevision newest = shared.newest();
+        SortedMap<ObjectId, Member> objects = new TreeMap<>();
+        Set<ObjectId> removed = new HashSet<>();
+        for (ConfigChange change : changes) {
+            ObjectId id = change.object();
+            Member there = objects.containsKey(id) ? objects.get(id) : object(newest, id);
+            Member next = ChangedObject.of(change, there, newest);
+            if (next == null) {
+                objects.remove(id);
+                removed.add(id);
+            } else {
+                removed.remove(id);
+                objects.put(id, next);
+            }
+        }
+        return apply(
+                new Wish(objects, removed, /* isWhole= */ false, newest.number(), force, /* isDecision= */ true),
+                signature);
+    }
+
+    /** As {@link #apply(Wish, Signature)}, but writes nothing. */
+    public Outcome preview(Wish wish) {
+        Plan plan = plan(shared.newest(), wish, new Base(wish.base()));
+        return new Outcome(plan.current, plan.current, plan.diffs, plan.warnings);
+    }
+
+    /**
+     * Makes a new revision that equals an old one, but for which sites are drained: that was decided for the moment,
+     * and stays as it is.
+     *
+     * @throws ConfigRefused saying what is in the way
+     */
+    public Outcome rollback(long number, boolean force, Signature signature) {
+        ConfigRevision old = required(number);
+        return commit(signature, current -> {
+            SortedMap<ObjectId, Piece> now = pieces(current);
+            SortedMap<ObjectId, Piece> next = pieces(old);
+            next.replaceAll((id, piece) -> {
+                Piece there = SiteState.isSite(id) ? now.get(id) : null;
+                return there == null || SiteState.areDrainedAlike(there.member, piece.member)
+                        ? piece
+                        : piece(SiteState.carried(there.member, piece.member), there);
+            });
+            return plan(current, now, next, force, List.of());
+        });
+    }
+
+    private ConfigRevision required(long number) {
+        return shared.revision(number)
+                .orElseThrow(() -> new ConfigRefused(List.of("revision " + number + " (expected: one of the newest "
+                        + SharedConfiguration.KEPT + "; headgate history lists them)")));
+    }
+
+    @FunctionalInterface
+    private interface Planner {
+        Plan of(ConfigRevision current);
+    }
+
+    private Outcome commit(Signature signature, Planner planner) {
+        var last = new Plan[1];
+        ConfigRevision after = shared.commit(signature.time(), signature.author(), signature.message(), current -> {
+            last[0] = planner.of(current);
+            return last[0].difference;
+        });
+        return new Outcome(last[0].current, after, last[0].diffs, last[0].warnings);
+    }
+
+    /** What a wish was made from: what it says, or else what is there when it is first looked at. */
+    private final class Base {
+        private @Nullable ConfigRevision revision;
+
+        Base(@Nullable Long number) {
+            revision = number == null ? null : required(number);
+        }
+
+        ConfigRevision or(ConfigRevision current) {
+            ConfigRevision known = revision;
+            if (known == null) {
+                revision = current;
+                return current;
+            }
+            return known;
+        }
+    }
+
+    private Plan plan(ConfigRevision current, Wish wish, Base base) {
+        ConfigRevision from = base.or(current);
+        SortedMap<ObjectId, Piece> before = pieces(current);
+        SortedMap<ObjectId, Piece> next = new TreeMap<>(before);
+        List<String> conflicts = new ArrayList<>();
+        List<Problem> notes = new ArrayList<>();
+        wish.objects().forEach((id, written) -> {
+            Piece there = next.get(id);
+            Member member = written;
+            if (there != null && SiteState.isSite(id) && !wish.isDecision() && !SiteState.isIn(written)) {
+                member = SiteState.carried(there.member, written);
+                if (SiteState.isDrained(member.value())) {
+                    notes.add(SiteState.staysDrained(id, written));
+                }
+            }
+            Piece piece = piece(member, there);
+            if (!piece.isLike(there) && (wish.isDecision() || !isOnlyDrainedSince(id, from, current))) {
+                conflict(id, from, current).ifPresent(conflicts::add);
+            }
+            next.put(id, piece);
+        });
+        Set<ObjectId> removed = new HashSet<>(wish.removed());
+        if (wish.isWhole()) {
+            removed.addAll(next.keySet());
+            removed.removeAll(wish.objects().keySet());
+        }
+        for (ObjectId id : removed) {
+            if (next.remove(id) != null) {
+                conflict(id, from, current).ifPresent(conflicts::add);
+            } else {
+                List<String> names =
+                        next.keySet().stream().map(ObjectId::toString).toList();
+                conflicts.add(id + ": no such object" + Problems.didYouMean(Nearest.to(id.toString(), names))
+                        + " (expected: one of headgate get)");
+            }
+        }
+        if (!conflicts.isEmpty()) {
+            throw new ConfigRefused(conflicts);
+        }
+        return plan(current, before, next, wish.force(), notes);
+    }
+
+    /** An object as it shall be; with the text that is there if it is the same. */
+    private static Piece piece(Member member, @Nullable Piece there) {
+        String text = ConfigObjects.text(member.value());
+        boolean isSame = there != null
+                && (there.text.equals(text)
+                        // What was decided about a site may stand at another place in it.
+                        || (SiteState.isIn(member)
+                                && Objects.equals(
+                                        ConfigObjects.plain(there.member.value()),
+                                        ConfigObjects.plain(member.value()))));
+        return new Piece(member, there != null && isSame ? there.text : text);
+    }
+
+    /**
+     * Whether nothing of a site is otherwise than at a revision but that it is drained, or is not: who leaves that as
+     * it is overwrites nothing.
+     */
+    private boolean isOnlyDrainedSince(ObjectId id, ConfigRevision from, ConfigRevision current) {
+        if (!SiteState.isSite(id) || from.number() == current.number()) {
+            return false;
+        }
+        Member was = object(from, id);
+        Member is = object(current, id);
+        return was != null && is != null && Objects.equals(SiteState.withoutState(was), SiteState.withoutState(is));
+    }
+
+    /** What to say if somebody has changed an object since. */
+    private static Optional<String> conflict(ObjectId id, ConfigRevision from, ConfigRevision current) {
+        ConfigRevision.Kept was = from.objects().get(id.toString());
+        ConfigRevision.Kept is = current.objects().get(id.toString());
+        if (was == null ? is == null : isKeptAlike(was, is)) {
+            return Optional.empty();
+        }
+        String what = is == null ? "removed since" : "changed at revision " + is.changed() + ", after";
+        return Optional.of(id + ": " + what + " revision " + from.number()
+                + ", which this change is made from (expected: a change of what is there now; headgate diff shows it)");
+    }
+
+    /**
+     * Checks the whole.
+     *
+     * @param before the objects of {@code current}
+     * @param notes for the author, beside the warnings of the whole
+     */
+    private Plan plan(
+            ConfigRevision current,
+            SortedMap<ObjectId, Piece> before,
+            SortedMap<ObjectId, Piece> next,
+            boolean force,
+            List<Problem> notes) {
+        ConfigResult.Valid valid = switch (read(next)) {
+            case ConfigResult.Valid accepted -> accepted;
+            case ConfigResult.Invalid(var problems) ->
+                throw new ConfigRefused(problems.stream().map(Problem::toString).toList());
+        };
+        List<String> risks = force || current.number() == 0 ? List.of() : ConfigRisks.of(valid.frontDoor());
+        if (!risks.isEmpty() && read(before) instanceof ConfigResult.Valid(var served, var _)) {
+            List<String> fresh = new ArrayList<>(risks);
+            fresh.removeAll(ConfigRisks.of(served));
+            if (!fresh.isEmpty()) {
+                throw new ConfigRefused(fresh.stream()
+                        .map(risk -> risk + " (expected: --force, if that is meant)")
+                        .toList());
+            }
+        }
+        List<Problem> warnings = new ArrayList<>(notes);
+        warnings.addAll(valid.warnings());
+        return new Plan(current, difference(before, next), diffs(before, next), warnings);
+    }
+
+    private static Difference difference(SortedMap<ObjectId, Piece> before, SortedMap<ObjectId, Piece> next) {
+        SortedMap<ObjectId, String> written = new TreeMap<>();
+        next.forEach((id, piece) -> {
+            if (!piece.isLike(before.get(id))) {
+                written.put(id, piece.text);
+            }
+        });
+        Set<ObjectId> removed = new HashSet<>(before.keySet());
+        removed.removeAll(next.keySet());
+        return new Difference(written, removed);
+    }
+
+    private ConfigResult read(SortedMap<ObjectId, Piece> pieces) {
+        SortedMap<ObjectId, Member> members = new TreeMap<>();
+        pieces.forEach((id, piece) -> members.put(id, piece.member));
+        return ConfigReader.read(ConfigObjects.join(Source.wholeFile("the shared configuration"), members), files);
+    }
+
+    /** The newest revision. */
+    public ConfigRevision newest() {
+        return shared.newest();
+    }
+
+    /** A revision that changed an object. */
+    public record Change(long revision, String time, String author, String message, ConfigDiff difference) {}
+
+    /**
+     * What has changed an object of the newest revision, newest first, at most {@code most}; none if there is no such
+     * object.
+     */
+    public List<Change> changes(ObjectId id, int most) {
+        List<Change> changes = new ArrayList<>();
+        Optional<ConfigRevision> at = Optional.of(shared.newest());
+        while (changes.size() < most && at.isPresent()) {
+            ConfigRevision.Kept kept = at.get().objects().get(id.toString());
+            Optional<ConfigRevision> change = kept == null ? Optional.empty() : shared.revision(kept.changed());
+            if (change.isEmpty()) {
+                break;
+            }
+            ConfigRevision revision = change.get();
+            at = shared.revision(revision.number() - 1);
+            at.flatMap(before -> diffs(before, revision, Set.of(id)).stream().findFirst())
+                    .ifPresent(diff -> changes.add(new Change(
+                            revision.number(), revision.time(), revision.author(), revision.message(), diff)));
+        }
+        return changes;
+    }
+
+    /** How one revision differs from another. */
+    public List<ConfigDiff> diff(long from, long to) {
+        ConfigRevision before = required(from);
+        ConfigRevision after = required(to);
+        Set<ObjectId> others = new HashSet<>();
+        for (ConfigRevision each : List.of(before, after)) {
+            each.objects().keySet().stream()
+                    .filter(name -> !isKeptAlike(
+                            before.objects().get(name), after.objects().get(name)))
+                    .forEach(name -> others.add(ObjectId.parse(name)));
+        }
+        return diffs(before, after, others);
+    }
+
+    private static boolean isKeptAlike(ConfigRevision.@Nullable Kept was, ConfigRevision.@Nullable Kept is) {
+        return was != null && is != null && was.batch().equals(is.batch());
+    }
+
+    private List<ConfigDiff> diffs(ConfigRevision before, ConfigRevision after, Set<ObjectId> ids) {
+        return diffs(pieces(before, ids::contains), pieces(after, ids::contains));
+    }
+
+    private static List<ConfigDiff> diffs(SortedMap<ObjectId, Piece> before, SortedMap<ObjectId, Piece> after) {
+        List<ConfigDiff> diffs = new ArrayList<>();
+        SortedMap<ObjectId, Piece> all = new TreeMap<>(before);
+        all.putAll(after);
+        for (ObjectId id : all.keySet()) {
+            Piece was = before.get(id);
+            Piece is = after.get(id);
+            if (was == null) {
+                diffs.add(new ConfigDiff(id.toString(), ConfigDiff.Kind.ADDED, List.of()));
+            } else if (is == null) {
+                diffs.add(new ConfigDiff(id.toString(), ConfigDiff.Kind.REMOVED, List.of()));
+            } else if (!is.isLike(was)) {
+                diffs.add(ConfigDiff.changed(
+                        id, ConfigObjects.plain(was.member.value()), ConfigObjects.plain(is.member.value())));
+            }
+        }
+        return diffs;
+    }
+
+    /** An object of a revision; null if there is none. */
+    @Nullable
+    Member object(ConfigRevision revision, ObjectId id) {
+        Piece piece = pieces(revision, id::equals).get(id);
+        return piece == null ? null : piece.member;
+    }
+
+    /** Some objects of a revision, or all, as a document. */
+    public Mapping document(ConfigRevision revision, Set<ObjectId> wanted) {
+        SortedMap<ObjectId, Member> members = new TreeMap<>();
+        pieces(revision, id -> wanted.isEmpty() || wanted.contains(id) || wanted.contains(new ObjectId(id.kind(), "")))
+                .forEach((id, piece) -> members.put(id, piece.member));
+        return ConfigObjects.join(Source.wholeFile("revision " + revision.number()), members);
+    }
+
+    private SortedMap<ObjectId, Piece> pieces(ConfigRevision revision) {
+        return pieces(revision, _ -> true);
+    }
+
+    /** Objects of a revision; those that are known are not read again. */
+    private SortedMap<ObjectId, Piece> pieces(ConfigRevision revision, Predicate<ObjectId> wanted) {
+        SortedMap<ObjectId, Piece> pieces = new TreeMap<>();
+        List<ObjectId> unknown = new ArrayList<>();
+        revision.objects().forEach((name, kept) -> {
+            ObjectId id = ObjectId.parse(name);
+            if (wanted.test(id)) {
+                Piece piece = known.get(place(kept, id));
+                if (piece == null) {
+                    unknown.add(id);
+                } else {
+                    pieces.put(id, piece);
+                }
+            }
+        });
+        shared.texts(revision, unknown).forEach((id, text) -> {
+            ConfigRevision.Kept kept = revision.kept(id);
+            String name = "revision " + kept.changed() + " of " + id;
+            var piece = new Piece(ConfigObjects.member(name, text), text);
+            known.put(place(kept, id), piece);
+            pieces.put(id, piece);
+        });
+        return pieces;
+    }
+
+    private static String place(ConfigRevision.Kept kept, ObjectId id) {
+        return kept.batch() + "/" + id;
+    }
+}

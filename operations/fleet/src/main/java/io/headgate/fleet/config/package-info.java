@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.fleet.config;
+
+import org.jspecify.annotations.NullMarked;

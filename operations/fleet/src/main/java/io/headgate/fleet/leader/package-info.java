@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.fleet.leader;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,215 @@
+package io.headgate.fleet.membership;
+
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.yaml.Json;
+import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.fleet.secrets.NodeSecrets;
+import io.headgate.store.Bytes;
+import io.headgate.store.KeyRange;
+import io.headgate.store.KeyValue;
+import io.headgate.store.Store;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node that shares its configuration says of itself, in the store and under a lease: it is gone soon after the
+ * node is.
+ *
+ * @param site null: its configuration has no sites
+ * @param identity drawn once and kept in the node's data folder: tells it from another one with the same name
+ * @param gossip where it hears of other nodes' health checks, as {@code HOST:PORT}; null: it does not
+ * @param revision the revision that it serves; 0 for none
+ * @param time when that came into force there, in ISO 8601
+ * @param refused a newer revision that it does not take; 0 for none
+ * @param problems why not
+ * @param revisionId the {@link ConfigRevision#id} of what it serves: another store has other revisions of the same
+ *     numbers; null: it does not say
+ * @param refusedId likewise
+ * @param zones that it reads from files of its own, which may differ from node to node; null: it does not say
+ * @param layout the newest {@link SharedConfiguration#LAYOUT} that it reads; null: the first one
+ * @param secrets null: it is of a release that learns no other secret while it runs
+ * @param answers where it answers what other nodes ask, as {@code HOST:PORT}; null: it does not
+ */
+public record NodeReport(
+        String node,
+        @Nullable String site,
+        String identity,
+        @Nullable String gossip,
+        long revision,
+        String time,
+        long refused,
+        List<String> problems,
+        @Nullable String revisionId,
+        @Nullable String refusedId,
+        @Nullable List<ZoneSerial> zones,
+        @Nullable Integer layout,
+        NodeSecrets.@Nullable Known secrets,
+        @Nullable String answers)
+        implements NodeSecrets.Holder {
+    private static final Bytes ROOT = Bytes.of("/headgate/node/");
+
+    /** What is worth a line in somebody's terminal. */
+    private static final int MAX_PROBLEMS = 5;
+
+    /** More would be a long report, and nobody reads so many. */
+    private static final int MAX_ZONES = 1_000;
+
+    /** The serial number that a node serves a zone with. */
+    public record ZoneSerial(String zone, long serial) {
+        /** Of the zones that a node reads from files. */
+        public static List<ZoneSerial> of(FrontDoor frontDoor) {
+            return frontDoor.dns() == null
+                    ? List.of()
+                    : frontDoor.dns().zones().stream()
+                            .filter(zone -> zone.file() != null)
+                            .limit(MAX_ZONES)
+                            .map(zone -> new ZoneSerial(
+                                    zone.zone().apex().withoutDot(), zone.soa().serial()))
+                            .toList();
+        }
+    }
+
+    public NodeReport {
+        problems = List.copyOf(problems.subList(0, Math.min(problems.size(), MAX_PROBLEMS)));
+    }
+
+    /** Of a node that serves nothing yet. */
+    public static NodeReport starting(String node, @Nullable String site, String identity, @Nullable String gossip) {
+        return new NodeReport(
+                node,
+                site,
+                identity,
+                gossip,
+                0,
+                "",
+                0,
+                List.of(),
+                null,
+                null,
+                List.of(),
+                SharedConfiguration.LAYOUT,
+                null,
+                null);
+    }
+
+    public NodeReport serving(ConfigRevision now, Instant since) {
+        return new NodeReport(
+                node,
+                site,
+                identity,
+                gossip,
+                now.number(),
+                since.toString(),
+                0,
+                List.of(),
+                now.id(),
+                null,
+                zones,
+                layout,
+                secrets,
+                answers);
+    }
+
+    /** The same, with other versions of its zones. */
+    public NodeReport with(List<ZoneSerial> versions) {
+        return new NodeReport(
+                node,
+                site,
+                identity,
+                gossip,
+                revision,
+                time,
+                refused,
+                problems,
+                revisionId,
+                refusedId,
+                versions,
+                layout,
+                secrets,
+                answers);
+    }
+
+    public NodeReport refusing(ConfigRevision newer, List<String> why) {
+        return new NodeReport(
+                node,
+                site,
+                identity,
+                gossip,
+                revision,
+                time,
+                newer.number(),
+                why,
+                revisionId,
+                newer.id(),
+                zones,
+                layout,
+                secrets,
+                answers);
+    }
+
+    /** The same, with what it says of its secrets. */
+    public NodeReport knowing(NodeSecrets.Known known) {
+        return new NodeReport(
+                node,
+                site,
+                identity,
+                gossip,
+                revision,
+                time,
+                refused,
+                problems,
+                revisionId,
+                refusedId,
+                zones,
+                layout,
+                known,
+                answers);
+    }
+
+    /** The same, with where it answers other nodes. */
+    public NodeReport answering(@Nullable String address) {
+        return new NodeReport(
+                node,
+                site,
+                identity,
+                gossip,
+                revision,
+                time,
+                refused,
+                problems,
+                revisionId,
+                refusedId,
+                zones,
+                layout,
+                secrets,
+                address);
+    }
+
+    public Bytes key() {
+        return key(node);
+    }
+
+    static Bytes key(String node) {
+        return Bytes.of(ROOT.text() + node);
+    }
+
+    public Bytes value() {
+        return Bytes.of(Json.line(this));
+    }
+
+    public static NodeReport of(Bytes value) {
+        return Json.read(value.toArray(), NodeReport.class);
+    }
+
+    /** All nodes that are there, by name. */
+    public static List<NodeReport> all(Store store) {
+        return found(store).stream().map(found -> of(found.value())).toList();
+    }
+
+    /** As above, as the store has them. */
+    static List<KeyValue> found(Store store) {
+        return store.range(KeyRange.prefix(ROOT), 0);
+    }
+}

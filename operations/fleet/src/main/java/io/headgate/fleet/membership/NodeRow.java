@@ -1,0 +1,163 @@
+package io.headgate.fleet.membership;
+
+import static io.headgate.telemetry.Appearance.shown;
+import static io.headgate.telemetry.Column.count;
+import static io.headgate.telemetry.Column.number;
+import static io.headgate.telemetry.Column.optionalCount;
+import static io.headgate.telemetry.Column.optionalItems;
+import static io.headgate.telemetry.Column.optionalText;
+import static io.headgate.telemetry.Column.part;
+import static io.headgate.telemetry.Column.text;
+import static io.headgate.telemetry.Column.word;
+import static io.headgate.telemetry.Column.words;
+
+import io.headgate.configuration.objects.ObjectId;
+import io.headgate.configuration.yaml.Nearest;
+import io.headgate.configuration.yaml.Problems;
+import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.telemetry.Cells;
+import io.headgate.telemetry.Column;
+import io.headgate.telemetry.Relation;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * What operators see of the nodes that share a configuration. Those that are there and those that are not have other
+ * columns for programs, and the same table for people.
+ */
+public final class NodeRow {
+    private static final String SINCE = "SINCE";
+    private static final String SECRET = "SECRET";
+    private static final String PROBLEM = "PROBLEM";
+    private static final String NOTHING = "-";
+
+    /** Certificates and logs go by clocks, but not by the second. */
+    private static final Duration CLOCKS_APART = Duration.ofMinutes(1);
+
+    /** Nodes that are there. */
+    public static final Relation<NodeReport> PRESENT = present(ConfigRevision.NONE, Instant.MAX);
+
+    /** Nodes that are lost or stopped. */
+    public static final Relation<NodeRoster.Entry> ABSENT = Relation.<NodeRoster.Entry>of("NodeRoster.Entry")
+            .with(
+                    text("node", "The name of the node.", NodeRoster.Entry::node, shown("NODE")),
+                    optionalText("site", "Where it was; null: none was given.", NodeRoster.Entry::site, shown("SITE")),
+                    count(
+                            "revision",
+                            "The last revision that it was seen to serve; 0 for none.",
+                            NodeRoster.Entry::revision,
+                            shown("REVISION")),
+                    word(
+                            "state",
+                            "How it is, as far as the others know.",
+                            Arrays.stream(NodeRoster.State.values())
+                                    .map(NodeRoster.State::code)
+                                    .toList(),
+                            entry -> entry.state().code()),
+                    text("since", "When that was noticed; empty: nobody was there to see it.", NodeRoster.Entry::since),
+                    words(SINCE, _ -> NOTHING),
+                    number(SECRET, _ -> NOTHING),
+                    words(
+                            PROBLEM,
+                            row -> NodeRoster.Entry.words(row.text("state"), row.text("since"))
+                                    + " (headgate nodes remove " + row.text("node") + ", if it will not come back)"));
+
+    private NodeRow() {}
+
+    /**
+     * As {@link #PRESENT}; its table names a node whose site is not there, or whose clock is wrong.
+     *
+     * @param newest the configuration as it is; without sites in it they do not matter
+     * @param now by the clock of whoever looks
+     */
+    public static Relation<NodeReport> present(ConfigRevision newest, Instant now) {
+        return Relation.<NodeReport>of("NodeReport")
+                .with(
+                        text("node", "The name of the node.", NodeReport::node, shown("NODE")),
+                        optionalText("site", "Where it is; null: none was given.", NodeReport::site, shown("SITE")),
+                        text("identity", "Tells it from another node of the same name.", NodeReport::identity),
+                        optionalText(
+                                "gossip",
+                                "Where it hears of other nodes' health checks; null: it checks by itself.",
+                                NodeReport::gossip),
+                        count(
+                                "revision",
+                                "The revision that it serves; 0 for none.",
+                                NodeReport::revision,
+                                shown("REVISION")),
+                        text("time", "When that came into force there.", NodeReport::time, shown(SINCE)),
+                        count("refused", "A newer revision that it does not take; 0 for none.", NodeReport::refused),
+                        Column.items("problems", "Why it does not take it.", String.class, NodeReport::problems),
+                        optionalText("revisionId", "The id of the revision that it serves.", NodeReport::revisionId),
+                        optionalText("refusedId", "The id of the revision that it refuses.", NodeReport::refusedId),
+                        optionalItems(
+                                "zones",
+                                "Zones that it reads from its own files, and their serial numbers.",
+                                NodeReport.ZoneSerial.class,
+                                NodeReport::zones),
+                        optionalCount(
+                                "layout",
+                                "The newest layout of revisions that it reads; null: the first one.",
+                                report -> report.layout() == null ? null : (long) report.layout()),
+                        part(
+                                "secrets",
+                                "The nodes' secrets; null: it learns no other while it runs.",
+                                SharedRow.SECRETS,
+                                NodeReport::secrets),
+                        optionalText(
+                                "answers",
+                                "Where it answers what other nodes ask; null: it does not.",
+                                NodeReport::answers),
+                        number(SECRET, NodeRow::secret),
+                        words(PROBLEM, row -> problem(row, newest, now)));
+    }
+
+    private static String secret(Cells node) {
+        Cells secrets = node.part("secrets");
+        return secrets == null ? NOTHING : Long.toString(secrets.count("uses"));
+    }
+
+    /** What keeps a node from doing its part. */
+    private static String problem(Cells node, ConfigRevision newest, Instant now) {
+        if (node.count("refused") != 0) {
+            return "refuses " + node.count("refused") + ": "
+                    + node.texts("problems").getFirst();
+        }
+        String clock = clock(node, newest, now);
+        if (!clock.isEmpty()) {
+            return clock;
+        }
+        List<String> sites = newest.ids().stream()
+                .filter(id -> id.kind().equals("sites"))
+                .map(ObjectId::name)
+                .sorted()
+                .toList();
+        String site = node.text("site");
+        // Such a node prefers no endpoints, and stands for a site that nobody is sent to.
+        return site.isEmpty() || sites.isEmpty() || sites.contains(site)
+                ? NOTHING
+                : "no site " + site + Problems.didYouMean(Nearest.to(site, sites)) + " (expected: one of "
+                        + Problems.listed(sites) + ")";
+    }
+
+    /** What is wrong with a node's clock, if that can be told: a node serves no revision before it is made. */
+    private static String clock(Cells node, ConfigRevision newest, Instant now) {
+        if (node.text("time").isEmpty()) {
+            return "";
+        }
+        Instant served = node.time("time");
+        Duration ahead = Duration.between(now, served);
+        if (ahead.compareTo(CLOCKS_APART) > 0) {
+            return "its clock is " + ahead.toMinutes() + " min ahead of this machine's";
+        }
+        Duration behind =
+                node.count("revision") == newest.number() && !newest.time().isEmpty()
+                        ? Duration.between(served, Instant.parse(newest.time()))
+                        : Duration.ZERO;
+        return behind.compareTo(CLOCKS_APART) > 0
+                ? "its clock is " + behind.toMinutes() + " min behind that of " + newest.author()
+                : "";
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.fleet.membership;
+
+import org.jspecify.annotations.NullMarked;

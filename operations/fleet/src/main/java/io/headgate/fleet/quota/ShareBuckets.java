@@ -1,0 +1,175 @@
+package io.headgate.fleet.quota;
+
+import io.headgate.limit.Allowance;
+import io.headgate.limit.Balances;
+import io.headgate.limit.Buckets;
+import io.headgate.limit.Share;
+import io.headgate.limit.Tokens;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.LongToDoubleFunction;
+import java.util.function.ToDoubleBiFunction;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One node's buckets of a global limit. Any thread may look up a key's bucket; one thread at a time does the rest.
+ *
+ * <p>A key has a separate bucket if it is negotiated or has a quota of its own. Its tokens move with it between that
+ * bucket and the common table, so a key never has two bursts. All amounts are fractions of the key's whole burst.
+ */
+final class ShareBuckets {
+    /** The separate buckets, sorted by key. Immutable. */
+    private static final class Separate {
+        private final long[] keys;
+        private final Buckets[] buckets;
+
+        Separate(SortedMap<Long, Buckets> byKey) {
+            keys = byKey.keySet().stream().mapToLong(Long::longValue).toArray();
+            buckets = byKey.values().toArray(Buckets[]::new);
+        }
+
+        @Nullable
+        Buckets of(long key) {
+            int index = Arrays.binarySearch(keys, key);
+            return index < 0 ? null : buckets[index];
+        }
+    }
+
+    private volatile ShareQuotas quotas;
+    private volatile Buckets common;
+    private volatile Separate separate = new Separate(Collections.emptySortedMap());
+
+    /** Creates empty buckets of size 0. */
+    ShareBuckets(ShareQuotas quotas, int keys, long nowNanos) {
+        this.quotas = quotas;
+        // A table for 0 keys cannot tell which key has used it.
+        common = new Buckets(Allowance.empty(nowNanos), Math.max(1, keys));
+    }
+
+    ShareQuotas quotas() {
+        return quotas;
+    }
+
+    Buckets common() {
+        return common;
+    }
+
+    /** Returns the table with a key's bucket. Takes no lock and allocates nothing. */
+    Buckets of(long key) {
+        Buckets own = separate.of(key);
+        return own == null ? common : own;
+    }
+
+    /** Returns the keys that have a separate bucket. */
+    LongStream separateKeys() {
+        return Arrays.stream(separate.keys);
+    }
+
+    /** Changes the quotas and the size of the table. Buckets keep their tokens. */
+    void configure(ShareQuotas next, int keys, long nowNanos) {
+        quotas = next;
+        common = common.resized(Math.max(1, keys), nowNanos);
+    }
+
+    /** Gives separate buckets to these keys and to those with an override, and to no others. */
+    void separate(LongStream negotiated, long nowNanos) {
+        Separate before = separate;
+        SortedMap<Long, Buckets> after = new TreeMap<>();
+        LongStream.concat(negotiated, quotas.overriddenKeys()).distinct().forEach(key -> {
+            Buckets own = before.of(key);
+            after.put(key, own == null ? split(key, nowNanos) : own);
+        });
+        var shared = new Balances(common, nowNanos);
+        for (int i = 0; i < before.keys.length; i++) {
+            long key = before.keys[i];
+            if (!after.containsKey(key)) {
+                shared.add(key, drain(new Balances(before.buckets[i], nowNanos), key) - shared.of(key));
+            }
+        }
+        separate = new Separate(after);
+    }
+
+    /** Moves a key's tokens from the common table into a new bucket for the same share of its own quota. */
+    private Buckets split(long key, long nowNanos) {
+        Share share = common.allowance().share(nowNanos);
+        double scale = quotas.of(key).burst() / quotas.whole().burst();
+        Allowance allowance = Allowance.empty(nowNanos);
+        allowance.set(new Share(0, Math.min(Share.MOST_BURST, share.burst() * scale)), nowNanos);
+        var own = new Buckets(allowance, 0);
+        double tokens = drain(new Balances(common, nowNanos), key) * scale;
+        var balances = new Balances(own, nowNanos);
+        balances.deposit(Tokens.of(Math.max(0, tokens)));
+        balances.add(key, Math.min(0, tokens));
+        return own;
+    }
+
+    /** Empties a bucket, and returns its tokens or its debt. */
+    private static double drain(Balances balances, long key) {
+        double tokens = balances.of(key);
+        balances.add(key, -Math.max(0, tokens));
+        // Concurrent requests may have taken some since the first read.
+        return Math.max(0, tokens) + Math.min(0, balances.of(key));
+    }
+
+    /** Returns the size of each bucket. */
+    Tokens capacity(long nowNanos) {
+        return perTable(nowNanos, (balances, _) -> balances.capacity());
+    }
+
+    /** Returns the tokens of each separate bucket, and those of an unused key as the default. */
+    Tokens level(long nowNanos) {
+        return perTable(nowNanos, (balances, key) -> key == null ? balances.unused() : Math.max(0, balances.of(key)));
+    }
+
+    private Tokens perTable(long nowNanos, ToDoubleBiFunction<Balances, @Nullable Long> tokens) {
+        return Tokens.of(
+                tokens.applyAsDouble(new Balances(common, nowNanos), null)
+                        / quotas.whole().burst(),
+                separateKeys(),
+                key -> tokens.applyAsDouble(new Balances(of(key), nowNanos), key)
+                        / quotas.of(key).burst());
+    }
+
+    /** Returns the tokens of every key. Scans the whole table. */
+    Tokens tokens(long nowNanos) {
+        Tokens level = level(nowNanos);
+        return merged(new Balances(common, nowNanos).all(), level::get).map(amount -> Math.max(0, amount));
+    }
+
+    /** Removes up to the default amount from each common bucket, and its own amount from each separate one. */
+    Tokens withdraw(Tokens amounts, long nowNanos) {
+        Tokens taken = new Balances(common, nowNanos)
+                .withdraw(amounts.others() * quotas.whole().burst());
+        return merged(taken, key -> {
+            double burst = quotas.of(key).burst();
+            Tokens its = new Balances(of(key), nowNanos).withdraw(amounts.get(key) * burst);
+            return its.get(Balances.OVERFLOW) / burst;
+        });
+    }
+
+    /** Combines token counts of the common table with the fractions of the separate buckets. */
+    private Tokens merged(Tokens inCommon, LongToDoubleFunction ofSeparate) {
+        double burst = quotas.whole().burst();
+        return Tokens.of(
+                // A key that found no place in the table looks unused, but has only what the overflow bucket has.
+                Math.min(inCommon.others(), inCommon.get(Balances.OVERFLOW)) / burst,
+                LongStream.concat(inCommon.keys(), separateKeys()),
+                key -> separate.of(key) == null ? inCommon.get(key) / burst : ofSeparate.applyAsDouble(key));
+    }
+
+    /** Adds tokens. Those that do not fit are lost. */
+    void deposit(Tokens amounts, long nowNanos) {
+        double burst = quotas.whole().burst();
+        new Balances(common, nowNanos)
+                .deposit(Tokens.of(
+                        amounts.others() * burst,
+                        amounts.keys().filter(key -> separate.of(key) == null),
+                        key -> amounts.get(key) * burst));
+        separateKeys()
+                .forEach(key -> new Balances(of(key), nowNanos)
+                        .deposit(Tokens.of(amounts.get(key) * quotas.of(key).burst())));
+    }
+}

@@ -1,0 +1,17 @@
+package io.headgate.fleet.quota;
+
+import java.util.Collections;
+import java.util.SortedMap;
+
+/**
+ * The instructions for one limit that come with a version of a node's shares. The node carries them out once, when it
+ * adopts that version.
+ *
+ * @param tokens fill the part by which the node's buckets grow
+ * @param isLevelling whether a node whose equal share shrinks gives up tokens in proportion, because another node has
+ *     none. Otherwise it keeps as many as fit.
+ * @param audits the ID of the running audit of each key; see {@link BanAudits}
+ */
+public record ShareDelivery(TokenParcel tokens, boolean isLevelling, SortedMap<String, Long> audits) {
+    static final ShareDelivery NONE = new ShareDelivery(TokenParcel.EMPTY, false, Collections.emptySortedMap());
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.fleet.quota;
+
+import org.jspecify.annotations.NullMarked;

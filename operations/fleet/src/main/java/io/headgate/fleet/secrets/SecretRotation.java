@@ -1,0 +1,77 @@
+package io.headgate.fleet.secrets;
+
+import io.headgate.configuration.yaml.Json;
+import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.store.Bytes;
+import io.headgate.store.KeyRange;
+import io.headgate.store.Store;
+import io.headgate.store.Transaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * That somebody had another secret drawn for the nodes. It stands in the history beside the revisions of the
+ * configuration, longer than the secret itself is kept, and apart from the secrets: whoever may read it can forge
+ * nothing.
+ *
+ * @param secret the number of the new one
+ * @param revision the revision of the configuration that was the newest then; 0 for none
+ * @param time by the clock of who did it, in ISO 8601
+ * @param author as {@code user@machine}
+ */
+public record SecretRotation(long secret, long revision, String time, String author, String message) {
+    private static final String ROOT = "/headgate/rotations/";
+
+    /** Numbers of equal length are in the order of their text. */
+    private static Bytes key(long secret) {
+        return Bytes.of(ROOT + String.format(Locale.ROOT, "%010d", secret));
+    }
+
+    /**
+     * Takes note of it in the transaction that does it; forgets those before the newest {@link
+     * SharedConfiguration#KEPT}.
+     */
+    void write(Transaction transaction) {
+        transaction.put(key(secret), Bytes.of(Json.line(this)));
+        if (secret > SharedConfiguration.KEPT) {
+            transaction.delete(key(secret - SharedConfiguration.KEPT));
+        }
+    }
+
+    private static List<SecretRotation> newestFirst(Store store) {
+        return store.range(KeyRange.prefix(Bytes.of(ROOT)), 0).stream()
+                .map(found -> Json.read(found.value().toArray(), SecretRotation.class))
+                .toList()
+                .reversed();
+    }
+
+    /**
+     * All that was changed by somebody, newest first: revisions of the configuration, and these between them.
+     *
+     * @param most how many at most
+     * @param revised as {@link SharedConfiguration#history} takes it
+     */
+    public static <T> List<T> history(
+            Store store,
+            int most,
+            BiFunction<ConfigRevision, ConfigRevision, T> revised,
+            Function<SecretRotation, T> rotated) {
+        record Revised<T>(long number, T told) {}
+        var revisions = new SharedConfiguration(store)
+                .history(most, (before, revision) -> new Revised<>(revision.number(), revised.apply(before, revision)));
+        var rotations = new ArrayList<>(newestFirst(store));
+        List<T> all = new ArrayList<>();
+        for (Revised<T> revision : revisions) {
+            while (!rotations.isEmpty() && rotations.getFirst().revision >= revision.number) {
+                all.add(rotated.apply(rotations.removeFirst()));
+            }
+            all.add(revision.told);
+        }
+        rotations.forEach(rotation -> all.add(rotated.apply(rotation)));
+        return all.subList(0, Math.min(Math.max(0, most), all.size()));
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.fleet.secrets;
+
+import org.jspecify.annotations.NullMarked;

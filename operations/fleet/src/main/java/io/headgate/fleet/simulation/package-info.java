@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.fleet.simulation;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,358 @@
+package io.headgate.fleet.config;
+
+import static io.headgate.property.Generators.booleans;
+import static io.headgate.property.Generators.integers;
+import static io.headgate.property.Generators.lists;
+import static io.headgate.property.Generators.sampledFrom;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.headgate.configuration.error.ConfigRefused;
+import io.headgate.configuration.model.SiteDrain;
+import io.headgate.configuration.objects.ConfigDiff;
+import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.configuration.objects.ConfigObjects;
+import io.headgate.configuration.objects.ObjectId;
+import io.headgate.configuration.yaml.Problem;
+import io.headgate.configuration.yaml.Problems;
+import io.headgate.configuration.yaml.YamlNode.Mapping;
+import io.headgate.configuration.yaml.YamlNode.Scalar;
+import io.headgate.configuration.yaml.YamlReader;
+import io.headgate.fleet.config.ConfigEditor.Outcome;
+import io.headgate.fleet.config.ConfigEditor.Signature;
+import io.headgate.fleet.config.ConfigEditor.Wish;
+import io.headgate.property.HegelTest;
+import io.headgate.property.TestCase;
+import io.headgate.store.Bytes;
+import io.headgate.store.EphemeralMember;
+import io.headgate.store.KeyRange;
+import io.headgate.store.MemberStore;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ConfigEditorTest {
+    private static final Signature SIGNATURE = new Signature("2026-12-18T00:00:00Z", "me@here", "why");
+    private static final String FRONT = """
+        sites: { east: {}, west: {} }
+        listeners: { web: { bind: "127.0.0.1:8080" } }
+        hosts: { "*": { routes: [{ pool: api }] } }
+        pools:
+          api: { endpoints: { east: ["127.0.0.1:1"], west: ["127.0.0.1:2"] } }
+        """;
+
+    private final EphemeralMember member = new EphemeralMember();
+    private final MemberStore store = new MemberStore(member, Duration.ofSeconds(20));
+    private final SharedConfiguration shared = new SharedConfiguration(store);
+    private final ConfigEditor editor = editor();
+
+    private ConfigEditor editor() {
+        return new ConfigEditor(shared, ConfigFiles.elsewhere(Path.of("").toAbsolutePath()));
+    }
+
+    @AfterEach
+    void stop() {
+        store.close();
+        member.close();
+    }
+
+    private static Wish wish(String yaml, @Nullable Long base) {
+        var document = (Mapping) Objects.requireNonNull(YamlReader.read("front.yaml", yaml, new Problems()));
+        return new Wish(ConfigObjects.split(document), Set.of(), /* isWhole= */ false, base, /* force= */ false);
+    }
+
+    private Outcome apply(String yaml) {
+        return editor.apply(wish(yaml, null), SIGNATURE);
+    }
+
+    private static String pool(String name, int port) {
+        return "pools: { " + name + ": { endpoints: [\"127.0.0.1:" + port + "\"] } }";
+    }
+
+    @Test
+    void aChangeKeepsWhatItDoesNotName() {
+        apply(FRONT);
+        Outcome outcome = apply(
+                "pools: { web: { endpoints: [\"127.0.0.1:3\"] } }\nlisteners: { web: { bind: \"127.0.0.1:9\" } }");
+        assertThat(ConfigDiff.text(outcome.diffs())).isEqualTo("""
+            ~ listeners/web
+                bind: "127.0.0.1:8080" -> "127.0.0.1:9"
+            + pools/web
+            """);
+        assertThat(outcome.after().number()).isEqualTo(2);
+        assertThat(outcome.after().objects().get("pools/api"))
+                .isEqualTo(outcome.before().objects().get("pools/api"));
+    }
+
+    @Test
+    void whatIsTheSameMakesNoRevision() {
+        apply(FRONT);
+        assertThat(apply(FRONT).after().number()).isEqualTo(1);
+        assertThat(apply("# another spelling\n" + FRONT.replace("\"*\"", "'*'"))
+                        .after()
+                        .number())
+                .isEqualTo(1);
+    }
+
+    /** The place is that in the author's file; nothing has been written. */
+    @Test
+    void whatNodesWouldRefuseIsRefusedAndChangesNoKey() {
+        apply(FRONT);
+        long revision = member.keyspace().revision();
+        assertThatThrownBy(() -> apply("hosts:\n  a.example: { routes: [{ pool: ap }] }"))
+                .isInstanceOf(ConfigRefused.class)
+                .hasMessageContaining("front.yaml:2:")
+                .hasMessageContaining("did you mean api?");
+        assertThat(member.keyspace().revision()).isEqualTo(revision);
+    }
+
+    @Test
+    void whoWouldOverwriteAnothersChangeIsToldOfIt() {
+        apply(FRONT);
+        apply(pool("api", 5));
+        apply(pool("web", 6));
+        assertThatThrownBy(() -> editor.apply(wish(pool("api", 7), 1L), SIGNATURE))
+                .hasMessageContaining("pools/api: changed at revision 2, after revision 1");
+        // Nobody else has touched this one.
+        assertThat(editor.apply(wish("sites: { east: { capacity: 5 } }", 1L), SIGNATURE)
+                        .after()
+                        .number())
+                .isEqualTo(4);
+        // Both want the same.
+        assertThat(editor.apply(wish(pool("api", 5), 1L), SIGNATURE).after().number())
+                .isEqualTo(4);
+    }
+
+    @Test
+    void aHostKeepsASiteUnlessForced() {
+        apply("""
+            sites: { east: { addresses: ["192.0.2.1"] }, west: { addresses: ["192.0.2.2"] } }
+            listeners: { web: { bind: "127.0.0.1:80" } }
+            hosts:
+              a.example: { dns: { sites: [east] }, routes: [{ respond: { status: 200 } }] }
+            """);
+        assertThatThrownBy(() -> apply("sites: { east: { addresses: [\"192.0.2.1\"], drain: true } }"))
+                .hasMessageContaining("host a.example: every site that it is at is drained, east: DNS has nowhere");
+    }
+
+    @Test
+    void aHostKeepsAnEndpointUnlessForced() {
+        apply(FRONT);
+        String drained = """
+            pools:
+              api: { endpoints: [{ address: "127.0.0.1:1", drain: true }] }
+            """;
+        assertThatThrownBy(() -> apply(drained)).hasMessageContaining("host *: no endpoint of api takes new clients");
+        Wish wish = wish(drained, null);
+        Wish forced = new Wish(wish.objects(), Set.of(), false, null, /* force= */ true);
+        assertThat(editor.apply(forced, SIGNATURE).after().number()).isEqualTo(2);
+        // It was so before: no reason to refuse anything else.
+        assertThat(apply(pool("web", 6)).after().number()).isEqualTo(3);
+    }
+
+    private static final List<String> SITES = List.of("east", "west", "north");
+
+    /** Sites with a capacity each; {@code words} says more of some. */
+    private static String sites(Map<String, Integer> capacities, Map<String, String> words) {
+        return capacities.entrySet().stream()
+                .map(site -> site.getKey() + ": { " + words.getOrDefault(site.getKey(), "") + "capacity: "
+                        + site.getValue() + " }")
+                .collect(Collectors.joining(", ", "sites: { ", " }\n"));
+    }
+
+    private Map<String, Boolean> drained() {
+        ConfigRevision newest = shared.newest();
+        return SITES.stream()
+                .collect(Collectors.toMap(
+                        site -> site,
+                        site -> SiteState.isDrained(
+                                Objects.requireNonNull(editor().object(newest, new ObjectId("sites", site)))
+                                        .value())));
+    }
+
+    private void decide(String site, @Nullable SiteDrain how) {
+        editor.apply(List.of(new ConfigChange.Drain(site, how)), /* force= */ true, SIGNATURE);
+    }
+
+    /**
+     * Whatever is applied or gone back to, in whatever order: only who says that a site is drained, or is not, changes
+     * it.
+     */
+    @HegelTest(testCases = 60)
+    void noFileThatSaysNothingOfADrainChangesWhatWasDecided(TestCase tc) {
+        Map<String, Integer> capacities = new TreeMap<>(Map.of("east", 1, "west", 1, "north", 1));
+        String rest = FRONT.lines().skip(1).collect(Collectors.joining("\n"));
+        apply(sites(capacities, Map.of()) + rest);
+        SITES.forEach(site -> decide(site, null));
+        Map<String, Boolean> expected = new TreeMap<>(Map.of("east", false, "west", false, "north", false));
+        for (int step : tc.draw(lists(integers(0, 6)).maxSize(12), "steps")) {
+            String site = tc.draw(sampledFrom(SITES), "site");
+            long before = shared.newest().number();
+            switch (step) {
+                case 0 -> {
+                    decide(
+                            site,
+                            tc.draw(booleans(), "slowly") ? SiteDrain.slowly(Duration.ofHours(1)) : SiteDrain.AT_ONCE);
+                    expected.put(site, true);
+                }
+                case 1 -> {
+                    decide(site, null);
+                    expected.put(site, false);
+                }
+                case 2 -> {
+                    capacities.put(site, tc.draw(integers(1, 3), "capacity"));
+                    editor.apply(forced(sites(capacities, Map.of()) + rest, null), SIGNATURE);
+                }
+                case 3 -> {
+                    apply(sites(capacities, Map.of()));
+                    assertThat(shared.newest().number())
+                            .as("nothing was to change")
+                            .isEqualTo(before);
+                }
+                case 4 -> {
+                    boolean isSo = tc.draw(booleans(), "drain");
+                    editor.apply(forced(sites(capacities, Map.of(site, "drain: " + isSo + ", ")), null), SIGNATURE);
+                    expected.put(site, isSo);
+                }
+                case 5 -> {
+                    long back = Math.max(1, before - tc.draw(integers(0, 3), "revisions"));
+                    editor.rollback(back, /* force= */ true, SIGNATURE);
+                    capacities.replaceAll((name, _) -> capacity(name));
+                }
+                default -> {
+                    // Who wrote the file looked before somebody decided, and has nothing to do with that.
+                    boolean isSo = tc.draw(booleans(), "drain");
+                    decide(site, isSo ? SiteDrain.AT_ONCE : null);
+                    expected.put(site, isSo);
+                    capacities.put(site, 4);
+                    editor.apply(forced(sites(capacities, Map.of()), before), SIGNATURE);
+                }
+            }
+            assertThat(drained()).as("after step %d", step).isEqualTo(expected);
+        }
+    }
+
+    private int capacity(String site) {
+        var object = (Mapping) Objects.requireNonNull(editor().object(shared.newest(), new ObjectId("sites", site)))
+                .value();
+        return Integer.parseInt(((Scalar)
+                        Objects.requireNonNull(object.members().get("capacity")).value())
+                .text());
+    }
+
+    private static Wish forced(String yaml, @Nullable Long base) {
+        return new Wish(wish(yaml, null).objects(), Set.of(), /* isWhole= */ false, base, /* force= */ true);
+    }
+
+    @Test
+    void theAuthorIsToldThatASiteStaysDrainedAndHowToBringItBack() {
+        apply(FRONT);
+        decide("east", SiteDrain.AT_ONCE);
+        Wish longer = wish("sites: { east: { capacity: 5 } }", null);
+        assertThat(ConfigDiff.text(editor.preview(longer).diffs())).isEqualTo("""
+            ~ sites/east
+                capacity: + 5
+            """);
+        assertThat(editor.apply(longer, SIGNATURE).warnings())
+                .extracting(Problem::toString)
+                .anySatisfy(warning -> assertThat(warning)
+                        .contains("front.yaml:1:")
+                        .contains("it stays drained")
+                        .contains("headgate undrain site east"));
+        assertThat(ConfigDiff.text(
+                        apply("sites: { east: { capacity: 5, drain: false } }").diffs()))
+                .contains("drain: true -> false");
+    }
+
+    /** Each adds an endpoint to what it has read, again and again if somebody was faster. */
+    @Test
+    void noneOfManyChangesAtTheSameTimeIsLost() throws Exception {
+        apply(FRONT);
+        int writers = 4;
+        int changes = 10;
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var all = IntStream.range(0, writers)
+                    .<Callable<Integer>>mapToObj(writer -> () -> addEndpoints(writer, changes))
+                    .toList();
+            for (Future<Integer> each : threads.invokeAll(all)) {
+                assertThat(each.get()).isEqualTo(changes);
+            }
+        }
+        assertThat(ports()).hasSize(2 + writers * changes);
+        assertThat(shared.newest().number()).isEqualTo(1 + writers * changes);
+    }
+
+    private Set<String> ports() {
+        String text = shared.texts(shared.newest(), Set.of(new ObjectId("pools", "api")))
+                .get(new ObjectId("pools", "api"));
+        return Arrays.stream(Objects.requireNonNull(text).split("127.0.0.1:", -1))
+                .skip(1)
+                .map(each -> each.replaceAll("\\D.*", ""))
+                .collect(Collectors.toSet());
+    }
+
+    private int addEndpoints(int writer, int changes) {
+        ConfigEditor own = editor();
+        int done = 0;
+        while (done < changes) {
+            ConfigRevision from = shared.newest();
+            String text = Objects.requireNonNull(
+                    shared.texts(from, Set.of(new ObjectId("pools", "api"))).get(new ObjectId("pools", "api")));
+            int port = 1_000 + writer * changes + done;
+            String more = text.replace("\"east\":[", "\"east\":[\"127.0.0.1:" + port + "\",");
+            try {
+                own.apply(wish("{\"pools\":{\"api\":" + more + "}}", from.number()), SIGNATURE);
+                done++;
+            } catch (ConfigRefused conflict) {
+                assertThat(conflict.reasons()).singleElement().asString().contains("pools/api: changed at revision");
+            }
+        }
+        return done;
+    }
+
+    @Test
+    void oldRevisionsAreForgottenAndTheOthersCanBeHadBack() {
+        apply(FRONT);
+        long last = SharedConfiguration.KEPT + 40L;
+        for (int i = 2; i <= last; i++) {
+            shared.tidy(apply(pool("api", i)).after());
+        }
+        long oldest = last - SharedConfiguration.KEPT + 1;
+        assertThat(shared.revision(oldest - 1)).isEmpty();
+        assertThat(shared.history(1_000, (_, revision) -> revision)).hasSize(SharedConfiguration.KEPT);
+        // One pool for each revision, and what is as it was in the first.
+        assertThat(store.range(KeyRange.prefix(Bytes.of("/headgate/config/objects/")), 0))
+                .hasSize(SharedConfiguration.KEPT + 4);
+        Outcome back = editor().rollback(oldest, /* force= */ false, SIGNATURE);
+        assertThat(back.after().number()).isEqualTo(last + 1);
+        assertThat(ports()).containsExactly(Long.toString(oldest));
+        assertThatThrownBy(() -> editor.rollback(1, /* force= */ false, SIGNATURE))
+                .hasMessageContaining("headgate history lists them");
+    }
+
+    /** More than a transaction of etcd's takes. */
+    @Test
+    void aLargeChangeIsOneRevision() {
+        String pools = IntStream.range(0, 500)
+                .mapToObj(i -> "  p" + i + ": { endpoints: [\"127.0.0.1:" + (i + 1) + "\"] }\n")
+                .collect(Collectors.joining());
+        Outcome outcome = apply(FRONT + pools);
+        assertThat(outcome.after().objects()).hasSize(505);
+        assertThat(editor().document(shared.newest(), Set.of()).members())
+                .containsOnlyKeys("sites", "listeners", "hosts", "pools");
+    }
+}

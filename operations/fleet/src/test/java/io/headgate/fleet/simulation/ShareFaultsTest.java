@@ -1,0 +1,59 @@
+package io.headgate.fleet.simulation;
+
+import static io.headgate.property.Generators.sampledFrom;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.fleet.quota.ShareLimit;
+import io.headgate.limit.Share;
+import io.headgate.property.HealthCheck;
+import io.headgate.property.HegelTest;
+import io.headgate.property.TestCase;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Whatever fails, no window sees more than the limit; and when all is well again, the limit can be used. */
+class ShareFaultsTest {
+    @HegelTest(testCases = 100, suppressHealthCheck = HealthCheck.TOO_SLOW)
+    void neverIsMoreAdmittedThanTheLimit(TestCase tc) {
+        ShareFaults faults = tc.draw(ShareFaults.ALL, "faults");
+
+        check(faults, faults.run());
+    }
+
+    /** The limit that all other keys have is ten times smaller, or greater. */
+    @HegelTest(testCases = 50, suppressHealthCheck = HealthCheck.TOO_SLOW)
+    void neverIsMoreAdmittedOfAKeyThanAQuotaOfItsOwn(TestCase tc) {
+        ShareFaults faults = tc.draw(ShareFaults.ALL, "faults");
+        double times = tc.draw(sampledFrom(0.1, 10.0), "times");
+        var own = new Share(faults.perSecond(), faults.burst());
+        var others = new Share(times * own.perSecond(), Math.max(1, times * own.burst()));
+        var simulation = new ShareSimulation(own, faults.nodes(), faults.seed());
+        var fleet = new ShareFleet(
+                simulation,
+                ShareFaults.DELAY_NANOS,
+                nowNanos -> new ShareLimit(
+                        new ShareLimit.Settings(
+                                others, _ -> new TreeMap<>(Map.of(ShareFleet.KEY, own)), faults.away(), 16, null),
+                        nowNanos),
+                ShareFleet.Witness.NOBODY);
+
+        check(faults, faults.run(simulation, fleet));
+    }
+
+    private static void check(ShareFaults faults, ShareSimulation simulation) {
+        assertThat(simulation.overshoot()).isZero();
+        if (faults.burst() >= 4 * faults.nodes()) {
+            List<ShareSimulation.Second> last = simulation
+                    .seconds()
+                    .subList(
+                            simulation.seconds().size() - 11,
+                            simulation.seconds().size() - 1);
+            assertThat(last.stream()
+                            .mapToInt(ShareSimulation.Second::allAdmitted)
+                            .sum())
+                    .as("admitted in the last 10 seconds")
+                    .isGreaterThan((int) (0.8 * 10 * faults.perSecond()) - 5);
+        }
+    }
+}

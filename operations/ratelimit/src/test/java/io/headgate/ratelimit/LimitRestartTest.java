@@ -1,0 +1,171 @@
+package io.headgate.ratelimit;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.http.HttpClient;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks what the next process knows of the buckets and bans of the previous one. */
+class LimitRestartTest {
+    private static final String LIMIT = "a: { rate: 1/d, burst: 3, key: \"header:x-key\", ban: 1h }";
+
+    private final List<String> problems = new CopyOnWriteArrayList<>();
+    private final Path directory;
+
+    LimitRestartTest(@TempDir Path directory) {
+        this.directory = directory;
+    }
+
+    private LimitedFront start(RateLimits.Role role, String limit) throws Exception {
+        var front = new LimitedFront(HttpClient.Version.HTTP_1_1);
+        front.limits().keepIn(() -> new LimitFiles(directory, "node", problems::add));
+        front.limits().become(role);
+        front.serve(limit, "limits: [a]", "");
+        return front;
+    }
+
+    private LimitedFront start() throws Exception {
+        return start(RateLimits.Role.SERVING, LIMIT);
+    }
+
+    /** Leaves one token of the key "used", and has the key "banned" banned. */
+    private static void use(LimitedFront front) throws Exception {
+        front.statuses(2, "/", "x-key", "used");
+        front.statuses(4, "/", "x-key", "banned");
+    }
+
+    private static void assertResumed(LimitedFront front) throws Exception {
+        assertThat(front.shown("a", "banned")).isEqualTo(1L);
+        assertThat(front.statuses(2, "/", "x-key", "used")).isEqualTo(Map.of(200, 1, 429, 1));
+        assertThat(front.statuses(3, "/", "x-key", "new")).isEqualTo(Map.of(200, 3));
+    }
+
+    @Test
+    void aNodeResumesAfterACleanStop() throws Exception {
+        try (LimitedFront first = start()) {
+            use(first);
+        }
+
+        try (LimitedFront second = start()) {
+            assertResumed(second);
+        }
+        assertThat(problems).isEmpty();
+        assertThat(Files.readString(directory.resolve("node.state"), StandardCharsets.ISO_8859_1))
+                .doesNotContain("banned");
+    }
+
+    @Test
+    void aNodeResumesFromThePeriodicSnapshotAfterACrash() throws Exception {
+        try (LimitedFront crashed = start()) {
+            use(crashed);
+            Path file = directory.resolve("node.state");
+            LimitedFront.await(
+                    "a snapshot has the ban",
+                    () -> Files.exists(file)
+                            && requireNonNull(LimitSnapshot.decode(Files.readAllBytes(file))
+                                                    .limits()
+                                                    .get("a"))
+                                            .bans()
+                                            .leftNanos()
+                                            .size()
+                                    == 1);
+
+            try (LimitedFront second = start()) {
+                assertResumed(second);
+            }
+        }
+    }
+
+    @Test
+    void aSuccessorLearnsWhatItsPredecessorAdmitsDuringTheHandover() throws Exception {
+        try (LimitedFront first = start()) {
+            first.limits().save();
+            try (LimitedFront second = start(RateLimits.Role.SUCCESSOR, LIMIT)) {
+                use(first);
+
+                first.limits().become(RateLimits.Role.REPLACED);
+                second.limits().become(RateLimits.Role.SERVING);
+
+                LimitedFront.await(
+                        "the ban arrives", () -> second.shown("a", "banned").equals(1L));
+                assertResumed(second);
+            }
+        }
+    }
+
+    @Test
+    void aLimitWithAnotherKeyStartsFull() throws Exception {
+        try (LimitedFront first = start()) {
+            use(first);
+        }
+
+        try (LimitedFront second = start(RateLimits.Role.SERVING, LIMIT.replace("x-key", "x-other"))) {
+            assertThat(second.statuses(3, "/", "x-other", "banned")).isEqualTo(Map.of(200, 3));
+        }
+    }
+
+    @Test
+    void aSuccessorSavesItsStateAsSoonAsItServes() throws Exception {
+        try (LimitedFront successor = start(RateLimits.Role.SUCCESSOR, LIMIT)) {
+            use(successor);
+            assertThat(directory.resolve("node.state")).doesNotExist();
+
+            successor.limits().become(RateLimits.Role.SERVING);
+
+            try (LimitedFront afterCrash = start()) {
+                assertResumed(afterCrash);
+            }
+        }
+    }
+
+    @Test
+    void renamingALimitLiftsItsBans() throws Exception {
+        try (LimitedFront front = start()) {
+            use(front);
+
+            front.serve(LIMIT.replace("a: {", "b: {"), "limits: [b]", "");
+
+            assertThat(front.statuses(3, "/", "x-key", "banned")).isEqualTo(Map.of(200, 3));
+        }
+    }
+
+    @Test
+    void aSnapshotThatCannotBeWrittenIsReportedOnce() throws Exception {
+        try (LimitedFront front = start()) {
+            front.limits().save();
+            Path file = directory.resolve("node.state");
+            Files.delete(file);
+            Files.createDirectories(file.resolve("obstacle"));
+
+            front.limits().save();
+            front.limits().save();
+
+            assertThat(problems).singleElement().asString().contains("Could not write " + file);
+            assertThat(front.get("/").statusCode()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aDamagedSnapshotIsReportedAndIgnored() throws Exception {
+        try (LimitedFront first = start()) {
+            use(first);
+        }
+        Path file = directory.resolve("node.state");
+        byte[] bytes = Files.readAllBytes(file);
+        Files.write(file, Arrays.copyOf(bytes, bytes.length / 2));
+
+        try (LimitedFront second = start()) {
+            assertThat(second.statuses(3, "/", "x-key", "banned")).isEqualTo(Map.of(200, 3));
+        }
+        assertThat(problems).singleElement().asString().contains(file.toString(), "damaged");
+    }
+}

@@ -1,0 +1,88 @@
+package io.headgate.systables;
+
+import io.headgate.configuration.objects.ObjectId;
+import io.headgate.configuration.yaml.Json;
+import io.headgate.sql.SqlType;
+import io.headgate.sql.SystemTable.Asked;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The configuration as it was written: {@code configuration}, and of it {@code sites} and {@code hosts}. */
+public final class ConfigurationTables {
+    private static final KnownColumn CHANGED = new KnownColumn(
+            "changed", SqlType.BIGINT, "The revision of the configuration since which it is so; null: it is a file.");
+    private static final KnownColumn DEFINITION =
+            new KnownColumn("definition", SqlType.JSON, "What the configuration says of it.");
+
+    private ConfigurationTables() {}
+
+    /**
+     * An object of a configuration.
+     *
+     * @param changed the revision since which it is as it is; null: the configuration is a file
+     * @param text in JSON
+     */
+    public record Written(ObjectId id, @Nullable Long changed, String text) {}
+
+    /**
+     * All three.
+     *
+     * @param objects as they were at the revision that is asked for
+     */
+    public static List<KnownTable> of(Function<Asked, List<Written>> objects) {
+        return List.of(
+                KnownTable.whole(
+                        "configuration",
+                        "The objects of the configuration, as they were written.",
+                        List.of(
+                                new KnownColumn("kind", SqlType.TEXT, "The top-level key, such as pools."),
+                                new KnownColumn(
+                                        "name", SqlType.TEXT, "The name; empty for a key of which there is one."),
+                                CHANGED,
+                                DEFINITION),
+                        asked -> objects.apply(asked).stream()
+                                .<List<@Nullable Object>>map(
+                                        each -> Arrays.asList(each.id.kind(), each.id.name(), each.changed, each.text))
+                                .toList()),
+                KnownTable.whole(
+                        "sites",
+                        "Sites, as they are configured.",
+                        List.of(
+                                new KnownColumn("name", SqlType.TEXT, "The name of the site."),
+                                new KnownColumn("drained", SqlType.BOOLEAN, "Whether DNS sends no new clients there."),
+                                CHANGED,
+                                DEFINITION),
+                        asked -> named("sites", objects.apply(asked))
+                                .map(each -> row(each.id.name(), isDrained(each.text), each.changed, each.text))
+                                .toList()),
+                KnownTable.whole(
+                        "hosts",
+                        "Hosts, as they are configured.",
+                        List.of(
+                                new KnownColumn("name", SqlType.TEXT, "The pattern, as routes.host has it."),
+                                CHANGED,
+                                DEFINITION),
+                        asked -> named("hosts", objects.apply(asked))
+                                .map(each -> row(each.id.name(), each.changed, each.text))
+                                .toList()));
+    }
+
+    private static Stream<Written> named(String kind, List<Written> all) {
+        return all.stream().filter(each -> each.id.kind().equals(kind));
+    }
+
+    private static List<@Nullable Object> row(@Nullable Object... cells) {
+        return Arrays.asList(cells);
+    }
+
+    private static boolean isDrained(String site) {
+        Object drain =
+                Json.read(site.getBytes(StandardCharsets.UTF_8), Map.class).get("drain");
+        return drain != null && !drain.equals(false);
+    }
+}

@@ -1,0 +1,184 @@
+package io.headgate.systables;
+
+import io.headgate.sql.Bound;
+import io.headgate.sql.SqlRefused;
+import io.headgate.sql.SqlState;
+import io.headgate.sql.SqlType;
+import io.headgate.sql.SystemTable;
+import java.lang.ref.WeakReference;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/** Tables of which each node has its own rows, as one table of all nodes: {@code node} says whose row it is. */
+public final class FleetTables {
+    private static final String SILENT = "silent_nodes";
+
+    private static final KnownColumn NODE = new KnownColumn("node", SqlType.TEXT, "The node that says so.");
+
+    private final String self;
+    private final List<KnownTable> own;
+    private final @Nullable OtherNodes others;
+    private final List<Question.Part> wholes;
+    private final Replies replies = new Replies();
+
+    /**
+     * Tables of all nodes.
+     *
+     * @param self the name of this node
+     * @param own its tables
+     * @param others null: there are none
+     */
+    public FleetTables(String self, List<KnownTable> own, @Nullable OtherNodes others) {
+        this.self = self;
+        this.own = List.copyOf(own);
+        this.others = others;
+        wholes = Stream.concat(
+                        Stream.of(SILENT),
+                        own.stream().filter(table -> table.soughtBy().isEmpty()).map(KnownTable::name))
+                .map(name -> Question.Part.of(name, List.of()))
+                .toList();
+    }
+
+    /** All of them, and one with the nodes that have not answered. */
+    public List<KnownTable> tables() {
+        List<KnownTable> tables = new ArrayList<>();
+        own.forEach(table -> tables.add(ofAll(table)));
+        tables.add(KnownTable.whole(
+                SILENT,
+                "Nodes that are there, as far as the store knows, and do not answer: other tables lack their rows.",
+                List.of(
+                        new KnownColumn("node", SqlType.TEXT, "The name of the node."),
+                        new KnownColumn("why", SqlType.TEXT, "What came of asking it.")),
+                asked -> replies.to(asked, Question.Part.of(SILENT, List.of())).stream()
+                        .filter(Reply.Silent.class::isInstance)
+                        .map(Reply.Silent.class::cast)
+                        .<List<@Nullable Object>>map(silent -> List.of(silent.node(), silent.why()))
+                        .toList()));
+        return tables;
+    }
+
+    private KnownTable ofAll(KnownTable table) {
+        List<KnownColumn> columns = new ArrayList<>();
+        columns.add(NODE);
+        columns.addAll(table.told());
+        return new KnownTable(table.name(), table.comment(), columns, table.soughtBy(), (asked, bounds) -> {
+            if (asked.revision() != 0) {
+                throw new SqlRefused(
+                        SqlState.NOT_SUPPORTED,
+                        table.name() + " has no rows of revision " + asked.revision()
+                                + ": it shows what nodes know now",
+                        0,
+                        "SET headgate.revision = 0, or ask the tables configuration, revisions and keys");
+            }
+            List<Bound> its = bounds.stream()
+                    .filter(bound -> table.soughtBy().contains(bound.column()))
+                    .toList();
+            List<Reply> told = replies.to(asked, Question.Part.of(table.name(), its));
+            return () -> Stream.concat(
+                            of(self, table.rowsWithin(asked, its)),
+                            told.stream().flatMap(reply -> switch (reply) {
+                                case Reply.Told(var node, var tables) -> {
+                                    TableLines.Sent sent = tables.get(table.name());
+                                    yield sent == null ? Stream.empty() : of(node, sent.as(table.told()));
+                                }
+                                case Reply.Silent _ -> Stream.empty();
+                            }))
+                    .iterator();
+        });
+    }
+
+    private static Stream<List<@Nullable Object>> of(String node, Iterable<List<@Nullable Object>> rows) {
+        return StreamSupport.stream(rows.spliterator(), false).map(row -> {
+            List<@Nullable Object> with = new ArrayList<>(row.size() + 1);
+            with.add(node);
+            with.addAll(row);
+            return with;
+        });
+    }
+
+    /**
+     * What nodes have said for the last queries, so that a query that reads several tables asks each node once. Any
+     * thread.
+     */
+    private final class Replies {
+        private static final int QUERIES = 16;
+
+        /** Guarded by this object's monitor, the newest last. */
+        private final Deque<OfQuery> known = new ArrayDeque<>();
+
+        List<Reply> to(SystemTable.Asked asked, Question.Part part) {
+            return others == null ? List.of() : query(asked).to(others, part);
+        }
+
+        private synchronized OfQuery query(SystemTable.Asked asked) {
+            known.removeIf(each -> each.asked.refersTo(null));
+            for (OfQuery each : known) {
+                if (each.asked.refersTo(asked)) {
+                    return each;
+                }
+            }
+            if (known.size() == QUERIES) {
+                known.removeFirst();
+            }
+            var query = new OfQuery(asked, wholes);
+            known.addLast(query);
+            return query;
+        }
+    }
+
+    /** Which nodes were asked. */
+    private static String shown(List<Reply> replies) {
+        return replies.stream()
+                .map(reply -> reply instanceof Reply.Silent ? reply.node() + " (silent)" : reply.node())
+                .sorted()
+                .collect(Collectors.joining(", ", "Other Nodes Asked: ", replies.isEmpty() ? "none" : ""));
+    }
+
+    /**
+     * One query's. The object that says who asks stands for it. Whoever has read a table has its rows: they are given
+     * away, so that a session that waits for its client keeps none.
+     */
+    private static final class OfQuery {
+        private final WeakReference<SystemTable.Asked> asked;
+        /** All tables of which a query gets every row. */
+        private final List<Question.Part> wholes;
+        /** Guarded by this object's monitor. */
+        private final Map<Question.Part, List<Reply>> byPart = new HashMap<>();
+        /** Likewise: what was given away. */
+        private final Set<Question.Part> given = new HashSet<>();
+
+        OfQuery(SystemTable.Asked asked, List<Question.Part> wholes) {
+            this.asked = new WeakReference<>(asked);
+            this.wholes = wholes;
+        }
+
+        synchronized List<Reply> to(OtherNodes others, Question.Part part) {
+            SystemTable.Asked its = asked.get();
+            List<Reply> known = byPart.remove(part);
+            given.add(part);
+            if (known != null || its == null) {
+                return known == null ? List.of() : known;
+            }
+            // All that the statement names is asked at once, but for what it may want only a part of.
+            List<Question.Part> parts = new ArrayList<>(List.of(part));
+            wholes.stream()
+                    .filter(whole -> its.named().contains(whole.table()))
+                    .filter(whole -> !given.contains(whole) && !byPart.containsKey(whole))
+                    .forEach(parts::add);
+            List<Reply> replies = others.ask(its, parts);
+            its.remarks().accept(shown(replies));
+            parts.stream().skip(1).forEach(each -> byPart.put(each, replies));
+            return replies;
+        }
+    }
+}

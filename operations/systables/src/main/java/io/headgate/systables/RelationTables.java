@@ -1,0 +1,256 @@
+package io.headgate.systables;
+
+import io.headgate.configuration.yaml.Json;
+import io.headgate.sql.SqlType;
+import io.headgate.sql.SystemTable.Asked;
+import io.headgate.telemetry.Column;
+import io.headgate.telemetry.Relation;
+import io.headgate.telemetry.Value;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tables made of a relation. Nobody writes a column down twice: what {@code /status} has, these have.
+ *
+ * <ul>
+ *   <li>A figure is a column of the same name, in lower case with underscores. So are the figures of an object inside
+ *       the row, with its name in front.
+ *   <li>Rows inside a row are a table of their own, with the keys of what they are in: endpoints say their pool.
+ *   <li>Counts by words are a table, too: the keys, the word, and how often.
+ * </ul>
+ */
+public final class RelationTables {
+    private final List<KnownTable> tables = new ArrayList<>();
+
+    /** A row, and the keys of what it is in. */
+    private record Held<R>(SequencedMap<String, String> keys, R row) {}
+
+    /** Gives rows when somebody asks. */
+    @FunctionalInterface
+    private interface Rows<R> {
+        Stream<Held<R>> of(Asked asked);
+
+        /** What is inside these rows. */
+        default <P> Rows<P> inside(Function<Held<R>, Stream<Held<P>>> its) {
+            return asked -> of(asked).flatMap(its);
+        }
+    }
+
+    /** A column, and how a row gives it. */
+    private record Cell<R>(KnownColumn column, Function<R, ? extends @Nullable Object> of) {}
+
+    private RelationTables() {}
+
+    /**
+     * The table of a relation, and those of all relations inside it.
+     *
+     * @param name of the first one
+     * @param comment what it is about
+     * @param rows are looked at for each question
+     */
+    public static <R> List<KnownTable> of(
+            String name, String comment, Relation<R> relation, Function<Asked, List<R>> rows) {
+        var made = new RelationTables();
+        made.add(
+                name,
+                comment,
+                relation,
+                List.of(),
+                asked -> rows.apply(asked).stream().map(row -> new Held<>(new LinkedHashMap<>(), row)));
+        return List.copyOf(made.tables);
+    }
+
+    /** @param keys that rows bring along, by their names */
+    private <R> void add(String name, String comment, Relation<R> relation, List<String> keys, Rows<R> rows) {
+        List<Cell<R>> cells = cells("", relation);
+        List<String> own = cells.stream().map(cell -> cell.column.name()).toList();
+        List<String> brought = keys.stream()
+                .filter(key -> !own.contains(KnownColumn.named(key)))
+                .toList();
+        List<KnownColumn> columns = new ArrayList<>(keyColumns(brought));
+        cells.forEach(cell -> columns.add(cell.column));
+        tables.add(KnownTable.whole(
+                name,
+                comment,
+                columns,
+                asked -> () -> rows.of(asked)
+                        .map(held -> {
+                            List<@Nullable Object> line = new ArrayList<>(columns.size());
+                            brought.forEach(key -> line.add(held.keys.get(key)));
+                            cells.forEach(cell -> line.add(cell.of.apply(held.row)));
+                            return line;
+                        })
+                        .iterator()));
+        List<String> further = new ArrayList<>(keys);
+        for (Relation.Label<R> label : relation.labels()) {
+            if (!further.contains(label.name())) {
+                further.add(label.name());
+            }
+        }
+        addInside(
+                name,
+                /* isFirst= */ keys.isEmpty() && relation.labels().isEmpty(),
+                relation,
+                further,
+                labelled(rows, relation));
+    }
+
+    private static <R> Rows<R> labelled(Rows<R> rows, Relation<R> relation) {
+        return asked -> rows.of(asked).map(held -> {
+            SequencedMap<String, String> keys = new LinkedHashMap<>(held.keys);
+            relation.labels().forEach(label -> keys.put(label.name(), label.of().apply(held.row)));
+            return new Held<>(keys, held.row);
+        });
+    }
+
+    /** @param isFirst whether the names of lists in it say enough by themselves */
+    private <R> void addInside(String name, boolean isFirst, Relation<R> relation, List<String> keys, Rows<R> rows) {
+        for (Column<R> column : relation.inJson()) {
+            switch (column.value()) {
+                case Value.Rows<R, ?> its -> addRows(isFirst, column, its, keys, rows);
+                case Value.Part<R, ?> part -> addPart(name, column, part, keys, rows);
+                case Value.Counts<R>(var of, var _) ->
+                    addCounts(name + "_" + KnownColumn.snake(column.name()), column.help(), keys, rows, of);
+                default -> {}
+            }
+        }
+    }
+
+    private <R, P> void addRows(
+            boolean isFirst, Column<R> column, Value.Rows<R, P> its, List<String> keys, Rows<R> rows) {
+        String name = isFirst
+                ? KnownColumn.snake(column.name())
+                : plural(KnownColumn.snake(its.relation().name()));
+        add(
+                name,
+                column.help(),
+                its.relation(),
+                keys,
+                rows.inside(held -> its.of().apply(held.row).stream().map(row -> new Held<>(held.keys, row))));
+    }
+
+    private <R, P> void addPart(String name, Column<R> column, Value.Part<R, P> part, List<String> keys, Rows<R> rows) {
+        addInside(
+                name + "_" + KnownColumn.snake(column.name()),
+                /* isFirst= */ false,
+                part.relation(),
+                keys,
+                rows.inside(held -> {
+                    P its = part.of().apply(held.row);
+                    return its == null ? Stream.empty() : Stream.of(new Held<>(held.keys, its));
+                }));
+    }
+
+    private <R> void addCounts(
+            String name, String comment, List<String> keys, Rows<R> rows, Function<R, java.util.Map<String, Long>> of) {
+        List<KnownColumn> columns = new ArrayList<>(keyColumns(keys));
+        columns.add(new KnownColumn("what", SqlType.TEXT, "What is counted."));
+        columns.add(new KnownColumn("count", SqlType.BIGINT, "How often it has happened."));
+        tables.add(KnownTable.whole(
+                name,
+                comment,
+                columns,
+                asked -> () -> rows.of(asked)
+                        .flatMap(held -> of.apply(held.row).entrySet().stream().map(each -> {
+                            List<@Nullable Object> line = new ArrayList<>(columns.size());
+                            keys.forEach(key -> line.add(held.keys.get(key)));
+                            line.add(each.getKey());
+                            line.add(each.getValue());
+                            return line;
+                        }))
+                        .iterator()));
+    }
+
+    private static String plural(String noun) {
+        return noun.endsWith("s") ? noun + "es" : noun + "s";
+    }
+
+    private static List<KnownColumn> keyColumns(List<String> keys) {
+        return keys.stream()
+                .map(key ->
+                        new KnownColumn(KnownColumn.named(key), SqlType.TEXT, "The " + key + " that it belongs to."))
+                .toList();
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Cells.
+
+    private static <R> List<Cell<R>> cells(String before, Relation<R> relation) {
+        List<Cell<R>> cells = new ArrayList<>();
+        for (Column<R> column : relation.inJson()) {
+            String name = before + KnownColumn.snake(column.name());
+            if (column.value() instanceof Value.Part<R, ?> part) {
+                cells.addAll(cellsInside(name + "_", column.help(), part));
+            } else {
+                Cell<R> cell = cell(KnownColumn.named(name), column);
+                if (cell != null) {
+                    cells.add(cell);
+                }
+            }
+        }
+        return cells;
+    }
+
+    /** @param help of the object inside the row, without which its figures may say little */
+    private static <R, P> List<Cell<R>> cellsInside(String before, String help, Value.Part<R, P> part) {
+        List<Cell<R>> cells = new ArrayList<>();
+        for (Cell<P> cell : cells(before, part.relation())) {
+            KnownColumn inside = cell.column;
+            cells.add(new Cell<>(new KnownColumn(inside.name(), inside.type(), help + " " + inside.help()), row -> {
+                P its = part.of().apply(row);
+                return its == null ? null : cell.of.apply(its);
+            }));
+        }
+        return cells;
+    }
+
+    /** Null for what is a table of its own. */
+    private static <R> @Nullable Cell<R> cell(String name, Column<R> column) {
+        return switch (column.value()) {
+            case Value.Text<R>(var of, var _, var _) -> cell(name, SqlType.TEXT, column, of);
+            case Value.Flag<R>(var of) -> cell(name, SqlType.BOOLEAN, column, of::test);
+            case Value.Count<R>(var of, var _) -> cell(name, SqlType.BIGINT, column, of::applyAsLong);
+            case Value.OptionalCount<R>(var of, var _) -> cell(name, SqlType.BIGINT, column, of);
+            case Value.Decimal<R>(var of, var _) -> cell(name, SqlType.DOUBLE, column, of::applyAsDouble);
+            case Value.Time<R>(var of) -> cell(name, SqlType.TIMESTAMPTZ, column, row -> moment(of.apply(row)));
+            case Value.Items<R, ?>(var item, var of, var _) ->
+                isPlain(item)
+                        ? cell(name, SqlType.TEXT_ARRAY, column, row -> texts(of.apply(row)))
+                        : cell(name, SqlType.JSON, column, row -> json(of.apply(row)));
+            case Value.Fields<R>(var of) -> cell(name, SqlType.JSON, column, row -> json(of.apply(row)));
+            case Value.Part<R, ?> _, Value.Rows<R, ?> _, Value.Counts<R> _ -> null;
+            case Value.Distribution<R> _, Value.Words<R> _ ->
+                throw new IllegalArgumentException(column.name() + " (expected: a column that JSON has)");
+        };
+    }
+
+    private static <R> Cell<R> cell(
+            String name, SqlType type, Column<R> column, Function<R, ? extends @Nullable Object> of) {
+        return new Cell<>(new KnownColumn(name, type, column.help()), of);
+    }
+
+    private static boolean isPlain(Class<?> item) {
+        return item == String.class || Number.class.isAssignableFrom(item);
+    }
+
+    static @Nullable Object moment(@Nullable Instant time) {
+        return time == null ? null : time.truncatedTo(ChronoUnit.MICROS).atOffset(ZoneOffset.UTC);
+    }
+
+    private static @Nullable Object texts(@Nullable Collection<?> items) {
+        return items == null ? null : items.stream().map(String::valueOf).toList();
+    }
+
+    private static @Nullable Object json(@Nullable Object value) {
+        return value == null ? null : Json.line(value);
+    }
+}

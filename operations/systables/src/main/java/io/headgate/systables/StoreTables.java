@@ -1,0 +1,220 @@
+package io.headgate.systables;
+
+import io.headgate.configuration.objects.ObjectId;
+import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.membership.NodeRoster;
+import io.headgate.fleet.membership.NodeRow;
+import io.headgate.sql.SqlRefused;
+import io.headgate.sql.SqlState;
+import io.headgate.sql.SqlType;
+import io.headgate.sql.SystemTable.Asked;
+import io.headgate.store.Bytes;
+import io.headgate.store.IsolationLevel;
+import io.headgate.store.KeyRange;
+import io.headgate.store.KeyValue;
+import io.headgate.store.RefusedException;
+import io.headgate.store.Store;
+import io.headgate.store.Unavailable;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tables of what a store has: keys, leases, nodes, and the configuration with its history. All show what was there at
+ * the revision that is asked for, as long as the store has not forgotten it.
+ */
+public final class StoreTables {
+    /** Read at once: a value may have a megabyte. */
+    private static final int PAGE = 256;
+
+    private final Supplier<Store> store;
+
+    private StoreTables(Supplier<Store> store) {
+        this.store = store;
+    }
+
+    /**
+     * All of them.
+     *
+     * @param store one that stays open
+     */
+    public static List<KnownTable> of(Supplier<Store> store) {
+        var its = new StoreTables(store);
+        List<KnownTable> tables = new ArrayList<>();
+        tables.add(its.keys());
+        tables.add(its.leases());
+        tables.addAll(ConfigurationTables.of(asked -> its.read(asked, StoreTables::objects)));
+        tables.add(its.revisions());
+        tables.addAll(RelationTables.of(
+                "node_reports",
+                "What nodes say of themselves in the store, while they are there.",
+                NodeRow.PRESENT,
+                asked -> its.read(asked, NodeReport::all)));
+        tables.addAll(RelationTables.of(
+                "absent_nodes",
+                "Nodes that are lost or stopped, and that nobody has removed.",
+                NodeRow.ABSENT,
+                asked -> its.read(asked, NodeRoster::absent)));
+        return tables;
+    }
+
+    /** Reads the store as it was, and says why not in SQL's words. */
+    private <T> T read(Asked asked, Function<Store, T> work) {
+        try {
+            Store whole = store.get();
+            return work.apply(asked.revision() == 0 ? whole : new PastStore(whole, asked.revision()));
+        } catch (RefusedException refused) {
+            throw new SqlRefused(
+                    SqlState.INVALID_PARAMETER,
+                    "headgate.revision: " + asked.revision() + ": " + refused.getMessage(),
+                    0,
+                    "a revision of the store that it has not forgotten");
+        } catch (Unavailable unavailable) {
+            throw new SqlRefused(SqlState.CANNOT_CONNECT_NOW, "the store: " + unavailable.getMessage());
+        }
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Keys.
+
+    private KnownTable keys() {
+        return KnownTable.whole(
+                "keys",
+                "The keys of the store.",
+                List.of(
+                        new KnownColumn("name", SqlType.TEXT, "The key."),
+                        new KnownColumn("value", SqlType.TEXT, "Null for who does not have the role admin."),
+                        new KnownColumn("bytes", SqlType.BIGINT, "How long the value is."),
+                        new KnownColumn("created", SqlType.BIGINT, "The store's revision that has made the key."),
+                        new KnownColumn("modified", SqlType.BIGINT, "The store's revision that has written it last."),
+                        new KnownColumn("version", SqlType.BIGINT, "How often it was written since it was made."),
+                        new KnownColumn("lease", SqlType.TEXT, "The lease that it goes with; null: it stays.")),
+                asked -> () -> keys(asked)
+                        .map(found -> Arrays.<@Nullable Object>asList(
+                                found.key().text(),
+                                asked.mayReadAll() ? found.value().text() : null,
+                                (long) found.value().size(),
+                                found.createRevision(),
+                                found.modRevision(),
+                                found.version(),
+                                lease(found)))
+                        .iterator());
+    }
+
+    private static @Nullable String lease(KeyValue found) {
+        return found.lease() == 0 ? null : Long.toHexString(found.lease());
+    }
+
+    /** All of one revision, a page after the other. */
+    private Stream<KeyValue> keys(Asked asked) {
+        long revision = asked.revision() != 0
+                ? asked.revision()
+                : read(asked, now -> now.begin(IsolationLevel.STRICT).startedAt());
+        var at = new Asked(asked.user(), asked.mayReadAll(), Math.max(1, revision), asked.named());
+        return Stream.iterate(
+                        read(at, past -> past.range(KeyRange.ALL, PAGE)),
+                        page -> !page.isEmpty(),
+                        page -> page.size() < PAGE
+                                ? List.of()
+                                : read(
+                                        at,
+                                        past -> past.range(
+                                                new KeyRange(
+                                                        behind(page.getLast().key()), null),
+                                                PAGE)))
+                .flatMap(List::stream);
+    }
+
+    /** The next key there can be. */
+    private static Bytes behind(Bytes key) {
+        return Bytes.wrap(Arrays.copyOf(key.toArray(), key.size() + 1));
+    }
+
+    private KnownTable leases() {
+        return KnownTable.whole(
+                "leases",
+                "Leases that keys of the store go with.",
+                List.of(
+                        new KnownColumn("id", SqlType.TEXT, "The id of the lease, as keys.lease has it."),
+                        new KnownColumn("keys", SqlType.BIGINT, "How many go with it."),
+                        new KnownColumn("first", SqlType.TEXT, "The first of them.")),
+                asked -> {
+                    Map<String, List<String>> leases = new TreeMap<>();
+                    for (Iterator<KeyValue> found = keys(asked).iterator(); found.hasNext(); ) {
+                        KeyValue key = found.next();
+                        String lease = lease(key);
+                        if (lease != null) {
+                            leases.computeIfAbsent(lease, _ -> new ArrayList<>())
+                                    .add(key.key().text());
+                        }
+                    }
+                    return leases.entrySet().stream()
+                            .<List<@Nullable Object>>map(each -> List.of(
+                                    each.getKey(),
+                                    (long) each.getValue().size(),
+                                    each.getValue().getFirst()))
+                            .toList();
+                });
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // The configuration.
+
+    private static List<ConfigurationTables.Written> objects(Store store) {
+        var shared = new SharedConfiguration(store);
+        ConfigRevision newest = shared.newest();
+        Map<ObjectId, String> texts = shared.texts(newest, newest.ids());
+        return newest.ids().stream()
+                .sorted()
+                .map(id ->
+                        new ConfigurationTables.Written(id, newest.kept(id).changed(), texts.getOrDefault(id, "null")))
+                .toList();
+    }
+
+    private KnownTable revisions() {
+        return KnownTable.whole(
+                "revisions",
+                "Who changed the configuration, when and why.",
+                List.of(
+                        new KnownColumn("revision", SqlType.BIGINT, "The number of the revision."),
+                        new KnownColumn("time", SqlType.TIMESTAMPTZ, "When it was made, by its author's clock."),
+                        new KnownColumn("author", SqlType.TEXT, "Who has made it."),
+                        new KnownColumn("message", SqlType.TEXT, "Why."),
+                        new KnownColumn("changed", SqlType.TEXT_ARRAY, "Objects that are as they are since then."),
+                        new KnownColumn("removed", SqlType.TEXT_ARRAY, "Objects that it has taken away."),
+                        new KnownColumn(
+                                "store_revision",
+                                SqlType.BIGINT,
+                                "The store's revision that has it, for SET headgate.revision.")),
+                asked -> read(asked, StoreTables::revisions));
+    }
+
+    private static List<List<@Nullable Object>> revisions(Store store) {
+        var shared = new SharedConfiguration(store);
+        Map<Long, Long> madeAt = shared.madeAt(0, shared.number());
+        return shared.history(
+                SharedConfiguration.KEPT,
+                (before, revision) -> Arrays.<@Nullable Object>asList(
+                        revision.number(),
+                        time(revision.time()),
+                        revision.author(),
+                        revision.message(),
+                        revision.changed(),
+                        revision.removed(before),
+                        madeAt.get(revision.number())));
+    }
+
+    private static @Nullable Object time(String written) {
+        return written.isEmpty() ? null : RelationTables.moment(Instant.parse(written));
+    }
+}

@@ -1,0 +1,164 @@
+package io.headgate.systables;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.headgate.fleet.membership.NodeReport;
+import io.headgate.sql.SqlAnswer;
+import io.headgate.sql.SqlEngine;
+import io.headgate.sql.SqlRefused;
+import io.headgate.sql.SqlSession;
+import io.headgate.sql.SqlStatement;
+import io.headgate.sql.SqlUser;
+import io.headgate.sql.SystemTable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Nodes that answer one another over real sockets, asked by SQL at the one named {@code a}. */
+class FleetTablesTest {
+    private static final TestNode.Word WORD = new TestNode.Word("sesame ");
+
+    private final List<AutoCloseable> open = new ArrayList<>();
+
+    @AfterEach
+    void close() throws Exception {
+        for (AutoCloseable each : open) {
+            each.close();
+        }
+    }
+
+    private TestNode node(String name, NodeTls tls) throws IOException {
+        var node = new TestNode(name, WORD, tls);
+        open.add(node);
+        return node;
+    }
+
+    /** A client of node a, which knows these nodes from the store. */
+    private SqlSession client(NodeTls tls, NodeReport... nodes) {
+        return client(Duration.ofSeconds(60), tls, nodes);
+    }
+
+    private SqlSession client(Duration patience, NodeTls tls, NodeReport... nodes) {
+        var others = new OtherNodes("a", () -> List.of(nodes), WORD, tls, patience);
+        List<SystemTable> tables = List.copyOf(new FleetTables("a", TestNode.tables("a"), others).tables());
+        SqlSession session = new SqlEngine(null, () -> tables).open(new SqlUser("ada", false, false));
+        open.add(session);
+        return session;
+    }
+
+    static List<String> run(SqlSession session, String sql) {
+        SqlStatement statement = session.prepare(sql, List.of());
+        var rows = new ArrayList<String>();
+        try (SqlAnswer answer = statement.run(List.of())) {
+            while (answer.next()) {
+                rows.add(IntStream.range(0, statement.columns().size())
+                        .mapToObj(column -> String.valueOf(answer.value(column)))
+                        .collect(Collectors.joining("|")));
+            }
+        }
+        return rows;
+    }
+
+    @Test
+    void aQueryHasTheRowsOfAllNodesAndAsksEachOnce() throws IOException {
+        TestNode b = node("b", TestNode.TLS);
+        TestNode c = node("c", TestNode.TLS);
+        SqlSession client = client(TestNode.TLS, b.report(), c.report());
+        assertThat(run(client, "select * from silent_nodes")).isEmpty();
+        assertThat(run(client, "explain analyze select count(*) from ports")).contains("Other Nodes Asked: b, c");
+        b.questions.set(0);
+        c.questions.set(0);
+        assertThat(run(client, "select node, port, load, names from ports where port <> 1 order by node, port"))
+                .containsExactly(
+                        "a|0|0.5|[a]",
+                        "a|2|Infinity|[a]",
+                        "b|0|0.5|[b]",
+                        "b|2|Infinity|[b]",
+                        "c|0|0.5|[c]",
+                        "c|2|Infinity|[c]");
+        assertThat(b.questions).hasValue(1);
+        assertThat(
+                        run(
+                                client,
+                                "select count(*), (select count(*) from silent_nodes) from ports p join ports q on p.port = q.port"))
+                .containsExactly("27|0");
+        assertThat(b.questions).hasValue(2);
+        assertThat(c.questions).hasValue(2);
+    }
+
+    @Test
+    void nodesAreToldWhatAQueryLooksForAndWhoAsks() throws IOException {
+        TestNode b = node("b", NodeTls.NONE);
+        SqlSession client = client(NodeTls.NONE, b.report());
+        assertThat(run(client, "select node, kind, line from logs where kind = 'errors' order by node"))
+                .containsExactly("a|errors|ada", "b|errors|ada");
+        assertThat(run(client, "select kind from logs where node = 'b'")).containsExactly("all");
+    }
+
+    @Test
+    void whoDoesNotAnswerIsNamedAndTheOthersAreHeard() throws IOException {
+        TestNode b = node("b", NodeTls.NONE);
+        TestNode stopped = node("stopped", NodeTls.NONE);
+        NodeReport last = stopped.report();
+        stopped.close();
+        var stranger = new TestNode("stranger", new TestNode.Word("other "), NodeTls.NONE);
+        open.add(stranger);
+        try (var deaf = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            SqlSession client = client(
+                    Duration.ofSeconds(3),
+                    NodeTls.NONE,
+                    b.report(),
+                    last,
+                    stranger.report(),
+                    NodeReport.starting("deaf", null, "", null).answering("127.0.0.1:" + deaf.getLocalPort()),
+                    // As the store has it of a release that answers nobody.
+                    NodeReport.starting("older", null, "", "127.0.0.1:7946"));
+            assertThat(run(client, "select distinct node from ports order by node"))
+                    .containsExactly("a", "b");
+            assertThat(run(client, "select node, why from silent_nodes order by node"))
+                    .satisfiesExactly(
+                            line -> assertThat(line).isEqualTo("deaf|no answer within 3 s"),
+                            line -> assertThat(line).startsWith("older|it says no address"),
+                            line -> assertThat(line).startsWith("stopped|").containsIgnoringCase("refused"),
+                            line -> assertThat(line).isEqualTo("stranger|it closed the connection"));
+        }
+    }
+
+    @Test
+    void aCancellationReachesTheNodesThatItIsForAndNoOther() throws IOException {
+        TestNode b = node("b", NodeTls.NONE);
+        TestNode c = node("c", NodeTls.NONE);
+        var others =
+                new OtherNodes("a", () -> List.of(b.report(), c.report()), WORD, NodeTls.NONE, Duration.ofSeconds(60));
+        var wanted = new Cancellation(7, 42);
+        assertThat(others.cancel(wanted, "b"::equals)).isTrue();
+        assertThat(b.cancellations).containsExactly(wanted);
+        assertThat(others.cancel(wanted, "gone"::equals)).isFalse();
+        assertThat(c.cancellations).isEmpty();
+    }
+
+    @Test
+    void whoShowsNoCertificateOfTheAuthorityIsNotAnswered() throws IOException {
+        TestNode b = node("b", TestNode.TLS);
+        assertThat(run(client(NodeTls.NONE, b.report()), "select node from silent_nodes"))
+                .containsExactly("b");
+        assertThat(b.questions).hasValue(0);
+    }
+
+    @Test
+    void thePastOfLiveTablesIsRefusedWithAWayOut() {
+        SqlSession client = client(NodeTls.NONE);
+        run(client, "set headgate.revision = 7");
+        assertThatThrownBy(() -> run(client, "select * from ports"))
+                .isInstanceOf(SqlRefused.class)
+                .hasMessageContaining("ports has no rows of revision 7");
+    }
+}

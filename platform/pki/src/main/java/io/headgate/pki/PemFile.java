@@ -1,0 +1,157 @@
+package io.headgate.pki;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A file of keys and certificates as it was at one moment. What it holds is looked at when it is asked for. Whatever is
+ * wrong is an {@link IOException} whose message names the file and says what was expected. Two are equal when their
+ * names and contents are.
+ *
+ * @param text octet by octet
+ */
+public record PemFile(Path path, String text) {
+    /** A chain of certificates has some ten KiB; a bundle of authorities some hundred. */
+    private static final long MAX_BYTES = 4 << 20;
+
+    /** How certificates begin that are not in PEM. */
+    private static final String DER = String.valueOf((char) 0x30);
+
+    /** Reads it. */
+    public static PemFile read(Path path) throws IOException {
+        if (!Files.exists(path)) {
+            throw new IOException(path + " does not exist (expected: a PEM file)");
+        }
+        if (!Files.isRegularFile(path) || Files.size(path) > MAX_BYTES) {
+            throw new IOException(path + " (expected: a PEM file of at most " + MAX_BYTES + " bytes)");
+        }
+        try {
+            return new PemFile(path, text(Files.readAllBytes(path)));
+        } catch (IOException e) {
+            throw new IOException(path + " cannot be read: " + e + " (expected: a PEM file that can be read)", e);
+        }
+    }
+
+    /** Windows' shell writes UTF-16 where it joins files, and says so in the first two octets. */
+    private static String text(byte[] bytes) {
+        int mark = bytes.length < 2 ? 0 : (bytes[0] & 0xff) << 8 | (bytes[1] & 0xff);
+        return new String(bytes, mark == 0xfeff || mark == 0xfffe ? UTF_16 : ISO_8859_1);
+    }
+
+    private List<PemBlock> blocks() throws IOException {
+        try {
+            return PemBlock.in(text);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(path + ": " + e.getMessage() + " (expected: a whole PEM file)", e);
+        }
+    }
+
+    /**
+     * All certificates, in their order.
+     *
+     * @return at least one
+     */
+    public List<X509Certificate> certificates() throws IOException {
+        List<X509Certificate> certificates = new ArrayList<>();
+        try {
+            CertificateFactory factory = CertificateFactory.getInstance("X.509");
+            List<PemBlock> blocks = blocks();
+            for (PemBlock block : blocks) {
+                if (block.isCertificate()) {
+                    certificates.add(
+                            (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(block.content())));
+                } else if (block.isBundle()) {
+                    add(certificates, factory.generateCertificates(new ByteArrayInputStream(block.content())));
+                }
+            }
+            if (blocks.isEmpty() && text.startsWith(DER)) {
+                add(certificates, factory.generateCertificates(new ByteArrayInputStream(text.getBytes(ISO_8859_1))));
+            }
+        } catch (CertificateException | IllegalArgumentException e) {
+            throw new IOException(
+                    path + " holds no certificate that can be read: " + e.getMessage()
+                            + " (expected: PEM, BEGIN CERTIFICATE)",
+                    e);
+        }
+        if (certificates.isEmpty()) {
+            throw new IOException(path + " holds no certificate (expected: PEM, BEGIN CERTIFICATE)");
+        }
+        return certificates;
+    }
+
+    private static void add(List<X509Certificate> to, Collection<? extends Certificate> certificates) {
+        certificates.forEach(certificate -> to.add((X509Certificate) certificate));
+    }
+
+    /** The first private key. */
+    public PrivateKey privateKey() throws IOException {
+        byte @Nullable [] curve = null;
+        for (PemBlock block : blocks()) {
+            if (block.isPrivateKey()) {
+                return privateKey(block, curve);
+            }
+            if (block.label().equals("EC PARAMETERS")) {
+                curve = content(block);
+            }
+        }
+        throw new IOException(
+                path + " holds no private key (expected: PEM, BEGIN PRIVATE KEY, here or in a file named as key)");
+    }
+
+    private PrivateKey privateKey(PemBlock block, byte @Nullable [] curve) throws IOException {
+        if (block.isEncrypted()) {
+            throw new IOException(
+                    path + " holds a key that is encrypted (expected: one without a passphrase, as openssl"
+                            + " pkey -in " + path + " -out FILE writes it)");
+        }
+        byte[] content = content(block);
+        try {
+            byte[] pkcs8 = switch (block.label()) {
+                case "RSA PRIVATE KEY" -> KeyForms.ofPkcs1(content);
+                case "EC PRIVATE KEY" -> KeyForms.ofSec1(content, curve);
+                default -> content;
+            };
+            String algorithm = KeyForms.algorithm(pkcs8);
+            if (algorithm == null) {
+                throw new IOException(path + " holds a key of another kind (expected: an RSA, EC or Ed25519 key)");
+            }
+            return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new IOException(
+                    path + " holds a key that cannot be read: " + e.getMessage()
+                            + " (expected: an RSA, EC or Ed25519 key)",
+                    e);
+        }
+    }
+
+    private byte[] content(PemBlock block) throws IOException {
+        try {
+            return block.content();
+        } catch (IllegalArgumentException e) {
+            throw new IOException(path + ": " + block.label() + ": " + e.getMessage() + " (expected: PEM)", e);
+        }
+    }
+
+    /** Without the text, which may hold a secret. */
+    @Override
+    public String toString() {
+        return path.toString();
+    }
+}

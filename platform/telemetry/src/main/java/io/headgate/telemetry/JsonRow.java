@@ -1,0 +1,85 @@
+package io.headgate.telemetry;
+
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A live row as maps and lists, which any JSON writer can write. A cell is computed when it is asked for and not kept,
+ * so that a hundred thousand rows take no more memory than the objects that they are.
+ */
+final class JsonRow<R> extends AbstractMap<String, @Nullable Object> {
+    private final Relation<R> relation;
+    private final R row;
+
+    JsonRow(Relation<R> relation, R row) {
+        this.relation = relation;
+        this.row = row;
+    }
+
+    @Override
+    public Set<Map.Entry<String, @Nullable Object>> entrySet() {
+        return new AbstractSet<>() {
+            @Override
+            public Iterator<Map.Entry<String, @Nullable Object>> iterator() {
+                Iterator<Column<R>> columns = relation.inJson().iterator();
+                return new Iterator<>() {
+                    @Override
+                    public boolean hasNext() {
+                        return columns.hasNext();
+                    }
+
+                    @Override
+                    public Map.Entry<String, @Nullable Object> next() {
+                        Column<R> column = columns.next();
+                        return new SimpleImmutableEntry<>(column.name(), json(column.value()));
+                    }
+                };
+            }
+
+            @Override
+            public int size() {
+                return relation.inJson().size();
+            }
+        };
+    }
+
+    private @Nullable Object json(Value<R> value) {
+        return switch (value) {
+            case Value.Text<R>(var of, var _, var _) -> of.apply(row);
+            case Value.Flag<R>(var of) -> of.test(row);
+            case Value.Count<R>(var of, var _) -> of.applyAsLong(row);
+            case Value.OptionalCount<R>(var of, var _) -> of.apply(row);
+            case Value.Decimal<R>(var of, var _) -> of.applyAsDouble(row);
+            case Value.Time<R>(var of) -> of.apply(row);
+            case Value.Counts<R>(var of, var isSparse) -> isSparse ? withoutZeros(of.apply(row)) : of.apply(row);
+            case Value.Part<R, ?> part -> part(part);
+            case Value.Rows<R, ?> rows -> rows(rows);
+            case Value.Items<R, ?>(var _, var of, var _) -> of.apply(row);
+            case Value.Fields<R>(var of) -> of.apply(row);
+            case Value.Distribution<R> _, Value.Words<R> _ ->
+                throw new IllegalArgumentException(value + " (expected: a column that JSON has)");
+        };
+    }
+
+    private <P> @Nullable Object part(Value.Part<R, P> part) {
+        P inside = part.of().apply(row);
+        return inside == null ? null : new JsonRow<>(part.relation(), inside);
+    }
+
+    private <P> Object rows(Value.Rows<R, P> rows) {
+        return rows.of().apply(row).stream()
+                .map(inside -> new JsonRow<>(rows.relation(), inside))
+                .toList();
+    }
+
+    private static Map<String, Long> withoutZeros(Map<String, Long> counts) {
+        var happened = new LinkedHashMap<>(counts);
+        happened.values().removeIf(count -> count == 0);
+        return happened;
+    }
+}

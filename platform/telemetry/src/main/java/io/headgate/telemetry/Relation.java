@@ -1,0 +1,178 @@
+package io.headgate.telemetry;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What there is to see of one kind of object: a name and columns. Rows are live objects, which are only looked at when
+ * somebody asks. Immutable; any thread.
+ *
+ * @param <R> the objects that are rows
+ */
+public final class Relation<R> {
+    private final String name;
+    private final List<Label<R>> labels;
+    private final Predicate<R> isScraped;
+    private final List<Column<R>> columns;
+    private final SequencedMap<String, Column<R>> byName = new LinkedHashMap<>();
+    private final List<Column<R>> inJson;
+    private final List<Samples<R>> samples;
+
+    /** What tells one row from another: samples of its metrics have it, and so do the rows inside it. */
+    public record Label<R>(String name, Function<R, String> of) {}
+
+    private Relation(String name, List<Label<R>> labels, Predicate<R> isScraped, List<Column<R>> columns) {
+        this.name = name;
+        this.labels = List.copyOf(labels);
+        this.isScraped = isScraped;
+        this.columns = List.copyOf(columns);
+        for (Column<R> column : columns) {
+            if (byName.put(column.name(), column) != null) {
+                throw new IllegalArgumentException(name + " has " + column.name() + " twice");
+            }
+        }
+        inJson = this.columns.stream().filter(Column::isInJson).toList();
+        samples = Samples.of(this);
+    }
+
+    /**
+     * A relation without columns, to which {@link #with} adds them.
+     *
+     * @param name of one row, in the singular: generated clients name their type after it
+     */
+    public static <R> Relation<R> of(String name) {
+        return new Relation<>(name, List.of(), _ -> true, List.of());
+    }
+
+    /** The same, with one more label on all samples of its metrics. */
+    public Relation<R> labelled(String label, Function<R, String> of) {
+        var all = new ArrayList<>(labels);
+        all.add(new Label<>(label, of));
+        return new Relation<>(name, all, isScraped, columns);
+    }
+
+    /** The same, but scrapes have samples of these rows only. */
+    public Relation<R> scraping(Predicate<R> rows) {
+        return new Relation<>(name, labels, rows, columns);
+    }
+
+    /** The same, with more columns, in the order in which JSON and the table for people have them. */
+    @SafeVarargs
+    public final Relation<R> with(Column<R>... more) {
+        var all = new ArrayList<>(columns);
+        for (Column<R> column : more) {
+            all.add(column);
+        }
+        return new Relation<>(name, labels, isScraped, all);
+    }
+
+    /** Returns the same relation with a list of further columns. */
+    public Relation<R> withAll(List<Column<R>> more) {
+        var all = new ArrayList<>(columns);
+        all.addAll(more);
+        return new Relation<>(name, labels, isScraped, all);
+    }
+
+    /** A row as maps and lists, for any JSON writer. */
+    public Map<String, @Nullable Object> json(R row) {
+        return new JsonRow<>(this, row);
+    }
+
+    public String name() {
+        return name;
+    }
+
+    /** The columns that JSON has, in its order. */
+    public List<Column<R>> inJson() {
+        return inJson;
+    }
+
+    Column<R> column(String wanted) {
+        Column<R> column = byName.get(wanted);
+        if (column == null) {
+            throw new IllegalArgumentException(
+                    name + " has no column " + wanted + " (expected: one of " + byName.keySet() + ")");
+        }
+        return column;
+    }
+
+    /** The relation whose rows stand in a column. */
+    Relation<?> inside(String column) {
+        return switch (column(column).value()) {
+            case Value.Part<R, ?>(var relation, var _) -> relation;
+            case Value.Rows<R, ?>(var relation, var _) -> relation;
+            default -> throw new IllegalArgumentException(name + "." + column + " has no rows");
+        };
+    }
+
+    /** All metrics, those of relations inside this one included, in the order of the columns. */
+    public List<Metric> metrics() {
+        var metrics = new LinkedHashSet<Metric>();
+        for (Column<R> column : columns) {
+            column.inScrape().forEach(shown -> metrics.add(shown.metric(column.help(), labelNames())));
+            switch (column.value()) {
+                case Value.Part<R, ?>(var relation, var _) -> metrics.addAll(relation.metrics());
+                case Value.Rows<R, ?>(var relation, var _) -> metrics.addAll(relation.metrics());
+                default -> {}
+            }
+        }
+        return List.copyOf(metrics);
+    }
+
+    /**
+     * Tells the numbers that these rows, and those inside them, have for scrapes. Of a distribution only the count and
+     * the sum are told, as Prometheus names them.
+     */
+    public void tell(List<R> rows, SampleListener listener) {
+        Samples.give(this, rows, new Samples.Sink() {
+            @Override
+            public void value(Metric metric, double value, Labels labels) {
+                listener.sample(metric.name(), metric.labels(), labels.values(), value);
+            }
+
+            @Override
+            public void distribution(Metric metric, Histogram histogram, Labels labels) {
+                List<String> values = labels.values();
+                listener.sample(metric.name() + "_count", metric.labels(), values, (double) histogram.count());
+                listener.sample(metric.name() + "_sum", metric.labels(), values, histogram.sum());
+            }
+
+            @Override
+            public boolean takesText() {
+                return false;
+            }
+        });
+    }
+
+    List<Column<R>> columns() {
+        return columns;
+    }
+
+    public List<Label<R>> labels() {
+        return labels;
+    }
+
+    List<String> labelNames() {
+        return labels.stream().map(Label::name).toList();
+    }
+
+    /** Whether this relation, or one inside it, has a metric. */
+    boolean isMeasured() {
+        return !metrics().isEmpty();
+    }
+
+    Predicate<R> isScraped() {
+        return isScraped;
+    }
+
+    List<Samples<R>> samples() {
+        return samples;
+    }
+}

@@ -1,0 +1,16 @@
+package io.headgate.telemetry;
+
+import java.util.List;
+
+/** Hears numbers as scrapes have them. */
+@FunctionalInterface
+public interface SampleListener {
+    /**
+     * One number.
+     *
+     * @param metric its name; of a distribution, with {@code _count} or {@code _sum} behind it
+     * @param labels names of what tells this sample from others of the metric
+     * @param values of these labels
+     */
+    void sample(String metric, List<String> labels, List<String> values, double value);
+}

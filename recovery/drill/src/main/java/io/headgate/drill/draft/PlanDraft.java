@@ -1,0 +1,224 @@
+package io.headgate.drill.draft;
+
+import static io.headgate.drill.draft.DraftYaml.list;
+import static io.headgate.drill.draft.DraftYaml.scalar;
+
+import io.headgate.configuration.error.ConfigRefused;
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.model.SiteConfig;
+import io.headgate.drill.plan.FrontDoors;
+import io.headgate.failover.postgres.PostgresDiscovery.Cluster;
+import io.headgate.failover.postgres.PostgresDiscovery.Server;
+import io.headgate.store.Store;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes a first plan from the proxy's configuration and from discovered databases. The plan is valid as written;
+ * comments that start with {@code TODO} mark what only the user knows. Stateless.
+ */
+public final class PlanDraft {
+    /** Leaves room in a name for a step's prefix and a number. */
+    private static final int MAX_NAME = 48;
+
+    private PlanDraft() {}
+
+    /**
+     * The databases of a plan.
+     *
+     * @param passwordFile the password file that the user named; null if there is none
+     * @param hasPassword whether a password came from the environment, so that the plan has to name a new file
+     */
+    public record Databases(
+            List<Cluster> clusters, @Nullable Path passwordFile, boolean hasPassword) {
+        /** No databases. */
+        public static final Databases NONE = new Databases(List.of(), null, /* hasPassword= */ false);
+
+        public Databases {
+            clusters = List.copyOf(clusters);
+        }
+    }
+
+    /** Writes a plan without data stores. */
+    public static String text(Store store, @Nullable Path configuration, @Nullable String from, @Nullable String to) {
+        return text(store, configuration, from, to, Databases.NONE);
+    }
+
+    /**
+     * Writes a plan. Resolves the host names of endpoints and database servers.
+     *
+     * @param configuration a file; null for the shared configuration in the store
+     * @param from the source site; null for the site of the primary, or else the first site
+     * @param to the target site; null for the site of a standby, or else the next site
+     * @throws ConfigRefused unless these are two different sites of the configuration
+     */
+    public static String text(
+            Store store,
+            @Nullable Path configuration,
+            @Nullable String from,
+            @Nullable String to,
+            Databases databases) {
+        FrontDoor door = FrontDoors.read(configuration, store, Path.of("").toAbsolutePath())
+                .frontDoor();
+        return text(door, configuration, from, to, databases, PlanDraft::resolve);
+    }
+
+    static String text(
+            FrontDoor door,
+            @Nullable Path configuration,
+            @Nullable String wantedFrom,
+            @Nullable String wantedTo,
+            Databases databases,
+            Function<String, List<InetAddress>> resolver) {
+        var addresses = new SiteAddresses(door, resolver);
+        List<String> sites = door.sites().stream().map(SiteConfig::name).toList();
+        List<Server> servers = databases.clusters().stream()
+                .flatMap(cluster -> cluster.servers().stream())
+                .toList();
+        String from = wantedFrom != null
+                ? wantedFrom
+                : pickSite(servers.stream().filter(Server::isPrimary).toList(), addresses, sites, wantedTo);
+        String to = wantedTo != null ? wantedTo : pickSite(servers, addresses, sites, from);
+        if (!sites.contains(from) || !sites.contains(to) || from.equals(to)) {
+            throw new ConfigRefused(List.of("from " + from + " to " + to
+                    + " (expected: two sites of the configuration, which has " + sites + ")"));
+        }
+        Set<String> names = new HashSet<>();
+        List<StoreDraft> stores = databases.clusters().stream()
+                .map(cluster ->
+                        new StoreDraft(uniqueName(cluster.target().database(), names), cluster, addresses, from, to))
+                .toList();
+
+        var yaml = new DraftYaml();
+        yaml.comment(
+                0,
+                "Moves clients from " + from + " to " + to + ". Work through the TODO comments, then run"
+                        + " `headgate drill check`, `ready` and `rehearse`.");
+        yaml.line(0, "from: " + scalar(from));
+        yaml.line(0, "to: " + scalar(to));
+        if (configuration != null) {
+            yaml.comment(
+                    0,
+                    "Enough for a rehearsal. To move clients, nodes must share their configuration; then remove this.");
+            yaml.line(0, "configuration: " + scalar(configuration));
+        }
+        service(yaml, door, from);
+        if (!stores.isEmpty()) {
+            yaml.blank();
+            yaml.line(0, "stores:");
+            stores.forEach(store -> store.write(yaml, databases.passwordFile(), databases.hasPassword()));
+            stores.forEach(StoreDraft::registerServers);
+        }
+        yaml.blank();
+        steps(yaml, stores.stream().map(StoreDraft::name).toList());
+        yaml.blank();
+        SandboxDraft.sites(yaml, addresses, from, to);
+        yaml.blank();
+        SandboxDraft.applications(yaml, door.pools(), to);
+        return yaml.toString();
+    }
+
+    /** Returns the first site other than {@code taken}, preferring sites that have one of {@code servers}. */
+    private static String pickSite(
+            List<Server> servers, SiteAddresses addresses, List<String> sites, @Nullable String taken) {
+        List<String> candidates = new ArrayList<>();
+        servers.forEach(server -> addresses.siteOf(server.host()).ifPresent(candidates::add));
+        candidates.addAll(sites);
+        return candidates.stream()
+                .filter(site -> sites.contains(site) && !Objects.equals(site, taken))
+                .findFirst()
+                .orElse("");
+    }
+
+    private static List<InetAddress> resolve(String host) {
+        try {
+            return List.of(InetAddress.getAllByName(host));
+        } catch (UnknownHostException _) {
+            return List.of();
+        }
+    }
+
+    /** Turns text into a name that a plan accepts and that is not in {@code taken}, and adds it there. */
+    static String uniqueName(String text, Set<String> taken) {
+        String valid = text.replaceAll("[^A-Za-z0-9_.-]", "-").replaceFirst("^[_.-]+", "");
+        String base = valid.isEmpty() ? "unnamed" : valid.substring(0, Math.min(valid.length(), MAX_NAME));
+        String name = base;
+        for (int number = 2; !taken.add(name); number++) {
+            name = base + "-" + number;
+        }
+        return name;
+    }
+
+    private static void service(DraftYaml yaml, FrontDoor door, String from) {
+        List<String> hosts = door.hosts().stream()
+                .filter(host ->
+                        host.dns() != null && host.dns().policy().sites().contains(from))
+                .filter(host -> !host.routes().isEmpty())
+                .map(HostConfig::pattern)
+                .map(Object::toString)
+                .filter(host -> !host.startsWith("*"))
+                .toList();
+        yaml.blank();
+        yaml.line(0, "services:");
+        yaml.line(1, "front:");
+        yaml.line(2, "hosts: " + list(hosts));
+        yaml.line(2, "journeys: [look]");
+        yaml.todo(2, "Set your objectives, and add a `canary` so that reports show what clients experienced.");
+        yaml.line(2, "rto: 5m");
+        yaml.line(2, "rpo: 10s");
+        yaml.blank();
+        yaml.todo(0, "Add a request that writes. A read also succeeds on a database that was not promoted.");
+        yaml.line(0, "journeys:");
+        yaml.line(1, "look:");
+        boolean hasTls = door.listeners().stream().anyMatch(PlanDraft::isTls);
+        int port = door.listeners().stream()
+                .filter(listener -> listener instanceof ListenerConfig.Http && isTls(listener) == hasTls)
+                .map(listener -> listener.bind().getPort())
+                .findFirst()
+                .orElse(80);
+        for (String host : hosts.isEmpty() ? List.of("www.example.com") : hosts) {
+            yaml.line(2, "- get: " + scalar((hasTls ? "https" : "http") + "://" + host + ":" + port + "/"));
+        }
+    }
+
+    private static void steps(DraftYaml yaml, List<String> stores) {
+        if (stores.isEmpty()) {
+            yaml.comment(
+                    0, "Without a data store clients can move gradually. `headgate drill new --postgres` adds one.");
+        }
+        yaml.line(0, "steps:");
+        yaml.line(1, "ask: { confirm: \"Has everyone who needs to know been told?\" }");
+        storeSteps(yaml, "fence", stores);
+        storeSteps(yaml, "promote", stores);
+        yaml.line(1, "try: { verify: [look] }");
+        yaml.line(1, "move:");
+        // After the fence the source site cannot write, so its clients have to move at once.
+        yaml.line(2, stores.isEmpty() ? "shift: [5%, 25%, 100%]" : "shift: 100%");
+        yaml.line(2, "ensures: { journeys: [look], for: 30s }");
+        storeSteps(yaml, "rejoin", stores);
+        if (stores.isEmpty()) {
+            yaml.blank();
+            yaml.line(0, "practice: { share: 5%, for: 10m, days: [tue], at: \"10:00\" }");
+        }
+    }
+
+    private static void storeSteps(DraftYaml yaml, String action, List<String> stores) {
+        // A failback adds steps named rejoin-STORE, so the plan's own must have other names.
+        stores.forEach(
+                store -> yaml.line(1, scalar(store + "-" + action) + ": { " + action + ": " + scalar(store) + " }"));
+    }
+
+    private static boolean isTls(ListenerConfig listener) {
+        return listener instanceof ListenerConfig.Http http && http.transport() instanceof ListenerConfig.Transport.Tls;
+    }
+}

@@ -1,0 +1,91 @@
+package io.headgate.drill.draft;
+
+import static io.headgate.drill.draft.DraftYaml.list;
+import static io.headgate.drill.draft.DraftYaml.scalar;
+
+import io.headgate.configuration.model.Address;
+import io.headgate.configuration.model.EndpointConfig;
+import io.headgate.configuration.model.HealthConfig;
+import io.headgate.configuration.model.PoolConfig;
+import io.headgate.pki.AddressText;
+import io.headgate.sandbox.model.ReadyCheck;
+import java.net.URI;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Writes the parts of a draft plan that only a rehearsal needs: {@code sites} and {@code applications}. Stateless. */
+final class SandboxDraft {
+    private SandboxDraft() {}
+
+    static void sites(DraftYaml yaml, SiteAddresses addresses, String from, String to) {
+        yaml.comment(
+                0,
+                "For rehearsals: a call from " + to + " to a network of " + from + " is a critical finding. The"
+                        + " networks cover the known addresses; widen them to each site's real ranges.");
+        yaml.line(0, "sites:");
+        for (String site : List.of(from, to)) {
+            yaml.line(1, scalar(site) + ":");
+            yaml.line(2, "networks: " + list(addresses.networks(site)));
+        }
+        // The source site's names are included so that a rehearsal notices calls to them.
+        Set<String> names = new LinkedHashSet<>(addresses.names(to));
+        names.addAll(addresses.names(from));
+        if (names.stream().anyMatch(name -> !addresses.resolve(name).isEmpty())) {
+            yaml.line(2, "names: # as they resolve now; give a name that moves in a failover its new address");
+        }
+        for (String name : names) {
+            List<String> resolved =
+                    addresses.resolve(name).stream().map(AddressText::of).toList();
+            if (resolved.isEmpty()) {
+                yaml.todo(3, name + " does not resolve on this machine. Add its address under `names`.");
+            } else {
+                yaml.line(3, scalar(name) + ": " + list(resolved));
+            }
+        }
+    }
+
+    /** Writes one application for each endpoint at the target site. */
+    static void applications(DraftYaml yaml, List<PoolConfig> pools, String to) {
+        Set<Address> written = new HashSet<>();
+        Set<String> names = new HashSet<>(Set.of("front-door")); // a rehearsal's name for the proxy
+        for (PoolConfig pool : pools) {
+            for (EndpointConfig endpoint : pool.endpoints()) {
+                if (!to.equals(endpoint.site()) || !written.add(endpoint.address())) {
+                    continue;
+                }
+                if (written.size() == 1) {
+                    yaml.comment(0, "For rehearsals: how to start a copy of each application at " + to + ".");
+                    yaml.line(0, "applications:");
+                }
+                yaml.line(1, scalar(PlanDraft.uniqueName(pool.name(), names)) + ":");
+                yaml.todo(2, "Set the command that serves " + endpoint.address() + ", and its `environment`.");
+                yaml.line(2, "command: [TODO]");
+                yaml.line(2, "ready: " + ready(pool, endpoint.address()));
+            }
+        }
+        if (written.isEmpty()) {
+            yaml.todo(0, "No pool has an endpoint at " + to + ". Add `applications` to rehearse more than the proxy.");
+        }
+    }
+
+    /** Returns the pool's health check if a plain HTTP/1 GET can express it, otherwise a TCP connection attempt. */
+    private static String ready(PoolConfig pool, Address address) {
+        if (pool.health() instanceof HealthConfig.Http http
+                && http.host() == null
+                && http.target().port() == null
+                && http.status().stream().allMatch(range -> range.last() < 400)
+                && pool.tls() == null
+                && pool.proxyProtocol() == null
+                && pool.protocol() == PoolConfig.Protocol.HTTP1) {
+            try {
+                return scalar(new ReadyCheck.Answers(URI.create("http://" + address + http.path())).uri());
+            } catch (IllegalArgumentException _) {
+                // The host or the path is not valid in a URI.
+            }
+        }
+        return list(List.of(
+                "bash", "-c", "exec 3<>/dev/tcp/" + AddressText.canonical(address.host()) + "/" + address.port()));
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.drill.draft;
+
+import org.jspecify.annotations.NullMarked;

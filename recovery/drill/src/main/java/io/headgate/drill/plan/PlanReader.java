@@ -1,0 +1,210 @@
+package io.headgate.drill.plan;
+
+import io.headgate.configuration.read.AddressReader;
+import io.headgate.configuration.yaml.IntRange;
+import io.headgate.configuration.yaml.Names;
+import io.headgate.configuration.yaml.Problem;
+import io.headgate.configuration.yaml.Problem.Kind;
+import io.headgate.configuration.yaml.Problems;
+import io.headgate.configuration.yaml.Section;
+import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.yaml.TextFile;
+import io.headgate.configuration.yaml.Value;
+import io.headgate.configuration.yaml.Value.Named;
+import io.headgate.configuration.yaml.YamlNode;
+import io.headgate.configuration.yaml.YamlReader;
+import io.headgate.failover.StoreSpec;
+import io.headgate.pki.Authorities;
+import io.headgate.probe.Journey;
+import io.headgate.probe.Probing;
+import io.headgate.sandbox.model.Application;
+import io.headgate.sandbox.model.SinkAnswer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads plans, as the front door's configuration is read: everything that is wrong is told at once, with its place.
+ * Opens no other file, and asks nobody. {@code drill.schema.json} describes the same language, for editors.
+ */
+public final class PlanReader {
+    /** A plan is written by hand. */
+    private static final int MOST_BYTES = 1 << 20;
+
+    private static final IntRange PEAK = new IntRange(1, 1_000_000_000);
+
+    /** Names of files are taken from there. */
+    private final Path folder;
+
+    private PlanReader(Path folder) {
+        this.folder = folder;
+    }
+
+    /** Reads a file. */
+    public static PlanResult read(Path file) {
+        try {
+            if (Files.isRegularFile(file) && Files.size(file) > MOST_BYTES) {
+                return unreadable(file, Files.size(file) + " bytes (expected: at most " + MOST_BYTES + ")");
+            }
+            return read(file.toString(), TextFile.read(file), folderOf(file));
+        } catch (IOException e) {
+            return unreadable(file, e + " (expected: a plan; headgate drill new writes one)");
+        }
+    }
+
+    private static Path folderOf(Path file) {
+        Path folder = file.toAbsolutePath().normalize().getParent();
+        return folder == null ? Path.of("").toAbsolutePath() : folder;
+    }
+
+    private static PlanResult unreadable(Path file, String why) {
+        var problem =
+                new Problem(Problem.Severity.ERROR, Kind.FILE, Source.wholeFile(file.toString()), "", why, List.of());
+        return new PlanResult.Invalid(List.of(problem));
+    }
+
+    /**
+     * Reads a text.
+     *
+     * @param name what problems call the file; the plan is called so, too, unless it says otherwise
+     * @param folder where names of files are taken from
+     */
+    public static PlanResult read(String name, String text, Path folder) {
+        var problems = new Problems();
+        YamlNode root = YamlReader.read(name, text, problems);
+        DrillPlan plan = root == null
+                ? null
+                : new Value(root, "", problems).object(top -> new PlanReader(folder).plan(top, name, problems));
+        return plan == null || problems.refused()
+                ? new PlanResult.Invalid(problems.sorted())
+                : new PlanResult.Valid(plan, text, problems.sorted());
+    }
+
+    private @Nullable DrillPlan plan(Section top, String file, Problems problems) {
+        String name = top.read("name", usualName(file), Text::name);
+        String from = top.require("from", Text::name);
+        String to = top.require("to", Text::name);
+        if (from != null && from.equals(to)) {
+            top.conflict("to", to + " (expected: another site than from)");
+        }
+        Path configuration = top.read("configuration", value -> Text.path(value, folder));
+        Path authority = top.read(
+                "ca",
+                Authorities.SYSTEM,
+                value -> value.isWord("system") ? Authorities.SYSTEM : Text.path(value, folder));
+        List<InetSocketAddress> nameServers = top.list("name-servers", AddressReader::bind);
+        SequencedMap<String, SitePlan> sites = Text.map(top.find("sites"), RehearsalReader::site);
+        SequencedMap<String, Path> secrets = Text.map(top.find("secrets"), entry -> Text.path(entry.value(), folder));
+        SequencedMap<String, Journey> journeys =
+                Text.map(top.find("journeys"), entry -> JourneyReader.journey(entry, secrets.keySet()));
+        SequencedMap<String, StoreSpec> stores = Text.map(top.find("stores"), new StoreSpecReader(folder)::read);
+        SequencedMap<String, VersionSource> versions = Text.map(top.find("versions"), JourneyReader::version);
+        var rehearsal = new RehearsalReader(folder);
+        SequencedMap<String, Application> applications = Text.map(top.find("applications"), rehearsal::application);
+        List<SinkAnswer> answers = top.list("answers", RehearsalReader::answer);
+        var journeyNames = new Names("journey", named(top, "journeys"));
+        var storeNames = new Names("data store", named(top, "stores"));
+        var stepNames = new Names("step", named(top, "steps"));
+        var variables =
+                new SiteVariables(Objects.requireNonNullElse(from, ""), Objects.requireNonNullElse(to, ""), sites);
+        var reader = new StepReader(stepNames, journeyNames, storeNames, variables);
+        List<Service> services = List.copyOf(Text.map(top.find("services"), entry -> service(entry, journeyNames))
+                .values());
+        int mostPercent = top.percent("blast-radius", 100);
+        List<Named> written = named(top, "steps");
+        if (written.isEmpty()) {
+            top.require("steps", value -> value.<Object>wrong("at least one step"));
+        }
+        List<Step> steps = StepGraph.read(written, reader, mostPercent, fenced(stores));
+        // The second reading can only add problems with the other site's variables.
+        var reversed = new StepReader(stepNames, journeyNames, storeNames, variables.reversed());
+        List<Step> failbackSteps =
+                problems.refused() ? steps : StepGraph.read(written, reversed, mostPercent, fenced(stores));
+        boolean rehearsesSteps = top.flag("rehearse-steps", /* otherwise= */ false);
+        List<Guard> guards = top.list("guards", value -> guard(value, reader));
+        List<Hours> blackouts = top.list("blackouts", CalendarReader::hours);
+        Practice practice = top.read("practice", CalendarReader::practice);
+        journeyNames.warnOfUnused();
+        storeNames.warnOfUnused();
+        if (from == null || to == null) {
+            return null;
+        }
+        var plan = new DrillPlan(
+                name,
+                from,
+                to,
+                configuration,
+                sites,
+                services,
+                authority,
+                nameServers,
+                secrets,
+                journeys,
+                stores,
+                versions,
+                List.copyOf(applications.values()),
+                answers,
+                steps,
+                failbackSteps,
+                rehearsesSteps,
+                guards,
+                mostPercent,
+                blackouts,
+                practice);
+        Value writtenGuards = top.find("guards");
+        new FixedHosts(plan)
+                .check(written, writtenGuards == null || guards.isEmpty() ? List.of() : writtenGuards.items());
+        return plan;
+    }
+
+    /** Of {@code plans/shop.yaml} that is {@code shop}. */
+    private static String usualName(String file) {
+        Path last = Path.of(file).getFileName();
+        String name = (last == null ? file : last.toString()).replaceFirst("\\.ya?ml$", "");
+        return name.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}") ? name : "plan";
+    }
+
+    /** Data stores that take writes wherever they are asked to; the others agree on each write. */
+    private static Set<String> fenced(SequencedMap<String, StoreSpec> stores) {
+        return stores.entrySet().stream()
+                .filter(store -> !(store.getValue() instanceof StoreSpec.Headgate))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
+    static List<Named> named(Section top, String key) {
+        Value value = top.find(key);
+        return value == null || !value.isMapping() ? List.of() : value.named();
+    }
+
+    private static @Nullable Service service(Named entry, Names journeys) {
+        return entry.value().object(section -> {
+            List<String> hosts = section.list("hosts", Text::any);
+            List<String> its = section.read("journeys", List.<String>of(), journeys::referEach);
+            Duration recoveryTime = section.duration("rto", Duration.ofMinutes(15), Text.TIME);
+            Duration recoveryPoint = section.duration("rpo", Duration.ofMinutes(1), Text.TIME);
+            Integer peak = section.read("peak", value -> value.integer(PEAK));
+            Probing canary = section.read("canary", value -> JourneyReader.canary(value, entry.name()));
+            return new Service(entry.name(), hosts, its, recoveryTime, recoveryPoint, peak == null ? 0 : peak, canary);
+        });
+    }
+
+    private static @Nullable Guard guard(Value value, StepReader reader) {
+        return value.object(section -> {
+            Duration patience = section.duration("patience", Duration.ofSeconds(30), Text.TIME);
+            Gate gate = reader.gate(section);
+            return gate.isOpen()
+                    ? value.<Guard>wrong("journeys, lag or command, which say what has to hold")
+                    : new Guard(gate, patience);
+        });
+    }
+}

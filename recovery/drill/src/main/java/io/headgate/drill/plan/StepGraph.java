@@ -1,0 +1,200 @@
+package io.headgate.drill.plan;
+
+import io.headgate.configuration.yaml.Problem.Kind;
+import io.headgate.configuration.yaml.Value.Named;
+import io.headgate.drill.plan.StepReader.Read;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Puts a plan's steps into an order, and finds what no order could put right: circles, a promotion that no fence comes
+ * before, two steps that may run at once and change the same thing. Confined to one reading.
+ */
+public final class StepGraph {
+    /** As the file has them. */
+    private final List<Read> written;
+
+    /** Each behind all that it is after; those of a circle are missing. */
+    private final List<Step> ordered = new ArrayList<>();
+
+    /** All that comes before a step, directly or not. */
+    private final Map<String, Set<String>> before = new HashMap<>();
+
+    private StepGraph(List<Read> written) {
+        this.written = written;
+    }
+
+    /**
+     * Reads and orders them.
+     *
+     * @param mostPercent of the clients that may move at once
+     * @param fenced data stores that have to be fenced before they are promoted
+     */
+    static List<Step> read(List<Named> entries, StepReader reader, int mostPercent, Set<String> fenced) {
+        List<Read> written = new ArrayList<>();
+        String last = null;
+        for (Named entry : entries) {
+            Read read = reader.read(entry, last);
+            written.add(read);
+            last = entry.name();
+        }
+        var graph = new StepGraph(written);
+        graph.order();
+        graph.checkFences(fenced);
+        graph.checkConflicts();
+        graph.checkShares(mostPercent);
+        return graph.ordered;
+    }
+
+    /** After a step means after the last part of it. */
+    private Set<String> resolved(Step step, Map<String, String> lasts) {
+        Set<String> names = new LinkedHashSet<>();
+        step.after().forEach(name -> names.add(lasts.getOrDefault(name, name)));
+        return names;
+    }
+
+    private void order() {
+        Map<String, String> lasts = new HashMap<>();
+        Map<String, Named> places = new LinkedHashMap<>();
+        List<Step> waiting = new ArrayList<>();
+        for (Read read : written) {
+            lasts.put(read.entry().name(), read.last());
+            read.parts().forEach(part -> places.put(part.name(), read.entry()));
+            waiting.addAll(read.parts());
+        }
+        Set<String> refused = new HashSet<>(lasts.values());
+        refused.removeAll(places.keySet());
+        boolean isGoingOn = true;
+        while (isGoingOn) {
+            isGoingOn = false;
+            for (Step step : List.copyOf(waiting)) {
+                Set<String> after = resolved(step, lasts);
+                after.removeAll(refused);
+                if (before.keySet().containsAll(after)) {
+                    Set<String> all = new HashSet<>(after);
+                    after.forEach(name -> all.addAll(before.getOrDefault(name, Set.of())));
+                    before.put(step.name(), all);
+                    ordered.add(step.after(List.copyOf(after)));
+                    waiting.remove(step);
+                    isGoingOn = true;
+                }
+            }
+        }
+        if (!waiting.isEmpty()) {
+            List<String> circle = circle(waiting, lasts);
+            Named place = places.get(circle.getFirst());
+            if (place != null) {
+                place.refuseName(
+                        Kind.CONFLICT,
+                        "it waits for itself: " + String.join(" after ", circle)
+                                + " (expected: steps that can be done one after the other)");
+            }
+        }
+    }
+
+    private List<String> circle(List<Step> waiting, Map<String, String> lasts) {
+        Map<String, Step> byName = new HashMap<>();
+        waiting.forEach(step -> byName.put(step.name(), step));
+        List<String> path = new ArrayList<>();
+        String name = waiting.getFirst().name();
+        while (!path.contains(name)) {
+            path.add(name);
+            Step step = byName.get(name);
+            name = step == null
+                    ? name
+                    : resolved(step, lasts).stream()
+                            .filter(byName::containsKey)
+                            .findFirst()
+                            .orElse(name);
+        }
+        List<String> circle = new ArrayList<>(path.subList(path.indexOf(name), path.size()));
+        circle.add(name);
+        return circle;
+    }
+
+    private @Nullable Named place(Step step) {
+        return written.stream()
+                .filter(read ->
+                        read.parts().stream().anyMatch(part -> part.name().equals(step.name())))
+                .map(Read::entry)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private void refuse(Step step, String message) {
+        Named place = place(step);
+        if (place != null) {
+            place.refuseName(Kind.CONFLICT, message);
+        }
+    }
+
+    private boolean isBefore(Step earlier, Step later) {
+        return before.getOrDefault(later.name(), Set.of()).contains(earlier.name());
+    }
+
+    /** Two sites would take writes. */
+    private void checkFences(Set<String> fenced) {
+        for (Step step : ordered) {
+            if (step.action() instanceof Action.Promote(var store)
+                    && fenced.contains(store)
+                    && ordered.stream()
+                            .noneMatch(
+                                    other -> other.action().equals(new Action.Fence(store)) && isBefore(other, step))) {
+                refuse(
+                        step,
+                        "promotes " + store + " while the old site may take writes (expected: after a step with fence: "
+                                + store + ")");
+            }
+        }
+    }
+
+    /** What a step changes; null: nobody can know. */
+    public static @Nullable String target(Step step) {
+        return switch (step.action()) {
+            case Action.Drain _, Action.Shift _ -> "where clients go";
+            case Action.Fence(var store) -> store;
+            case Action.Promote(var store) -> store;
+            case Action.Rejoin(var store) -> store;
+            case Action.Wait _, Action.Verify _, Action.Command _, Action.Call _, Action.Confirm _ -> null;
+        };
+    }
+
+    private void checkConflicts() {
+        for (int i = 0; i < ordered.size(); i++) {
+            Step step = ordered.get(i);
+            String target = target(step);
+            for (Step other : ordered.subList(0, i)) {
+                if (target != null && target.equals(target(other)) && !isBefore(other, step)) {
+                    refuse(
+                            step,
+                            "may run at the same time as " + other.name() + ", and both change " + target
+                                    + " (expected: after: " + other.name() + ")");
+                    break;
+                }
+            }
+        }
+    }
+
+    private void checkShares(int mostPercent) {
+        for (Step step : ordered) {
+            int moved = switch (step.action()) {
+                case Action.Shift(var percent, var earlier) -> percent - earlier;
+                case Action.Drain(var over) when over.isZero() -> 100;
+                default -> 0;
+            };
+            if (moved > mostPercent) {
+                refuse(
+                        step,
+                        moved + "% of the clients move at once (expected: at most " + mostPercent
+                                + "%, the plan's blast-radius)");
+            }
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package io.headgate.drill.plan;
+
+import io.headgate.probe.Taking;
+import java.util.List;
+
+/** How a plan has something asked which version it is, at each site. */
+public sealed interface VersionSource {
+    /**
+     * Every endpoint that a pool has there says it.
+     *
+     * @param path what it is asked for
+     * @param taking where the version stands in the answer
+     */
+    record Endpoints(String pool, String path, Taking taking) implements VersionSource {}
+
+    /** A program says it in its last line, of the site that it finds in {@code HEADGATE_SITE}. */
+    record Command(List<String> words) implements VersionSource {
+        public Command {
+            words = List.copyOf(words);
+        }
+    }
+}

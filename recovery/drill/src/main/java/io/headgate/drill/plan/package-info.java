@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.drill.plan;
+
+import org.jspecify.annotations.NullMarked;

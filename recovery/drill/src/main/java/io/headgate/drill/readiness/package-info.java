@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.drill.readiness;
+
+import org.jspecify.annotations.NullMarked;

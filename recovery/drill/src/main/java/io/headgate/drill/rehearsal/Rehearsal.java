@@ -1,0 +1,377 @@
+package io.headgate.drill.rehearsal;
+
+import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.drill.plan.DrillPlan;
+import io.headgate.drill.plan.FrontDoors;
+import io.headgate.drill.plan.Journeys;
+import io.headgate.drill.readiness.DoorReadiness;
+import io.headgate.drill.readiness.Readiness;
+import io.headgate.drill.report.DrillReport.PartTime;
+import io.headgate.drill.run.PlanExecutor;
+import io.headgate.drill.run.Programs;
+import io.headgate.drill.run.Run;
+import io.headgate.drill.run.RunAudit;
+import io.headgate.failover.CopyEstimate;
+import io.headgate.failover.DataStore;
+import io.headgate.failover.DataStoreException;
+import io.headgate.failover.Fork;
+import io.headgate.failover.ForkPlace;
+import io.headgate.failover.StoreCheck;
+import io.headgate.failover.StoreSpec;
+import io.headgate.failover.stores.DataStores;
+import io.headgate.pki.AddressText;
+import io.headgate.probe.Journey;
+import io.headgate.probe.JourneyResult;
+import io.headgate.probe.Names;
+import io.headgate.probe.StepResult;
+import io.headgate.sandbox.ApplicationState;
+import io.headgate.sandbox.Bubble;
+import io.headgate.sandbox.model.Application;
+import io.headgate.store.EphemeralMember;
+import io.headgate.store.MemberStore;
+import io.headgate.store.Store;
+import io.headgate.telemetry.Finding;
+import io.headgate.telemetry.Finding.Severity;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A failover of copies: a bubble with the names and addresses that the new site has in production, copies of its data
+ * stores and applications, a front door with the site's configuration, and journeys through all of it. Production is
+ * read, and nothing else. Confined to one thread.
+ */
+public final class Rehearsal {
+    /** In the sandbox, the primaries that stand for the source site listen on this port and the following ones. */
+    private static final int FIRST_SOURCE_PORT = 25_432;
+
+    private final Run run;
+    private final DrillPlan plan;
+    private final FrontDoors doors;
+    private final Store store;
+    private final SandboxNetwork network;
+    private final Path folder;
+    private final List<String> headgate;
+    private final Consumer<String> told;
+
+    private final List<Finding> found = new ArrayList<>();
+    private final List<JourneyResult> results = new ArrayList<>();
+    private final List<PartTime> parts = new ArrayList<>();
+    private final List<StoreCheck> checks = new ArrayList<>();
+    private boolean hasStartedApplications;
+    private final List<String> notes = new ArrayList<>();
+
+    /**
+     * One that has not begun.
+     *
+     * @param store where epochs of data stores are kept
+     * @param folder for bubbles and copies
+     * @param headgate the words that run this program
+     */
+    public Rehearsal(
+            Run run, FrontDoors doors, Store store, Path folder, List<String> headgate, Consumer<String> told) {
+        this.run = run;
+        this.plan = run.plan();
+        this.doors = doors;
+        this.store = store;
+        network = new SandboxNetwork(plan, doors, store);
+        this.folder = folder;
+        this.headgate = List.copyOf(headgate);
+        this.told = told;
+    }
+
+    /** What was found, the worst first. */
+    public List<Finding> found() {
+        return Readiness.sorted(found);
+    }
+
+    public List<JourneyResult> results() {
+        return List.copyOf(results);
+    }
+
+    /** What a reader has to know of what was not rehearsed, or otherwise than in production. */
+    public List<String> notes() {
+        return List.copyOf(notes);
+    }
+
+    /** Returns each step of the plan as run or not run; empty unless the plan has them rehearsed. */
+    public List<PartTime> parts() {
+        return List.copyOf(parts);
+    }
+
+    public List<StoreCheck> checks() {
+        return List.copyOf(checks);
+    }
+
+    /** Whether everything that there was to try has worked. */
+    public boolean hasPassed() {
+        return (!results.isEmpty()
+                        || parts.stream().anyMatch(part -> part.result().equals("done")))
+                && checks.stream().noneMatch(check -> check.result() == StoreCheck.Result.FAILED)
+                && results.stream().allMatch(JourneyResult::passed)
+                && found.stream().noneMatch(finding -> finding.severity() == Severity.CRITICAL);
+    }
+
+    /** Rehearses; nothing is left when this returns, however it does. */
+    public void run() throws IOException, InterruptedException {
+        List<Finding> missing = Bubble.missing();
+        if (!missing.isEmpty()) {
+            found.addAll(missing);
+            notes.add("Only the front door was rehearsed, without applications: this machine cannot isolate copies, and"
+                    + " on other ports they would reach production.");
+            rehearseDoor();
+            return;
+        }
+        if (!hasRoom()) {
+            return;
+        }
+        Files.createDirectories(copies(folder)); // before the bubble is there, which shares it
+        if (plan.journeys().isEmpty()) {
+            notes.add("The plan has no journey: copies were started, and nobody has tried what they do.");
+        }
+        long begin = System.nanoTime();
+        try (Bubble bubble = Bubble.open(network.settings(folder))) {
+            told.accept("the bubble is open after " + (System.nanoTime() - begin) / 1_000_000 + " ms");
+            SequencedMap<String, Fork> forks = new LinkedHashMap<>();
+            try {
+                fork(bubble, forks);
+                var proxy = new SandboxProxy(plan, doors, bubble);
+                if (plan.rehearsesSteps()) {
+                    rehearseSteps(bubble, forks, proxy);
+                } else {
+                    notes.add(
+                            "The plan's steps were not run. Set rehearse-steps: true to run them against the copies.");
+                }
+                start(bubble, proxy);
+                for (Journey journey : plan.journeys().values()) {
+                    judge(take(journey, bubble.entrance(network.at(PlanExecutor.port(journey)))));
+                }
+                bubble.findings().stream()
+                        .filter(finding -> !proxy.isHealthCheck(finding))
+                        .forEach(found::add);
+            } finally {
+                forks.sequencedValues().reversed().forEach(Fork::close);
+            }
+        }
+    }
+
+    private void rehearseSteps(Bubble bubble, Map<String, Fork> forks, SandboxProxy proxy) throws InterruptedException {
+        Map<String, DataStore> pairs = new LinkedHashMap<>();
+        // The copies' epochs must not get among production's.
+        try (var member = new EphemeralMember();
+                var epochs = new MemberStore(member, Duration.ofSeconds(20))) {
+            forks.forEach((name, fork) -> {
+                try {
+                    fork.replicate(
+                                    plan.from(),
+                                    plan.to(),
+                                    FIRST_SOURCE_PORT + pairs.size(),
+                                    inside -> entrance(bubble, inside))
+                            .ifPresent(spec -> pairs.put(name, DataStores.open(name, spec, epochs)));
+                } catch (DataStoreException e) {
+                    found.add(notCopied(name, e));
+                }
+            });
+            pairs.keySet()
+                    .forEach(name -> notes.add("stores." + name + ": the steps ran against two copies with asynchronous"
+                            + " replication, without production's manager, guards, poolers and further standbys."));
+            parts.addAll(new RunbookRehearsal(run, pairs, new StepSandbox(bubble, proxy), told).run());
+            List<PartTime> failed = parts.stream()
+                    .filter(part -> part.result().equals("failed"))
+                    .toList();
+            failed.forEach(part -> found.add(DoorReadiness.finding(
+                    "step-failed", Severity.CRITICAL, "steps." + part.step(), part.words(), "a step that succeeds")));
+            if (failed.isEmpty()) {
+                checks.addAll(RunAudit.of(run, plan.steps(), parts, /* isDone= */ true, pairs));
+            }
+        } finally {
+            pairs.values().forEach(DataStore::close);
+        }
+    }
+
+    private static InetSocketAddress entrance(Bubble bubble, InetSocketAddress inside) {
+        try {
+            return bubble.entrance(inside);
+        } catch (IOException e) {
+            throw new IllegalStateException("the sandbox has no entrance to " + inside + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Applications start when a step first needs them, which in most runbooks is after the promotion. */
+    private final class StepSandbox implements RunbookRehearsal.Sandbox {
+        private final Bubble bubble;
+        private final SandboxProxy proxy;
+
+        StepSandbox(Bubble bubble, SandboxProxy proxy) {
+            this.bubble = bubble;
+            this.proxy = proxy;
+        }
+
+        @Override
+        public @Nullable String journeyProblem(String name) throws IOException, InterruptedException {
+            start(bubble, proxy);
+            Journey journey = Objects.requireNonNull(plan.journeys().get(name));
+            return Journeys.trouble(take(journey, bubble.entrance(network.at(PlanExecutor.port(journey)))));
+        }
+
+        @Override
+        public void drain(int percent) throws IOException, InterruptedException {
+            proxy.drain(percent);
+        }
+
+        @Override
+        public Programs.Result run(List<String> command, Map<String, String> environment, Duration timeout)
+                throws IOException, InterruptedException {
+            List<String> inside = new ArrayList<>(bubble.prefix(""));
+            inside.add("env");
+            bubble.environment().forEach((name, value) -> inside.add(name + "=" + value));
+            environment.forEach((name, value) -> inside.add(name + "=" + value));
+            inside.addAll(List.of(
+                    "sh",
+                    "-c",
+                    "cd \"$0\" && exec \"$@\"",
+                    Path.of("").toAbsolutePath().toString()));
+            inside.addAll(command);
+            return Programs.run(inside, Map.of(), timeout);
+        }
+    }
+
+    private void rehearseDoor() throws InterruptedException {
+        try (LoneDoor alone = LoneDoor.start(plan.to(), doors, folder, headgate)) {
+            for (Journey journey : plan.journeys().values()) {
+                int port = PlanExecutor.port(journey);
+                InetSocketAddress entrance = alone.at(port);
+                if (entrance == null) {
+                    notes.add("journeys." + journey.name() + ": the front door has no listener for requests at port "
+                            + port + ".");
+                } else {
+                    judge(LoneDoor.upToPools(take(journey, entrance)));
+                }
+            }
+        } catch (IOException e) {
+            found.add(DoorReadiness.finding(
+                    "front-door-not-ready",
+                    Severity.CRITICAL,
+                    "configuration",
+                    String.valueOf(e.getMessage()),
+                    "a front door that serves it, with files that this user can read"));
+        }
+    }
+
+    private boolean hasRoom() {
+        boolean hasRoom = true;
+        for (Map.Entry<String, StoreSpec> each : plan.stores().entrySet()) {
+            try (DataStore data = DataStores.open(each.getKey(), each.getValue(), store)) {
+                CopyEstimate estimate = data.estimate(plan.to(), folder);
+                told.accept("a copy of " + each.getKey() + " takes " + (estimate.bytes() >> 20) + " MiB of "
+                        + (estimate.freeBytes() >> 20) + " that are free, and about "
+                        + DurationRange.format(
+                                Duration.ofSeconds(estimate.expected().toSeconds())));
+                if (!estimate.fits()) {
+                    hasRoom = false;
+                    found.add(DoorReadiness.finding(
+                            "no-room-for-copy",
+                            Severity.CRITICAL,
+                            "stores." + each.getKey(),
+                            "a copy takes " + (estimate.bytes() >> 20) + " MiB, and " + folder + " has "
+                                    + (estimate.freeBytes() >> 20) + " MiB left",
+                            "more room, another folder, or a snapshot command"));
+                }
+            } catch (DataStoreException e) {
+                hasRoom = false;
+                found.add(notCopied(each.getKey(), e));
+            }
+        }
+        return hasRoom;
+    }
+
+    private static Finding notCopied(String name, DataStoreException e) {
+        return DoorReadiness.finding(
+                "store-not-copied",
+                Severity.CRITICAL,
+                "stores." + name,
+                String.valueOf(e.getMessage()),
+                "a data store that can be copied at the new site");
+    }
+
+    /** Where copies of data stores are. */
+    public static Path copies(Path folder) {
+        return folder.resolve("copies");
+    }
+
+    private void fork(Bubble bubble, Map<String, Fork> forks) throws IOException {
+        for (Map.Entry<String, StoreSpec> each : plan.stores().entrySet()) {
+            InetSocketAddress place = network.place(each.getKey());
+            try (DataStore data = DataStores.open(each.getKey(), each.getValue(), store)) {
+                Fork fork = data.fork(
+                        plan.to(),
+                        new ForkPlace(
+                                copies(folder), bubble.prefix(""), AddressText.of(place.getAddress()), place.getPort()),
+                        progress -> {});
+                forks.put(each.getKey(), fork);
+                told.accept(each.getKey() + " is copied, and answers at " + fork.address());
+                fork.differences().forEach(difference -> notes.add("stores." + each.getKey() + ": " + difference));
+            } catch (DataStoreException e) {
+                found.add(notCopied(each.getKey(), e));
+            }
+        }
+    }
+
+    /** Starts the applications and the proxy, unless they are running. */
+    private void start(Bubble bubble, SandboxProxy proxy) throws IOException, InterruptedException {
+        if (hasStartedApplications) {
+            return;
+        }
+        hasStartedApplications = true;
+        for (Application application : plan.applications()) {
+            bubble.start(application);
+        }
+        InetSocketAddress door = network.door();
+        if (door != null) {
+            proxy.start(headgate, door);
+        }
+        for (ApplicationState state : bubble.awaitReady()) {
+            told.accept(state.name() + (state.ready() ? " is ready after " : " is not ready after ")
+                    + state.after().toMillis() + " ms");
+        }
+    }
+
+    private JourneyResult take(Journey journey, InetSocketAddress entrance) throws IOException, InterruptedException {
+        return new Journeys(plan).take(journey, plan.vantage().with(new Names.At(entrance)));
+    }
+
+    private void judge(JourneyResult result) {
+        results.add(result);
+        String journey = "journeys." + result.journey();
+        String words = result.passed() ? " works" : " is not whole";
+        for (StepResult step : result.steps()) {
+            String what = step.name() + ": " + String.join("; ", step.problems());
+            if (step.outcome() == StepResult.Outcome.FAILED) {
+                words = " fails";
+                found.add(DoorReadiness.finding(
+                        "journey-failed",
+                        Severity.CRITICAL,
+                        journey,
+                        what,
+                        "as in production",
+                        "sent",
+                        step.sent(),
+                        "came",
+                        step.came()));
+            } else if (!step.problems().isEmpty()) {
+                notes.add(journey + ": " + what + ".");
+            }
+        }
+        told.accept(result.journey() + words);
+    }
+}

@@ -1,0 +1,175 @@
+package io.headgate.drill.rehearsal;
+
+import io.headgate.configuration.model.EndpointConfig;
+import io.headgate.configuration.model.HealthConfig;
+import io.headgate.configuration.model.PoolConfig;
+import io.headgate.configuration.model.SiteDrain;
+import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.drill.plan.DrillPlan;
+import io.headgate.drill.plan.FrontDoors;
+import io.headgate.drill.run.Programs;
+import io.headgate.fleet.config.ConfigChange;
+import io.headgate.fleet.config.ConfigEditor;
+import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.pki.AddressText;
+import io.headgate.sandbox.Bubble;
+import io.headgate.sandbox.model.Application;
+import io.headgate.sandbox.model.ReadyCheck;
+import io.headgate.store.EphemeralMember;
+import io.headgate.store.MemberStore;
+import io.headgate.telemetry.Finding;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** The proxy in a rehearsal's sandbox, and its configuration. Confined to one thread. */
+final class SandboxProxy {
+    /** Its name among the sandbox's applications. */
+    static final String NAME = "front-door";
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final long POLL_MILLIS = 100;
+
+    private final DrillPlan plan;
+    private final FrontDoors doors;
+    private final Bubble bubble;
+    private String text;
+
+    /** The revision that the proxy serves; 0 before its start. */
+    private int revision;
+
+    SandboxProxy(DrillPlan plan, FrontDoors doors, Bubble bubble) {
+        this.plan = plan;
+        this.doors = doors;
+        this.bubble = bubble;
+        text = doors.text();
+    }
+
+    /**
+     * @param headgate the command that runs this program
+     * @param ready an address that accepts connections once the proxy is up
+     */
+    void start(List<String> headgate, InetSocketAddress ready) throws IOException, InterruptedException {
+        Path file = Objects.requireNonNullElse(plan.configuration(), sharedFile());
+        if (plan.configuration() == null) {
+            write();
+        }
+        List<String> command = new ArrayList<>(headgate);
+        command.addAll(
+                List.of("run", file.toString(), "--site", plan.to(), "--data", bubble.folder() + "/front-door-data"));
+        bubble.start(
+                new Application(NAME, command, doors.folder(), Map.of(), "", new ReadyCheck.Connects(ready), TIMEOUT));
+        revision = 1;
+    }
+
+    /**
+     * A shared configuration has no file. This one is beside the files that it names, and exists only in the sandbox.
+     */
+    private Path sharedFile() {
+        return doors.folder().resolve("headgate-rehearsal.yaml");
+    }
+
+    private void write() throws IOException, InterruptedException {
+        Path staged = Files.writeString(bubble.folder().resolve("front-door.yaml"), text);
+        List<String> copy = new ArrayList<>(bubble.prefix(""));
+        copy.addAll(List.of(
+                "sh",
+                "-c",
+                "cp \"$0\" \"$1.new\" && mv \"$1.new\" \"$1\"",
+                staged.toString(),
+                sharedFile().toString()));
+        Programs.Result result = Programs.run(copy, Map.of());
+        if (result.exitCode() != 0) {
+            throw new IOException(sharedFile() + ": " + result.words());
+        }
+    }
+
+    /**
+     * Makes the change of a traffic step in a private copy of the shared configuration, with the same validation, and
+     * waits until a running proxy serves it.
+     */
+    void drain(int percent) throws IOException, InterruptedException {
+        String before = text;
+        try (var member = new EphemeralMember();
+                var store = new MemberStore(member, TIMEOUT)) {
+            var editor = new ConfigEditor(new SharedConfiguration(store), ConfigFiles.elsewhere(doors.folder()));
+            var signature = new ConfigEditor.Signature(Instant.EPOCH.toString(), "rehearsal", "");
+            var whole = new ConfigEditor.Wish(
+                    ConfigFiles.objects(sharedFile().toString(), text),
+                    Set.of(),
+                    /* isWhole= */ true,
+                    /* base= */ null,
+                    /* force= */ true,
+                    /* isDecision= */ true);
+            editor.apply(whole, signature);
+            var change = new ConfigChange.Drain(plan.from(), SiteDrain.part(percent, /* lasting= */ null));
+            editor.apply(List.of(change), /* force= */ false, signature);
+            text = FrontDoors.read((Path) null, store, doors.folder()).text();
+        }
+        if (revision > 0 && !text.equals(before)) {
+            write();
+            awaitRevision(++revision);
+        }
+    }
+
+    /**
+     * Returns whether the proxy's health checks, which probe the endpoints of all sites, explain a finding. The kernel
+     * does not record the caller of a refused connection, and the stub cannot identify a caller that has already closed
+     * its socket, so those findings are matched against the checked endpoints of the other sites.
+     */
+    boolean isHealthCheck(Finding finding) {
+        boolean isCall = finding.id().equals("calls-other-site") || finding.id().equals("calls-outside");
+        if (finding.subject().equals("applications." + NAME)) {
+            return isCall;
+        }
+        boolean isRefused = finding.id().equals("nothing-listens");
+        if (!finding.subject().equals("applications") || !(isCall || isRefused)) {
+            return false;
+        }
+        String to = finding.evidence().getOrDefault("to", "");
+        String host = to.replaceFirst(":\\d+$", "");
+        Set<InetAddress> called = new LinkedHashSet<>();
+        SandboxNetwork.add(host, called);
+        String sent = finding.evidence().getOrDefault("content", "");
+        for (PoolConfig pool : doors.frontDoor().pools()) {
+            boolean isItsRequest =
+                    pool.health() instanceof HealthConfig.Http http && sent.startsWith("GET " + http.path() + " ");
+            HealthConfig health = pool.health();
+            Integer checkPort = health == null ? null : health.target().port();
+            boolean isItsEndpoint = pool.endpoints().stream()
+                    .filter(endpoint -> endpoint.site() != null && !plan.to().equals(endpoint.site()))
+                    .map(EndpointConfig::address)
+                    .filter(address ->
+                            to.equals(host) || to.endsWith(":" + (checkPort == null ? address.port() : checkPort)))
+                    .anyMatch(address ->
+                            called.stream().map(AddressText::expanded).anyMatch(address.host()::equals));
+            if (pool.health() != null && isItsEndpoint && (isRefused || isItsRequest)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void awaitRevision(int wanted) throws IOException, InterruptedException {
+        Path log = bubble.folder().resolve(NAME + ".log");
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
+        while (!Files.readString(log).contains("applied: revision " + wanted + " ")) {
+            if (deadlineNanos - System.nanoTime() <= 0) {
+                throw new IOException(
+                        "the proxy did not apply the change: " + new Programs.Result(0, Files.readString(log)).words());
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+    }
+}

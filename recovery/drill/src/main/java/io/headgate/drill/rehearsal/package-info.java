@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.drill.rehearsal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,119 @@
+package io.headgate.drill.report;
+
+import io.headgate.failover.StoreCheck;
+import io.headgate.probe.JourneyResult;
+import io.headgate.probe.Measurement;
+import io.headgate.telemetry.Finding;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What came of a run, for people and programs; kept as JSON.
+ *
+ * @param parts what was done, in the order in which it began
+ * @param turns when the run changed its direction, or its runner
+ * @param services how each fared
+ * @param journeys that were taken in a rehearsal
+ * @param findings the worst first
+ * @param notes what else a reader has to know, such as what was not rehearsed
+ * @param checks of the data stores after the run; null, as in reports stored without them, is read as empty
+ */
+public record DrillReport(
+        RunRecord run,
+        List<PartTime> parts,
+        List<Moment> turns,
+        List<ServiceReport> services,
+        List<JourneyResult> journeys,
+        List<Found> findings,
+        List<String> notes,
+        List<StoreCheck> checks) {
+    /** More findings nobody reads, and a report has to fit into a value of the store. */
+    static final int MOST_FINDINGS = 300;
+
+    public DrillReport {
+        parts = List.copyOf(parts);
+        turns = List.copyOf(turns);
+        services = List.copyOf(services);
+        journeys = List.copyOf(journeys);
+        findings = List.copyOf(findings.subList(0, Math.min(findings.size(), MOST_FINDINGS)));
+        notes = List.copyOf(notes);
+        checks = List.copyOf(Objects.requireNonNullElse(checks, List.of()));
+    }
+
+    /** Returns whether the run ended as planned and no check failed afterwards. */
+    public boolean succeeded() {
+        return ("done".equals(run.ending()) || "passed".equals(run.ending()))
+                && checks.stream().noneMatch(check -> check.result() == StoreCheck.Result.FAILED);
+    }
+
+    /**
+     * A part of a step.
+     *
+     * @param endMillis null: it was never over, as its runner died
+     * @param result {@code done}, {@code failed} or {@code too-late}; in a disaster also {@code ignored}, for a failure
+     *     that the run continued after; in a rehearsal also {@code not-run}; empty if {@code endMillis} is null
+     * @param action the step's key in the plan, such as {@code promote}; null in reports of earlier releases
+     */
+    public record PartTime(
+            String step,
+            String part,
+            int attempt,
+            long beginMillis,
+            @Nullable Long endMillis,
+            String result,
+            String words,
+            @Nullable String action) {
+        public static final String NOT_RUN = "not-run";
+        public static final String IGNORED = "ignored";
+
+        /** A part of a step whose action is unknown. */
+        public PartTime(
+                String step,
+                String part,
+                int attempt,
+                long beginMillis,
+                @Nullable Long endMillis,
+                String result,
+                String words) {
+            this(step, part, attempt, beginMillis, endMillis, result, words, /* action= */ null);
+        }
+
+        /** 0 if it was never over. */
+        public long tookMillis() {
+            return endMillis == null ? 0 : endMillis - beginMillis;
+        }
+    }
+
+    /** Something that happened at once. */
+    public record Moment(long millis, String words) {}
+
+    /**
+     * A service.
+     *
+     * @param recoveryTimeMillis what its plan wants
+     * @param recoveryPointMillis likewise
+     * @param measured null: nobody has measured, and {@code problem} says why
+     */
+    public record ServiceReport(
+            String service,
+            long recoveryTimeMillis,
+            long recoveryPointMillis,
+            @Nullable Measurement measured,
+            String problem) {
+        /** Whether clients had what the plan promises; false if nobody knows. */
+        public boolean isKept() {
+            return measured != null
+                    && measured.rtoMillis() != null
+                    && measured.rtoMillis() <= recoveryTimeMillis
+                    && measured.lost().rpoMillis() <= recoveryPointMillis;
+        }
+    }
+
+    /**
+     * A finding.
+     *
+     * @param runsBefore in how many earlier runs of the plan the same was found
+     */
+    public record Found(Finding finding, int runsBefore) {}
+}

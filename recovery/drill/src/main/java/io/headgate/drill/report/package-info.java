@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.drill.report;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.drill.run;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,161 @@
+package io.headgate.drill.draft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.configuration.ConfigReader;
+import io.headgate.configuration.ConfigResult;
+import io.headgate.drill.plan.Action;
+import io.headgate.drill.plan.DrillPlan;
+import io.headgate.drill.plan.PlanReader;
+import io.headgate.drill.plan.PlanResult;
+import io.headgate.drill.plan.RunKind;
+import io.headgate.drill.plan.Step;
+import io.headgate.drill.run.Runbook;
+import io.headgate.failover.PostgresServer;
+import io.headgate.failover.StoreSpec;
+import io.headgate.failover.postgres.PostgresDiscovery.Cluster;
+import io.headgate.failover.postgres.PostgresDiscovery.Patroni;
+import io.headgate.failover.postgres.PostgresDiscovery.Server;
+import io.headgate.failover.postgres.PostgresDiscovery.Unreached;
+import io.headgate.failover.postgres.PostgresTarget;
+import io.headgate.sandbox.model.Application;
+import io.headgate.sandbox.model.Network;
+import io.headgate.sandbox.model.ReadyCheck;
+import java.net.InetAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+class PlanDraftTest {
+    private static final String CONFIGURATION = """
+            sites: { west: { addresses: ["10.1.1.5"] }, east: { addresses: ["10.0.1.7"] } }
+            listeners: { web: { bind: "0.0.0.0:8080" } }
+            hosts: { shop.example.com: { routes: [{ match: { path: /a }, pool: api }, { pool: shop }] } }
+            pools:
+              shop: { health: { http: /up }, endpoints: { east: ["10.0.1.10:9000"], west: ["10.1.1.10:9000"] } }
+              api: { endpoints: { west: ["api.west.example:81", "[fd00::7]:81"] } }
+            """;
+
+    private static final Map<String, String> NAMES =
+            Map.of("db.east.example", "10.0.2.20", "api.west.example", "10.1.1.11");
+
+    private static Server server(String host, boolean isPrimary, Patroni patroni) {
+        return new Server(
+                host, 5433, 5433, isPrimary, Path.of("/data: #1"), Path.of("/etc/pg"), 16, Path.of("/pg/bin"), patroni);
+    }
+
+    private static Cluster cluster(List<Unreached> unreached, Server... servers) {
+        return new Cluster(PostgresTarget.parse("postgresql://ann:hunter2@db/orders"), List.of(servers), unreached);
+    }
+
+    private static String draft(Cluster... clusters) {
+        return PlanDraft.text(
+                ((ConfigResult.Valid) ConfigReader.read("front.yaml", CONFIGURATION)).frontDoor(),
+                null,
+                null,
+                null,
+                new PlanDraft.Databases(List.of(clusters), null, /* hasPassword= */ false),
+                name -> NAMES.containsKey(name) ? List.of(InetAddress.ofLiteral(NAMES.get(name))) : List.of());
+    }
+
+    private static DrillPlan checked(String text) {
+        PlanResult result = PlanReader.read("shop.yaml", text, Path.of("/plans"));
+        assertThat(result)
+                .as(text)
+                .isInstanceOfSatisfying(
+                        PlanResult.Valid.class,
+                        valid -> assertThat(valid.problems()).isEmpty());
+        return ((PlanResult.Valid) result).plan();
+    }
+
+    private static StoreSpec.Postgres store(DrillPlan plan, String name) {
+        return (StoreSpec.Postgres) Objects.requireNonNull(plan.stores().get(name));
+    }
+
+    private static PostgresServer at(DrillPlan plan, String site) {
+        return Objects.requireNonNull(store(plan, "orders").servers().get(site));
+    }
+
+    @Test
+    void serversAreAssignedByAddressAndThePrimarysSiteIsTheSource() {
+        String text = draft(cluster(
+                List.of(),
+                server("10.0.2.21", false, Patroni.NO),
+                server("10.1.2.20", false, Patroni.NO),
+                server("db.east.example", true, Patroni.NO)));
+        DrillPlan plan = checked(text);
+
+        assertThat(List.of(plan.from(), plan.to())).containsExactly("east", "west");
+        assertThat(at(plan, "east").host()).isEqualTo("db.east.example");
+        assertThat(at(plan, "west"))
+                .extracting(
+                        PostgresServer::host,
+                        PostgresServer::port,
+                        PostgresServer::data,
+                        PostgresServer::configuration,
+                        PostgresServer::programs)
+                .containsExactly("10.1.2.20", 5433, Path.of("/data: #1"), Path.of("/etc/pg"), Path.of("/pg/bin"));
+        assertThat(store(plan, "orders").login().password()).isEqualTo(Path.of("/plans/orders.password"));
+        assertThat(plan.steps())
+                .extracting(Step::action)
+                .containsSubsequence(
+                        new Action.Fence("orders"), new Action.Promote("orders"), new Action.Rejoin("orders"));
+        assertThat(Runbook.of(plan, RunKind.FAILBACK, "west"))
+                .extracting(Step::name)
+                .doesNotHaveDuplicates();
+        assertThat(plan.site("east").networks())
+                .containsExactly(Network.parse("10.0.1.0/24"), Network.parse("10.0.2.0/24"));
+        assertThat(plan.site("west").names()).containsOnlyKeys("api.west.example", "db.east.example");
+        assertThat(text).doesNotContain("hunter2");
+        assertThat(((StoreSpec.Postgres) plan.stores().firstEntry().getValue()).standbys())
+                .extracting(standby -> standby.name() + " " + standby.server().host())
+                .containsExactly("east-2 10.0.2.21");
+    }
+
+    @Test
+    void aClusterUnderPatroniIsDraftedWithItsRestApis() {
+        DrillPlan plan = checked(draft(
+                cluster(List.of(), server("10.0.2.20", true, Patroni.YES), server("10.1.2.20", false, Patroni.YES))));
+
+        assertThat(((StoreSpec.Patroni) plan.stores().firstEntry().getValue())
+                        .members()
+                        .get("west"))
+                .containsValue(URI.create("http://10.1.2.20:8008"));
+    }
+
+    @Test
+    void applicationsComeFromTheTargetSitesEndpointsAndHealthChecks() {
+        DrillPlan plan = checked(draft(cluster(List.of(), server("10.0.2.20", true, Patroni.NO))));
+
+        assertThat(plan.applications()).extracting(Application::name).containsExactly("shop", "api", "api-2");
+        assertThat(plan.applications().getFirst().ready())
+                .isEqualTo(new ReadyCheck.Answers(URI.create("http://10.1.1.10:9000/up")));
+        assertThat(plan.applications().getLast().ready())
+                .isEqualTo(new ReadyCheck.Succeeds(List.of("bash", "-c", "exec 3<>/dev/tcp/fd00::7/81")));
+    }
+
+    @Test
+    void whatCouldNotBeDiscoveredIsMarkedAndThePlanIsStillValid() {
+        var refused = new Unreached("10.1.2.20", 5433, /* isUpstream= */ false, "refused\nsteps: broken");
+        Cluster lonely = cluster(List.of(refused), server("192.0.2.9", true, Patroni.UNKNOWN));
+        String text = draft(lonely, lonely);
+        DrillPlan plan = checked(text);
+
+        assertThat(plan.stores()).containsOnlyKeys("orders", "orders-2");
+        assertThat(at(plan, plan.from()).host()).isEqualTo("192.0.2.9");
+        assertThat(at(plan, plan.to()).host()).isEqualTo("TODO.invalid");
+        assertThat(text)
+                .contains("TODO: Confirm that this server is at", "A standby at 10.1.2.20 could not be queried");
+    }
+
+    @Test
+    void withoutADatabaseClientsMoveGradually() {
+        DrillPlan plan = checked(draft());
+
+        assertThat(plan.stores()).isEmpty();
+        assertThat(plan.steps()).extracting(Step::action).contains(new Action.Shift(5, 0));
+    }
+}

@@ -1,0 +1,88 @@
+package io.headgate.drill.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.configuration.yaml.Problem;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class PlanReaderTest {
+    private static final Path EXAMPLE = Path.of("../../docs/examples/drill.yaml");
+
+    static DrillPlan example() {
+        return switch (PlanReader.read(EXAMPLE)) {
+            case PlanResult.Valid valid -> valid.plan();
+            case PlanResult.Invalid(var problems) -> throw new AssertionError(problems);
+        };
+    }
+
+    private static List<String> problems(String steps) {
+        String text = """
+                from: east
+                to: west
+                stores: { orders: { commands: { sites: [east, west], standing: [true] } } }
+                journeys: { look: [ { get: "http://shop.example.com/" } ] }
+                steps:
+                """ + steps.indent(2);
+        return PlanReader.read("plan.yaml", text, Path.of("/plans")).problems().stream()
+                .filter(problem -> problem.severity() == Problem.Severity.ERROR)
+                .map(Problem::toString)
+                .toList();
+    }
+
+    @Test
+    void theExampleIsReadAsItIsMeant() {
+        DrillPlan plan = example();
+        assertThat(plan.name()).isEqualTo("drill");
+        assertThat(plan.steps().stream().map(Step::name))
+                .containsExactly("ask", "stop-jobs", "fence", "promote", "look", "move", "start-jobs", "rejoin");
+        assertThat(plan.steps().get(3).after()).containsExactly("fence");
+        assertThat(plan.steps().get(5).ensures().lasting()).isEqualTo(Duration.ofSeconds(30));
+        assertThat(plan.services().getFirst().canary()).isNotNull();
+        assertThat(plan.journeys().sequencedKeySet()).containsExactly("buy");
+    }
+
+    @Test
+    void sharesAreStepsOfTheirOwnAndWhatComesAfterThemWaitsForTheLast() {
+        String text = """
+                from: east
+                to: west
+                steps:
+                  move: { shift: [5%, 100%] }
+                  tell: { command: [mail], undo: nothing }
+                """;
+        var plan = ((PlanResult.Valid) PlanReader.read("p.yaml", text, Path.of("/"))).plan();
+        assertThat(plan.steps().stream().map(Step::name)).containsExactly("move 5%", "move 100%", "tell");
+        assertThat(plan.steps().get(1).action()).isEqualTo(new Action.Shift(100, 5));
+        assertThat(plan.steps().get(2).after()).containsExactly("move 100%");
+    }
+
+    /** Each with its place, what is there, and what would be accepted. */
+    @Test
+    void whatCannotWorkIsToldBeforeAnythingBegins() {
+        Map<String, String> wrong = new LinkedHashMap<>();
+        wrong.put("a: { wait: 1s, after: b }\nb: { wait: 1s }", "it waits for itself: a after b after a");
+        wrong.put("a: { command: [rm, x] }", "plan.yaml:6:6 steps.a.undo: missing");
+        wrong.put("a: { promote: orders }", "promotes orders while the old site may take writes");
+        wrong.put("a: { fence: order }", "no data store order, did you mean orders?");
+        wrong.put("a: { wait: 0s }", "steps.a.wait: 0s (expected: 1s..72h)");
+        wrong.put("a: { wait: 1s, fence: orders }", "only one of");
+        wrong.put("a: { shift: 5% }\nb: { drain: 10m, after: [] }", "both change where clients go");
+        wrong.put("a: { shift: [5%, 5%] }", "more than 5%, as shares grow");
+        wrong.put("a: { verify: [look], after: [z] }", "no step z");
+        wrong.put("a: { fence: orders, undo: [x] }", "it is put back by itself");
+        wrong.forEach((steps, message) -> assertThat(problems(steps))
+                .as(steps)
+                .anySatisfy(problem -> assertThat(problem).contains(message).contains("(expected: ")));
+    }
+
+    @Test
+    void allMistakesAreToldAtOnce() {
+        assertThat(problems("a: { fence: x }\nb: { wait: soon }\nc: { command: [] , undo: nothing }"))
+                .hasSize(3);
+    }
+}

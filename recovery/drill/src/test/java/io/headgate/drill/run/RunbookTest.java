@@ -1,0 +1,172 @@
+package io.headgate.drill.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.headgate.configuration.model.SiteConfig;
+import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.configuration.yaml.Problem;
+import io.headgate.drill.Drills;
+import io.headgate.drill.plan.Action;
+import io.headgate.drill.plan.DrillPlan;
+import io.headgate.drill.plan.FrontDoors;
+import io.headgate.drill.plan.PlanReader;
+import io.headgate.drill.plan.PlanResult;
+import io.headgate.drill.plan.RunKind;
+import io.headgate.drill.plan.Step;
+import io.headgate.drill.report.DrillReport;
+import io.headgate.drill.report.RunRecord;
+import io.headgate.fleet.config.ConfigEditor;
+import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.store.EphemeralMember;
+import io.headgate.store.MemberStore;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One plan in its three kinds of run. */
+class RunbookTest {
+    private static final String SITES = """
+            from: east
+            to: west
+            sites:
+              east: { variables: { app: 10.0.1.10 }, networks: [10.0.0.0/16] }
+              west: { variables: { app: 10.1.1.10 }, networks: [10.1.0.0/16] }
+            steps:
+            """;
+
+    @TempDir
+    private Path directory;
+
+    private static PlanResult read(String steps) {
+        return PlanReader.read("plan.yaml", SITES + steps.indent(2), Path.of("/plans"));
+    }
+
+    private static DrillPlan plan(String steps) {
+        return ((PlanResult.Valid) read(steps)).plan();
+    }
+
+    private static List<String> problems(String steps) {
+        return read(steps).problems().stream().map(Problem::toString).toList();
+    }
+
+    @Test
+    void aFailbackSwapsTheSites() {
+        DrillPlan plan = plan("""
+                a: { command: [ssh, "${source.app}", "${target.site}", "$${source.app}", "${HOME}"], undo: nothing }
+                b: { http: { post: "http://${target.app}/start" }, undo: nothing }
+                """);
+
+        assertThat(Runbook.of(plan, RunKind.FAILOVER, "east").getFirst().action())
+                .isEqualTo(new Action.Command(List.of("ssh", "10.0.1.10", "west", "${source.app}", "${HOME}")));
+        List<Step> back = Runbook.of(plan, RunKind.FAILBACK, "west");
+        assertThat(back.getFirst().action())
+                .isEqualTo(new Action.Command(List.of("ssh", "10.1.1.10", "east", "${source.app}", "${HOME}")));
+        assertThat(((Action.Call) back.getLast().action()).request().url()).isEqualTo("http://10.0.1.10/start");
+    }
+
+    @Test
+    void anOmittedStepPassesItsPredecessorsOn() {
+        DrillPlan plan = plan("a: { wait: 1s }\nb: { wait: 1s, only: failover }\nc: { wait: 1s }");
+
+        assertThat(Runbook.of(plan, RunKind.FAILOVER, "east"))
+                .extracting(Step::name)
+                .containsExactly("a", "b", "c");
+        List<Step> disaster = Runbook.of(plan, RunKind.DISASTER, "east");
+        assertThat(disaster).extracting(Step::name).containsExactly("a", "c");
+        assertThat(disaster.getLast().after()).containsExactly("a");
+    }
+
+    @Test
+    void fixedHostsAndUnknownVariablesAreReportedOnce() {
+        assertThat(problems("a: { command: [ssh, root@10.0.7.7], undo: nothing }"))
+                .singleElement()
+                .asString()
+                .contains("steps.a", "a disaster cannot complete");
+        assertThat(problems("a: { command: [ssh, jobs.east.example.com], undo: nothing }"))
+                .singleElement()
+                .asString()
+                .contains("a disaster cannot complete");
+        assertThat(problems("a: { command: [ssh, 10.1.1.10], undo: nothing }"))
+                .singleElement()
+                .asString()
+                .contains("a failback");
+        assertThat(problems("a: { command: [ssh, \"${source.db}\"], undo: nothing }"))
+                .singleElement()
+                .asString()
+                .contains("sites.east.variables.db");
+        assertThat(problems("a: { command: [ssh, 10.0.7.7], undo: nothing, only: [failover] }"))
+                .isEmpty();
+        assertThat(PlanReader.read(Path.of("../../docs/examples/drill.yaml")).problems())
+                .isEmpty();
+    }
+
+    @Test
+    void onlyADisasterIgnoresAFailedStepOfTheSourceSite() throws Exception {
+        String steps = "a: { command: [\"false\", \"${source.app}\"], undo: nothing }";
+
+        assertThat(run(RunKind.DISASTER, steps).parts())
+                .extracting(DrillReport.PartTime::result)
+                .containsExactly("ignored");
+        assertThat(run(RunKind.FAILOVER, steps).run().ending()).isEqualTo("put back");
+        assertThat(run(RunKind.DISASTER, steps.replace("nothing", "nothing, only: disaster"))
+                        .run()
+                        .ending())
+                .isEqualTo("put back");
+    }
+
+    @Test
+    void aForcedDisasterAbandonsAStuckRunAndUndrainsItsTarget() throws Exception {
+        try (var member = new EphemeralMember();
+                var store = new MemberStore(member, Duration.ofSeconds(30))) {
+            var editor = new ConfigEditor(new SharedConfiguration(store), ConfigFiles.elsewhere(directory));
+            var objects = ConfigFiles.objects("front.yaml", """
+                    sites: { east: { addresses: ["10.0.1.5"] }, west: { addresses: ["10.1.1.5"] } }
+                    listeners: { web: { bind: "0.0.0.0:8080" } }
+                    hosts: { "*": { routes: [{ respond: { body: hello } }] } }
+                    """);
+            editor.apply(
+                    new ConfigEditor.Wish(objects, Set.of(), /* isWhole= */ true, /* base= */ null, /* force= */ false),
+                    new ConfigEditor.Signature(Instant.EPOCH.toString(), "tester", ""));
+            var drills = new Drills(
+                    new Drills.Surroundings(store, directory, "tester", List.of(), (_, _, _) -> {}, _ -> {}));
+            var plan = (PlanResult.Valid) read("move: { shift: 100% }");
+            Path file = directory.resolve("plan.yaml");
+            drills.run(RunKind.FAILOVER, plan, file, /* isForced= */ true);
+            var stuck = new RunRecord(
+                    0, "failback", "plan", "", "west", "east", Instant.EPOCH.toString(), "tester", null, null, "");
+            long id = Runner.inTurn(
+                    store,
+                    "gone",
+                    InstantSource.system(),
+                    turn -> new DrillStore(store).begin(turn, stuck, plan.text()));
+
+            assertThatThrownBy(() -> drills.disaster(plan, file, "west", /* isForced= */ false))
+                    .hasMessageContaining("add --force");
+            assertThat(drills.disaster(plan, file, "west", /* isForced= */ true).succeeded())
+                    .isTrue();
+
+            assertThat(new DrillStore(store).run(id).orElseThrow().ending()).isEqualTo("failed");
+            assertThat(FrontDoors.read(plan.plan(), store, directory)
+                            .frontDoor()
+                            .sites())
+                    .filteredOn(site -> site.drain() != null)
+                    .extracting(SiteConfig::name)
+                    .containsExactly("west");
+        }
+    }
+
+    private DrillReport run(RunKind kind, String steps) throws Exception {
+        try (var member = new EphemeralMember();
+                var store = new MemberStore(member, Duration.ofSeconds(30))) {
+            var around = new Drills.Surroundings(store, directory, "tester", List.of(), (_, _, _) -> {}, _ -> {});
+            return new Drills(around)
+                    .run(kind, (PlanResult.Valid) read(steps), directory.resolve("plan.yaml"), /* isForced= */ true);
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.headgate.failover;
+
+import io.headgate.failover.Standing.Role;
+import io.headgate.failover.StoreCheck.Result;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/** The check that exactly one server takes writes. Sans-I/O. */
+public final class WriterCheck {
+    private static final String ID = "one-writer";
+
+    private WriterCheck() {}
+
+    /**
+     * @param roles by server name
+     * @param writerSite maps the name of a server to its site
+     * @param isGuarded whether a server that is cut off stops taking writes by itself
+     */
+    public static StoreCheck of(
+            String store,
+            Map<String, Role> roles,
+            UnaryOperator<String> writerSite,
+            ExpectedState expected,
+            boolean isGuarded) {
+        List<String> writers = named(roles, Role.PRIMARY);
+        if (writers.isEmpty()) {
+            return new StoreCheck(store, ID, Result.FAILED, "No server answers as the primary.");
+        }
+        if (writers.size() > 1) {
+            return new StoreCheck(
+                    store,
+                    ID,
+                    Result.FAILED,
+                    String.join(" and ", writers) + " all take writes. Stop all but one now.");
+        }
+        String writer = writers.getFirst();
+        if (expected.writer() != null && !expected.writer().equals(writerSite.apply(writer))) {
+            return new StoreCheck(
+                    store, ID, Result.FAILED, writer + " takes the writes, not " + expected.writer() + ".");
+        }
+        List<String> doubtful = new ArrayList<>(named(roles, Role.UNREACHABLE));
+        doubtful.addAll(named(roles, Role.DOWN));
+        if (!doubtful.isEmpty() && !isGuarded) {
+            return new StoreCheck(
+                    store,
+                    ID,
+                    Result.UNKNOWN,
+                    writer + " takes the writes. Not fenced and not answering: " + String.join(", ", doubtful)
+                            + ". Make sure that no second primary runs or starts there.");
+        }
+        return new StoreCheck(store, ID, Result.PASSED, "Only " + writer + " takes writes.");
+    }
+
+    private static List<String> named(Map<String, Role> roles, Role role) {
+        return roles.keySet().stream().filter(name -> roles.get(name) == role).toList();
+    }
+}

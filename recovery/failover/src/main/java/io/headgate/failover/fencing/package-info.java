@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.failover.fencing;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.failover.patroni;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.failover.pgbouncer;
+
+import org.jspecify.annotations.NullMarked;

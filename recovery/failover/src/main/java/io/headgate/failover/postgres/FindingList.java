@@ -1,0 +1,41 @@
+package io.headgate.failover.postgres;
+
+import io.headgate.telemetry.Finding;
+import io.headgate.telemetry.Finding.Severity;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+
+/** Collects the findings about one data store. Confined to one thread. */
+public final class FindingList {
+    private static final int MOST_SHOWN = 5;
+
+    private final String subject;
+    private final List<Finding> findings = new ArrayList<>();
+
+    public FindingList(String subject) {
+        this.subject = subject;
+    }
+
+    /** Adds a finding. {@code evidence} alternates between names and values. */
+    public void add(String id, Severity severity, String message, String expected, String... evidence) {
+        var seen = new LinkedHashMap<String, String>();
+        for (int index = 0; index < evidence.length; index += 2) {
+            seen.put(evidence[index], evidence[index + 1]);
+        }
+        findings.add(new Finding(id, severity, subject, message, expected, seen));
+    }
+
+    /** Adds one finding that lists the first few {@code items} after {@code heading}, unless there are none. */
+    public void list(String id, Severity severity, String heading, List<String> items, String expected) {
+        if (!items.isEmpty()) {
+            String shown = String.join(", ", items.subList(0, Math.min(items.size(), MOST_SHOWN)));
+            String more = items.size() > MOST_SHOWN ? " and " + (items.size() - MOST_SHOWN) + " more" : "";
+            add(id, severity, heading + ": " + shown + more, expected, "count", String.valueOf(items.size()));
+        }
+    }
+
+    public List<Finding> toList() {
+        return List.copyOf(findings);
+    }
+}

@@ -1,0 +1,122 @@
+package io.headgate.failover.postgres;
+
+import io.headgate.failover.GuardDecision;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * What a server's files and processes say, whether it runs or not: the lines of {@code pg_controldata}, and a few of
+ * {@link PostgresNode}'s own.
+ *
+ * @param figures empty if there is no data folder
+ */
+public record PostgresControl(Map<String, String> figures) {
+    /** The content of {@code standby.signal}, which PostgreSQL ignores, on a primary that Headgate has fenced. */
+    static final String FENCE_MARK = "fenced by Headgate";
+
+    private static final String RUNNING = "Headgate running";
+    private static final String SIGNAL = "Headgate standby signal";
+    private static final String LABEL = "Headgate backup label";
+
+    /** Of a server that cannot be looked at. */
+    public static final PostgresControl UNKNOWN = new PostgresControl(Map.of("Headgate", "unknown"));
+
+    static PostgresControl parse(String lines) {
+        var figures = new LinkedHashMap<String, String>();
+        lines.lines().forEach(line -> {
+            int colon = line.indexOf(':');
+            if (colon > 0) {
+                figures.put(line.substring(0, colon), line.substring(colon + 1).strip());
+            }
+        });
+        return new PostgresControl(figures);
+    }
+
+    public boolean isThere() {
+        return !figures.isEmpty();
+    }
+
+    public boolean isRunning() {
+        return figures.containsKey(RUNNING);
+    }
+
+    /** Whether it is a standby when it is started. */
+    public boolean hasSignal() {
+        return figures.containsKey(SIGNAL);
+    }
+
+    /** Returns whether it is a fenced primary, even if it has been started since and so runs as a standby. */
+    boolean isFenced() {
+        return FENCE_MARK.equals(figures.get(SIGNAL));
+    }
+
+    /** Returns the position at which replay of the last checkpoint starts. */
+    long redoLsn() {
+        return PostgresPosition.lsn(figures.getOrDefault("Latest checkpoint's REDO location", "0/0"));
+    }
+
+    String state() {
+        return figures.getOrDefault("Database cluster state", "unknown");
+    }
+
+    /**
+     * Whether it runs as a standby, or has last run as one, or is a copy that will. The control file of one that begins
+     * is a primary's until all its files have been synchronized, which may take minutes. The signal alone says nothing:
+     * it may have come after a primary has started.
+     */
+    public boolean isStandby() {
+        return isInRecovery() || isUnstartedCopy() || (hasSignal() && runs("starting"));
+    }
+
+    /** Whether its files are another server's, and it has not begun to follow that. */
+    boolean isUnstartedCopy() {
+        return !isRunning() && hasSignal() && figures.containsKey(LABEL);
+    }
+
+    boolean isStopping() {
+        return runs("stopping");
+    }
+
+    private boolean runs(String phase) {
+        return phase.equals(figures.get(RUNNING));
+    }
+
+    private boolean isInRecovery() {
+        return state().contains("in recovery") || state().contains("archive recovery");
+    }
+
+    /** Whether it was a primary, and has written down all that it had. */
+    boolean isClean() {
+        return state().equals("shut down");
+    }
+
+    public GuardDecision.Server server() {
+        if (equals(UNKNOWN)) {
+            return GuardDecision.Server.UNKNOWN;
+        }
+        // What recovers alone has no clients, and ends by itself.
+        if (!isRunning() || runs("alone")) {
+            return hasSignal() ? GuardDecision.Server.FENCED : GuardDecision.Server.DOWN;
+        }
+        return isStandby() ? GuardDecision.Server.STANDBY : GuardDecision.Server.PRIMARY;
+    }
+
+    /**
+     * Where its log ends, if it was stopped cleanly. The last record of a primary says that it was shut down, and
+     * begins where this says less one: only who has replayed that record is beyond.
+     */
+    PostgresPosition end() {
+        boolean isStandby = isInRecovery();
+        String place = figures.getOrDefault(
+                isStandby ? "Minimum recovery ending location" : "Latest checkpoint location", "0/0");
+        String timeline = figures.getOrDefault(
+                isStandby ? "Min recovery ending loc's timeline" : "Latest checkpoint's TimeLineID", "0");
+        // "epoch:xid", where pg_snapshot_xmax returns both in one 64-bit number.
+        String[] transaction =
+                figures.getOrDefault("Latest checkpoint's NextXID", "0:0").split(":", 2);
+        return new PostgresPosition(
+                Long.parseLong(timeline),
+                PostgresPosition.lsn(place) + (isStandby ? 0 : 1),
+                Long.parseLong(transaction[0]) << Integer.SIZE | Long.parseLong(transaction[1]));
+    }
+}

@@ -1,0 +1,58 @@
+package io.headgate.failover.postgres;
+
+import io.headgate.failover.Done;
+import io.headgate.failover.Patience;
+import io.headgate.failover.Position;
+import io.headgate.failover.postgres.PostgresSession.Row;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The evidence of a promotion: where the new primary's own writes begin, and whether there are any. */
+public final class Promotion {
+    /** Key in {@link Done#evidence}: the commit time of the last transaction from the previous primary. */
+    static final String LAST_WRITE = "last write from before";
+
+    /** A standby that needs longer replays the rest during its promotion. */
+    private static final Duration REPLAY_TIMEOUT = Duration.ofSeconds(10);
+
+    private Promotion() {}
+
+    /**
+     * Returns the position of a standby that is about to be promoted, after it has replayed what it received.
+     *
+     * <p>{@code COMMIT PREPARED} needs no new transaction ID. So if there are prepared transactions the position has
+     * the ID 0, and the promoted server counts as written to from the start.
+     */
+    public static Position start(PostgresSession session) {
+        Patience.until(REPLAY_TIMEOUT, () -> {
+            PostgresStatus status = PostgresStatus.read(session);
+            return status.position().lsn() >= status.receivedLsn();
+        });
+        PostgresPosition position = PostgresStatus.read(session).position();
+        boolean hasPrepared =
+                !session.rows("SELECT 1 FROM pg_prepared_xacts LIMIT 1").isEmpty();
+        return (hasPrepared ? new PostgresPosition(position.timeline(), position.lsn(), 0) : position).position();
+    }
+
+    /** Each transaction that writes takes an ID. */
+    public static boolean hasWrites(PostgresPosition now, Position start) {
+        return now.nextTransaction() > PostgresPosition.of(start).nextTransaction();
+    }
+
+    /** Describes a completed promotion, with the position and time after which earlier writes may be lost. */
+    public static Done describe(PostgresSession session, String name, @Nullable Position start, boolean wasDone) {
+        var evidence = new LinkedHashMap<String, String>();
+        evidence.put("timeline", String.valueOf(PostgresStatus.read(session).timeline()));
+        Row replayed = session.row("SELECT pg_last_wal_replay_lsn() AS lsn, pg_last_xact_replay_timestamp() AS time");
+        String said = name + " is the primary";
+        if (!replayed.text("lsn").isEmpty()) {
+            said += "; it has the previous primary's WAL up to " + replayed.text("lsn");
+        }
+        if (!replayed.text("time").isEmpty()) {
+            evidence.put(LAST_WRITE, replayed.text("time"));
+            said += ", with the last commit at " + replayed.text("time");
+        }
+        return new Done(wasDone, start, said, evidence);
+    }
+}

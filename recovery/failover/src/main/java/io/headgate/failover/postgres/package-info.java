@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.failover.postgres;
+
+import org.jspecify.annotations.NullMarked;

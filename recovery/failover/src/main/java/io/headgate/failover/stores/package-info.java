@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.failover.stores;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,20 @@
+package io.headgate.probe;
+
+import java.util.List;
+
+/**
+ * What came of a journey.
+ *
+ * @param journey its name
+ * @param steps one for each of its steps, in their order
+ */
+public record JourneyResult(String journey, List<StepResult> steps) {
+    public JourneyResult {
+        steps = List.copyOf(steps);
+    }
+
+    /** Whether every step went as expected. */
+    public boolean passed() {
+        return steps.stream().allMatch(step -> step.outcome() == StepResult.Outcome.PASSED);
+    }
+}

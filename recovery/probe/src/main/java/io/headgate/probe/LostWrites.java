@@ -1,0 +1,51 @@
+package io.headgate.probe;
+
+import io.headgate.probe.CanaryLog.Audited;
+import io.headgate.probe.Measurement.Lost;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Finds the writes that were acknowledged and did not come along. Stateless. */
+final class LostWrites {
+    private LostWrites() {}
+
+    static Lost find(CanaryLog log, SiteMove move, List<ClientMove> clients) {
+        // What was looked for earlier may have been looked for at the old site.
+        long movedMillis = clients.stream()
+                .map(ClientMove::steadyAtNew)
+                .filter(Objects::nonNull)
+                .mapToLong(Probe::atMillis)
+                .min()
+                .orElse(move.from().isEmpty() ? Long.MIN_VALUE : Long.MAX_VALUE);
+        Map<String, Boolean> isThere = new HashMap<>();
+        for (Audited audited : log.audits()) {
+            if (audited.atMillis() >= movedMillis) {
+                isThere.put(audited.id(), audited.isThere());
+            }
+        }
+        List<Probe> acknowledged =
+                log.probes().stream().filter(probe -> probe.write().passed()).toList();
+        List<String> gone = new ArrayList<>();
+        int unknown = 0;
+        long keptMillis = acknowledged.isEmpty() ? 0 : acknowledged.getFirst().atMillis();
+        long lastMillis = keptMillis;
+        for (Probe write : acknowledged) {
+            Boolean found = isThere.get(write.id());
+            if (found == null) {
+                unknown++;
+            } else if (!found) {
+                gone.add(write.id());
+            }
+            if (gone.isEmpty()) {
+                keptMillis = write.atMillis();
+            }
+            if (move.from().equals(ClientMove.siteOf(write, move))) {
+                lastMillis = write.atMillis();
+            }
+        }
+        return new Lost(acknowledged.size(), gone, unknown, gone.isEmpty() ? 0 : Math.max(0, lastMillis - keptMillis));
+    }
+}

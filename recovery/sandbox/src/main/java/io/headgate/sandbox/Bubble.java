@@ -1,0 +1,274 @@
+package io.headgate.sandbox;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.headgate.pki.CertifiedKey;
+import io.headgate.pki.PrivateFiles;
+import io.headgate.sandbox.egress.BubbleNetwork;
+import io.headgate.sandbox.egress.Callers;
+import io.headgate.sandbox.egress.OutsideCall;
+import io.headgate.sandbox.egress.SinkKeys;
+import io.headgate.sandbox.egress.SinkSettings;
+import io.headgate.sandbox.egress.WayIn;
+import io.headgate.sandbox.model.Account;
+import io.headgate.sandbox.model.Application;
+import io.headgate.sandbox.model.BubbleFolder;
+import io.headgate.sandbox.model.BubbleSettings;
+import io.headgate.telemetry.Finding;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/**
+ * A machine of its own on this machine: processes, files and a network that end with it. Safe for use by several
+ * threads.
+ */
+public final class Bubble implements AutoCloseable {
+    /** Names of sockets are short: 107 octets, of which the bubble's own folder needs some. */
+    private static final int MAX_FOLDER = 80;
+
+    private final BubbleSettings settings;
+    private final BubbleFolder folder;
+    private final Keeper keeper;
+    private final WayIn way;
+    private final Map<String, String> trust;
+    /** The lines of this machine's own file, which those inside do not see. */
+    private final List<String> hosts;
+
+    private final List<StartedApplication> applications = new CopyOnWriteArrayList<>();
+    private final List<Entrance> entrances = new CopyOnWriteArrayList<>();
+
+    private Bubble(
+            BubbleSettings settings,
+            BubbleFolder folder,
+            Keeper keeper,
+            Map<String, String> trust,
+            List<String> hosts) {
+        this.settings = settings;
+        this.folder = folder;
+        this.keeper = keeper;
+        this.trust = trust;
+        way = new WayIn(folder.door());
+        this.hosts = hosts;
+    }
+
+    /**
+     * What this machine lacks to have a bubble, and how to get it. Takes some hundredths of a second.
+     *
+     * @return empty if {@link #open} will work
+     */
+    public static List<Finding> missing() {
+        return Requirements.missing();
+    }
+
+    /**
+     * Opens one, in about a second, and sweeps before that.
+     *
+     * @throws IOException saying what is missing; nothing is left then
+     */
+    public static Bubble open(BubbleSettings settings) throws IOException {
+        if (!settings.folder().toString().matches("[^\\s,:\"\\\\]{1," + MAX_FOLDER + "}")) {
+            throw new IOException("folder: " + settings.folder() + " (expected: a path of at most " + MAX_FOLDER
+                    + " characters, without blanks, quotes, ',', ':' and '\\')");
+        }
+        try {
+            BubbleFolder.sweep(settings.folder());
+        } catch (IOException _) {
+            // What somebody has left, and nobody can remove, is in nobody's way. Who sweeps hears of it.
+        }
+        BubbleFolder folder = BubbleFolder.create(settings.folder());
+        try {
+            Map<String, String> trust = prepare(folder, settings);
+            List<String> hosts = NameFiles.lines(NameFiles.HOSTS);
+            return new Bubble(settings, folder, Keeper.start(folder), trust, hosts);
+        } catch (IOException | GeneralSecurityException | RuntimeException e) {
+            folder.remove();
+            List<Finding> missing = missing();
+            throw missing.isEmpty() ? new IOException(e.getMessage(), e) : new IOException(told(missing), e);
+        }
+    }
+
+    private static String told(List<Finding> missing) {
+        Finding first = missing.getFirst();
+        return "no bubble: " + first.message() + " (expected: " + first.expected() + ")";
+    }
+
+    /** Writes all that the bubble is made of, and gives the environment by which programs trust the sink. */
+    private static Map<String, String> prepare(BubbleFolder folder, BubbleSettings settings)
+            throws IOException, GeneralSecurityException {
+        CertifiedKey authority = SinkKeys.authority().own();
+        Files.writeString(folder.authority(), authority.certificatesPem());
+        try (FileChannel key = PrivateFiles.open(folder.authorityKey(), CREATE_NEW, WRITE)) {
+            key.write(US_ASCII.encode(authority.keyPem()));
+        }
+        try (var out = new DataOutputStream(Files.newOutputStream(folder.sinkSettings()))) {
+            SinkSettings.of(settings).write(out);
+        }
+        Path etc = Files.createDirectory(folder.path().resolve("etc"));
+        Trust trust = Trust.prepare(etc, authority);
+        Map<Path, Path> replaced = new LinkedHashMap<>(trust.replaced());
+        replaced.putAll(NameFiles.prepare(etc, settings));
+        BubbleNetwork network = BubbleNetwork.of(settings);
+        Files.writeString(folder.path().resolve("addresses4"), network.addressCommands(/* ipv4= */ true));
+        Files.writeString(folder.path().resolve("addresses6"), network.addressCommands(/* ipv4= */ false));
+        Files.writeString(folder.path().resolve("rules"), network.rules());
+        Files.writeString(folder.path().resolve("mounts"), FileView.prepare(folder, settings.shared(), replaced));
+        Files.createDirectory(folder.root().resolve(".outside"));
+        return trust.environment();
+    }
+
+    /** Its own folder, the same inside and outside, gone with it. Logs of applications are in {@code NAME.log}. */
+    public Path folder() {
+        return folder.path();
+    }
+
+    /**
+     * What stands before a command so that it runs inside, as who opened the bubble or, as root, as another user. Such
+     * a process ends with the bubble, and when what runs outside for it is killed. It starts in {@code /}.
+     *
+     * @param user empty for the same
+     * @throws IOException if there is no such user, or who opened the bubble may not become it
+     */
+    public List<String> prefix(String user) throws IOException {
+        return keeper.prefix(user);
+    }
+
+    /** By what programs of all kinds trust the sink; {@link #start} adds it, who uses {@link #prefix} should. */
+    public Map<String, String> environment() {
+        return trust;
+    }
+
+    /** Starts an application and waits for nothing. */
+    public void start(Application application) throws IOException {
+        if (!Files.isDirectory(application.folder())) {
+            throw new IOException(
+                    application.name() + ".folder: " + application.folder() + " (expected: a folder of this machine)");
+        }
+        Map<String, String> environment = new HashMap<>(environment(application.user()));
+        environment.putAll(application.environment());
+        environment.put(Callers.MARK, application.name());
+        var inside = new Inside(prefix(application.user()), environment, application.folder());
+        Path log = folder.log(application);
+        // What an application says is for nobody else on this machine.
+        PrivateFiles.open(log, CREATE, WRITE).close();
+        Process process = inside.command(application.command())
+                .redirectOutput(log.toFile())
+                .start();
+        applications.add(new StartedApplication(application, process, log, way, inside));
+    }
+
+    private Map<String, String> environment(String user) throws IOException {
+        Account account = user.isEmpty() ? Account.own() : Account.of(user);
+        Map<String, String> environment = new HashMap<>(trust);
+        environment.putAll(
+                Map.of("PATH", Keeper.PATH, "LANG", "C.UTF-8", "HOME", account.home(), "USER", account.name()));
+        return environment;
+    }
+
+    /** Waits until each application is ready, has ended, or has used up its patience. */
+    public List<ApplicationState> awaitReady() throws IOException, InterruptedException {
+        List<ApplicationState> states = new ArrayList<>();
+        try (ExecutorService each = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Future<ApplicationState> state : each.invokeAll(applications.stream()
+                    .map(application -> (Callable<ApplicationState>) application::await)
+                    .toList())) {
+                states.add(state.get());
+            }
+            return states;
+        } catch (ExecutionException e) {
+            throw new IOException(e.getCause());
+        }
+    }
+
+    /**
+     * A way in, for synthetic clients and drivers of databases: what connects there arrives inside. Nothing gets out by
+     * it that was not asked from here.
+     *
+     * @param inside an address in the bubble; one without its number is looked up there
+     * @return an address on this machine's loopback, good until the bubble is closed
+     */
+    public InetSocketAddress entrance(InetSocketAddress inside) throws IOException {
+        Entrance entrance = Entrance.open(way, inside);
+        entrances.add(entrance);
+        return entrance.address();
+    }
+
+    /** All that would have left until now, in the order in which it began, datagrams last. */
+    public List<OutsideCall> calls() throws IOException {
+        return way.sightings().calls();
+    }
+
+    /**
+     * What somebody should look at before a failover: of calls, names, resolvers and applications. Waits for these as
+     * {@link #awaitReady} does.
+     */
+    public List<Finding> findings() throws IOException, InterruptedException {
+        List<ApplicationState> states = awaitReady();
+        Map<String, Set<String>> missing = new LinkedHashMap<>();
+        for (StartedApplication application : applications) {
+            missing.put(application.name(), application.logEnd().missingVariables());
+        }
+        List<Finding> findings = new ArrayList<>(BubbleFindings.of(settings, way.sightings(), states, missing));
+        findings.addAll(PinnedNames.in(hosts, settings));
+        return findings;
+    }
+
+    /** Ends everything in it at once, and removes what it has left. */
+    @Override
+    public void close() {
+        try {
+            keeper.end();
+            for (Entrance entrance : entrances) {
+                entrance.close();
+            }
+            folder.remove();
+        } catch (IOException e) {
+            throw new UncheckedIOException("left behind: " + folder.path(), e);
+        }
+    }
+
+    /**
+     * The bubbles that are open, of all processes of this user, for who wants to look into one.
+     *
+     * @param folder as in {@link BubbleSettings}
+     * @return each one's folder, and what stands before a command so that it runs inside, such as a shell
+     */
+    public static Map<Path, List<String>> opened(Path folder) throws IOException {
+        Map<Path, List<String>> prefixes = new TreeMap<>();
+        for (var each : BubbleFolder.open(folder).entrySet()) {
+            prefixes.put(each.getKey(), Keeper.prefix(Keeper.first(each.getValue()), ""));
+        }
+        return prefixes;
+    }
+
+    /**
+     * Removes what is left of bubbles whose owners have died; those of the living stay.
+     *
+     * @param folder as in {@link BubbleSettings}
+     * @return the folders that were removed
+     */
+    public static List<Path> sweep(Path folder) throws IOException {
+        return BubbleFolder.sweep(folder);
+    }
+}

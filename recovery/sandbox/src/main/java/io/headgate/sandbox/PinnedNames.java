@@ -1,0 +1,58 @@
+package io.headgate.sandbox;
+
+import io.headgate.pki.AddressText;
+import io.headgate.sandbox.model.BubbleSettings;
+import io.headgate.telemetry.Finding;
+import io.headgate.telemetry.Finding.Severity;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Names that this machine's {@code /etc/hosts} binds to other addresses than they have after the failover. In a bubble
+ * that file is another one, so the rehearsal would not meet them, and the failover would.
+ */
+final class PinnedNames {
+    private PinnedNames() {}
+
+    static List<Finding> in(List<String> hosts, BubbleSettings settings) {
+        List<Finding> findings = new ArrayList<>();
+        for (int i = 0; i < hosts.size(); i++) {
+            String[] words = hosts.get(i).replaceFirst("#.*", "").strip().split("\\s+", -1);
+            InetAddress address = address(words[0]);
+            for (int j = 1; address != null && j < words.length; j++) {
+                finding(i + 1, words[j], address, settings).ifPresent(findings::add);
+            }
+        }
+        return findings;
+    }
+
+    private static @Nullable InetAddress address(String text) {
+        try {
+            return InetAddress.ofLiteral(text);
+        } catch (IllegalArgumentException _) {
+            return null; // an empty line, or one that nobody understands
+        }
+    }
+
+    private static Optional<Finding> finding(int line, String name, InetAddress address, BubbleSettings settings) {
+        String site = settings.site(address);
+        List<InetAddress> after = settings.names().get(name);
+        if (site.isEmpty() && (after == null || after.contains(address))) {
+            return Optional.empty();
+        }
+        String place = "/etc/hosts:" + line;
+        return Optional.of(new Finding(
+                "pinned-name",
+                site.isEmpty() ? Severity.WARNING : Severity.CRITICAL,
+                "names." + name,
+                place + " binds " + name + " to " + AddressText.of(address)
+                        + (site.isEmpty() ? "" : ", an address of " + site),
+                "no line there, so that DNS moves it",
+                new LinkedHashMap<>(Map.of("to", AddressText.of(address), "line", place))));
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.sandbox.egress;
+
+import org.jspecify.annotations.NullMarked;

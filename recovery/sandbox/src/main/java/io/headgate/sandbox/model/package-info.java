@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.sandbox.model;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,58 @@
+package io.headgate.admin;
+
+import io.headgate.admin.AdminServer.Answer;
+import io.headgate.report.PageTemplate;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * The page at {@code /}: where an operator finds the others, with links for a browser and as lines for a terminal. It
+ * says nothing of the node, so that nobody needs a token for it.
+ */
+final class AdminIndex {
+    /** A list item of admin-index.html. */
+    record Item(String prefix, String path, boolean isLink, String summary) {}
+
+    private AdminIndex() {}
+
+    /** These routes and, in front, the one that lists them. */
+    static List<AdminRoute> before(List<AdminRoute> routes) {
+        Answer lines = answer(
+                "text/plain; charset=utf-8",
+                routes.stream()
+                        .map(route -> route.method() + " " + route.path() + "  " + route.summary() + "\n")
+                        .collect(Collectors.joining()));
+        List<AdminRoute> all = new ArrayList<>();
+        all.add(AdminRoute.get(
+                "/",
+                null,
+                "What there is",
+                null,
+                request -> request.accept() != null && request.accept().contains("text/html") ? page(routes) : lines));
+        all.addAll(routes);
+        return List.copyOf(all);
+    }
+
+    private static Answer answer(String type, String text) {
+        byte[] body = text.getBytes(StandardCharsets.UTF_8);
+        return new Answer(200, type, body.length, out -> out.write(body));
+    }
+
+    /** Rendered per request, so that a node does not load the template engine when it starts. */
+    private static Answer page(List<AdminRoute> routes) {
+        List<Item> items = routes.stream().map(AdminIndex::item).toList();
+        return answer(
+                "text/html; charset=utf-8",
+                PageTemplate.load("admin-index.html").render(Map.of("routes", items)));
+    }
+
+    /** A route is a link only if a browser can follow it: a GET without required parameters. */
+    private static Item item(AdminRoute route) {
+        boolean isGet = route.method().equals("GET");
+        boolean isLink = isGet && route.parameters().stream().noneMatch(AdminRoute.Parameter::isRequired);
+        return new Item(isGet ? "" : route.method() + " ", route.path(), isLink, route.summary());
+    }
+}

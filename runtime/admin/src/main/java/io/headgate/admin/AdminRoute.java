@@ -1,0 +1,134 @@
+package io.headgate.admin;
+
+import io.headgate.configuration.model.AdminRole;
+import io.headgate.configuration.yaml.DurationRange;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Something the admin endpoint answers: who may ask for it and how, what comes back, and what does it. {@link OpenApi}
+ * describes it from this.
+ *
+ * @param role needed where there are tokens; null: none, as for those who only ask whether the process lives
+ * @param summary a sentence without its full stop
+ * @param parameters that the query may have
+ * @param body what is sent along; null for nothing
+ * @param answer what comes back as JSON; null if it is something else
+ */
+public record AdminRoute(
+        String method,
+        String path,
+        @Nullable AdminRole role,
+        String summary,
+        List<Parameter> parameters,
+        @Nullable String body,
+        @Nullable Type answer,
+        AdminServer.Page page) {
+
+    /** What a parameter has to look like, in words and as a pattern for the whole of it. */
+    public enum Form {
+        NUMBER("a whole number", "[0-9]{1,18}"),
+        FLAG("true or false", "true|false"),
+        DURATION("a duration such as 10s", DurationRange.PATTERN),
+        TEXT("text of at most 1000 characters", "(?s).{0,1000}");
+
+        private final String words;
+        private final String pattern;
+
+        Form(String words, String pattern) {
+            this.words = words;
+            this.pattern = pattern;
+        }
+
+        String words() {
+            return words;
+        }
+
+        String pattern() {
+            return pattern;
+        }
+    }
+
+    /** A parameter of the query. */
+    public record Parameter(String name, Form form, boolean isRequired, String meaning) {
+        public static Parameter optional(String name, Form form, String meaning) {
+            return new Parameter(name, form, /* isRequired= */ false, meaning);
+        }
+
+        public static Parameter required(String name, Form form, String meaning) {
+            return new Parameter(name, form, /* isRequired= */ true, meaning);
+        }
+    }
+
+    public AdminRoute {
+        parameters = List.copyOf(parameters);
+    }
+
+    /** Something to look at. */
+    public static AdminRoute get(
+            String path,
+            @Nullable AdminRole role,
+            String summary,
+            @Nullable Type answer,
+            AdminServer.Page page,
+            Parameter... parameters) {
+        return new AdminRoute("GET", path, role, summary, List.of(parameters), null, answer, page);
+    }
+
+    /** Something to do. */
+    public static AdminRoute post(
+            String path, AdminRole role, String summary, Type answer, AdminServer.Page page, Parameter... parameters) {
+        return new AdminRoute("POST", path, role, summary, List.of(parameters), null, answer, page);
+    }
+
+    /** As it is, but that something is sent along. */
+    public AdminRoute taking(String what) {
+        return new AdminRoute(method, path, role, summary, parameters, what, answer, page);
+    }
+
+    /**
+     * Reads a query.
+     *
+     * @param given decoded, in its order
+     * @throws AdminServer.Refused if there is something in it that has no place there, or something is missing
+     */
+    SequencedMap<String, String> parameters(List<Map.Entry<String, String>> given) {
+        SequencedMap<String, String> read = new LinkedHashMap<>();
+        for (Map.Entry<String, String> each : given) {
+            Parameter parameter = parameters.stream()
+                    .filter(known -> known.name().equals(each.getKey()))
+                    .findFirst()
+                    .orElseThrow(() -> new AdminServer.Refused(400, "query: " + each.getKey(), usage()));
+            if (!each.getValue().matches(parameter.form().pattern())) {
+                throw new AdminServer.Refused(
+                        400,
+                        each.getKey() + ": " + each.getValue(),
+                        List.of(parameter.form().words()));
+            }
+            if (read.put(each.getKey(), each.getValue()) != null) {
+                throw new AdminServer.Refused(400, "query: " + each.getKey() + " twice", usage());
+            }
+        }
+        for (Parameter parameter : parameters) {
+            if (parameter.isRequired() && !read.containsKey(parameter.name())) {
+                throw new AdminServer.Refused(400, "query: no " + parameter.name(), usage());
+            }
+        }
+        return read;
+    }
+
+    private List<String> usage() {
+        if (parameters.isEmpty()) {
+            return List.of("no query");
+        }
+        List<String> usage = new ArrayList<>();
+        parameters.forEach(parameter -> usage.add(
+                parameter.name() + ": " + parameter.form().words() + (parameter.isRequired() ? ", required" : "")));
+        return usage;
+    }
+}

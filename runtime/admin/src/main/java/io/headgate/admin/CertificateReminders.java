@@ -1,0 +1,54 @@
+package io.headgate.admin;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Decides when somebody is told that a certificate ends. Sans-I/O; confined to one thread.
+ *
+ * <p>Once when it is due for renewal, again whenever half of the time that was left then is over, and when it has
+ * ended: few words for who renews in time, and more the closer the end comes.
+ */
+final class CertificateReminders {
+    /** So short before the end nobody is told again. */
+    private static final Duration LAST = Duration.ofHours(12);
+
+    /** A file has another certificate when it is renewed. */
+    private record Told(String file, Instant end) {}
+
+    /** When to tell of a certificate again. */
+    private Map<Told, Instant> next = new HashMap<>();
+
+    /**
+     * Looks at the certificates that are in use.
+     *
+     * @return those to be told of now
+     */
+    List<CertificateEnd> step(List<CertificateEnd> ends, Instant now) {
+        List<CertificateEnd> due = new ArrayList<>();
+        Map<Told, Instant> planned = new HashMap<>();
+        for (CertificateEnd each : ends) {
+            var key = new Told(each.file(), each.end());
+            Instant when = next.getOrDefault(key, each.due());
+            if (!now.isBefore(when)) {
+                due.add(each);
+                when = after(each.end(), now);
+            }
+            planned.put(key, when);
+        }
+        next = planned;
+        return due;
+    }
+
+    private static Instant after(Instant end, Instant now) {
+        if (!now.isBefore(end)) {
+            return Instant.MAX;
+        }
+        Duration half = Duration.between(now, end).dividedBy(2);
+        return half.compareTo(LAST) < 0 ? end : now.plus(half);
+    }
+}

@@ -1,0 +1,65 @@
+package io.headgate.member;
+
+import static io.headgate.telemetry.Appearance.gauge;
+import static io.headgate.telemetry.Appearance.metric;
+import static io.headgate.telemetry.Column.bytes;
+import static io.headgate.telemetry.Column.distribution;
+import static io.headgate.telemetry.Column.flag;
+
+import io.headgate.admin.CertificateEnd;
+import io.headgate.etcd.MetricsSource;
+import io.headgate.process.JvmRow;
+import io.headgate.telemetry.Metric;
+import io.headgate.telemetry.Relation;
+import io.headgate.telemetry.Scrape;
+import java.io.OutputStream;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The metrics on a member's client port: its own, and under etcd's names those that etcd's usual alerts read and that
+ * have the same meaning here. They include nothing of the node that the member may be part of, because the store's
+ * clients have no admin token.
+ */
+record EtcdMetrics(StoreMember member) implements MetricsSource {
+    private static final Relation<MemberRow> RELATION = Relation.<MemberRow>of("etcd")
+            .with(
+                    flag(
+                            "hasLeader",
+                            "Same as headgate_store_has_leader.",
+                            row -> row.status().leader() != 0,
+                            gauge("etcd_server_has_leader")),
+                    flag(
+                            "isLeader",
+                            "Same as headgate_store_is_leader.",
+                            row -> row.status().leader() == row.status().memberId(),
+                            gauge("etcd_server_is_leader")),
+                    bytes(
+                            "storeBytes",
+                            "Same as headgate_store_bytes.",
+                            row -> row.status().storeBytes(),
+                            gauge("etcd_mvcc_db_total_size_in_bytes")),
+                    bytes(
+                            "quotaBytes",
+                            "Same as headgate_store_quota_bytes.",
+                            row -> row.status().quotaBytes(),
+                            gauge("etcd_server_quota_backend_bytes")),
+                    distribution(
+                            "diskSync",
+                            "Same as headgate_store_disk_sync_seconds.",
+                            MemberRow::syncs,
+                            metric(Metric.Type.HISTOGRAM, "etcd_disk_wal_fsync_duration_seconds")));
+
+    @Override
+    public String write(@Nullable String accept, OutputStream out) {
+        Scrape.Format format = Scrape.Format.of(accept);
+        var scrape = new Scrape(format, out);
+        List<MemberRow> rows = List.of(MemberRow.of(member));
+        scrape.add(MemberRow.RELATION, rows);
+        scrape.add(RELATION, rows);
+        scrape.add(CertificateEnd.RELATION, member.certificates());
+        scrape.add(JvmRow.RELATION, List.of(JvmRow.now()));
+        scrape.end();
+        return format.contentType();
+    }
+}

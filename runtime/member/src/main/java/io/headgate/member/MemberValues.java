@@ -1,0 +1,74 @@
+package io.headgate.member;
+
+import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.replica.Retention;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.time.Duration;
+
+/** Parses and validates the settings of a store member that both command-line flags and node files can give. */
+public final class MemberValues {
+    /** The range of the watch progress interval. The minimum is etcd's. */
+    public static final DurationRange PROGRESS_INTERVALS =
+            new DurationRange(Duration.ofMillis(100), Duration.ofHours(24));
+
+    // The modes of automatic compaction.
+    public static final String PERIODIC = "periodic";
+    static final String REVISION = "revision";
+
+    private MemberValues() {}
+
+    /**
+     * Parses the mode and the retention of automatic compaction.
+     *
+     * @throws IllegalArgumentException if etcd would reject them too
+     */
+    public static Retention retention(String mode, String retention) {
+        boolean isNumber = retention.matches("\\d{1,18}");
+        if (isNumber && Long.parseLong(retention) == 0) {
+            return new Retention.All();
+        }
+        return switch (mode) {
+            case PERIODIC -> new Retention.Age(isNumber ? duration(retention + "h") : duration(retention));
+            case REVISION -> {
+                if (!isNumber) {
+                    throw new IllegalArgumentException("--auto-compaction-retention: " + retention
+                            + " (expected: how many revisions, such as 1000)");
+                }
+                yield new Retention.Revisions(Long.parseLong(retention));
+            }
+            default ->
+                throw new IllegalArgumentException(
+                        "--auto-compaction-mode: " + mode + " (expected: " + PERIODIC + " or " + REVISION + ")");
+        };
+    }
+
+    private static Duration duration(String text) {
+        Duration duration = DurationRange.parse(text);
+        if (duration == null || !duration.isPositive() || duration.toDays() > 36_500) {
+            throw new IllegalArgumentException(
+                    "--auto-compaction-retention: " + text + " (expected: a time such as 30m, 12h or 1h30m)");
+        }
+        return duration;
+    }
+
+    /** Whether a URL has the form {@code http[s]://HOST:PORT}, without a path. */
+    public static boolean isUrl(URI url) {
+        boolean isHttp = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
+        return isHttp
+                && url.getHost() != null
+                && url.getPort() > 0
+                && url.getPort() <= 65_535
+                && String.valueOf(url.getRawPath()).isEmpty();
+    }
+
+    /** Whether a host resolves to a loopback address. May block on DNS. */
+    public static boolean isLoopback(String host) {
+        try {
+            return InetAddress.getByName(host).isLoopbackAddress();
+        } catch (UnknownHostException _) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,229 @@
+package io.headgate.member;
+
+import io.headgate.admin.CertificateEnd;
+import io.headgate.configuration.error.Attempt;
+import io.headgate.etcd.EtcdServer;
+import io.headgate.etcd.EtcdServerSettings;
+import io.headgate.etcd.EtcdServerTls;
+import io.headgate.pki.Renewed;
+import io.headgate.proxy.io.Descriptors;
+import io.headgate.replica.FileDisk;
+import io.headgate.replica.MemberIdentity;
+import io.headgate.replica.PeerTls;
+import io.headgate.replica.ReplicaSettings;
+import io.headgate.replica.RunningMember;
+import io.headgate.replica.SocketKinds;
+import io.headgate.replica.SyncTimes;
+import io.headgate.store.MemberStatus;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member of a store and what it needs: a folder, an event loop for its peers and the first of its clients, and the
+ * etcd API in front of it.
+ */
+public final class StoreMember implements AutoCloseable {
+    /**
+     * How a member is started.
+     *
+     * @param client where it listens for clients
+     * @param peer where it listens for other members, even while it is alone: others may be added
+     * @param clientTls null for plain text
+     * @param peerTls likewise
+     * @param progressInterval time between progress notifications for an idle watch
+     */
+    public record Settings(
+            Path folder,
+            MemberIdentity identity,
+            URI client,
+            URI peer,
+            @Nullable EtcdServerTls clientTls,
+            @Nullable TlsFiles peerTls,
+            ReplicaSettings replica,
+            Duration progressInterval) {}
+
+    /** How long another member may take to lead instead of this one. */
+    private static final long TRANSFER_SECONDS = 2;
+
+    private final EventLoopGroup group;
+    private final EventLoop loop;
+    private final FileDisk disk;
+    private final RunningMember member;
+    private final EtcdServer server;
+    private final @Nullable Renewed<PeerTls> peerTls;
+    private final Settings settings;
+
+    private StoreMember(
+            Settings settings,
+            EventLoopGroup group,
+            EventLoop loop,
+            FileDisk disk,
+            RunningMember member,
+            EtcdServer server,
+            @Nullable Renewed<PeerTls> peerTls) {
+        this.settings = settings;
+        this.group = group;
+        this.loop = loop;
+        this.disk = disk;
+        this.member = member;
+        this.server = server;
+        this.peerTls = peerTls;
+    }
+
+    /**
+     * Starts a member.
+     *
+     * @param fatal told when it cannot go on: the process must end
+     * @throws IOException if an address cannot be had
+     */
+    public static StoreMember start(Settings settings, RunningMember.FatalHandler fatal) throws IOException {
+        SocketKinds sockets = SocketKinds.best();
+        int loops = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+        EventLoopGroup group = new MultiThreadIoEventLoopGroup(
+                loops, new DefaultThreadFactory("store", /* daemon= */ true), sockets.handler());
+        EventLoop loop = group.next();
+        @Nullable FileDisk disk = null;
+        @Nullable RunningMember member = null;
+        @Nullable Renewed<PeerTls> peerTls = null;
+        try {
+            peerTls = settings.peerTls() == null ? null : settings.peerTls().betweenMembers();
+            disk = FileDisk.open(settings.folder(), loop);
+            member = RunningMember.start(
+                            loop,
+                            sockets,
+                            disk,
+                            settings.identity(),
+                            settings.replica(),
+                            peerTls == null ? () -> PeerTls.NONE : peerTls,
+                            address(settings.peer()),
+                            fatal)
+                    .join();
+            Renewed<PeerTls> betweenMembers = peerTls;
+            EtcdServerSettings clients = EtcdServerSettings.at(address(settings.client()))
+                    .withProgressInterval(settings.progressInterval())
+                    .withProblem(() -> betweenMembers == null ? null : betweenMembers.problem());
+            // A member that cannot open the next file of its log takes no more writes.
+            clients = clients.withMaxConnections(Math.min(clients.maxConnections(), Descriptors.allowed() / 2));
+            EtcdServer server = EtcdServer.start(
+                    member,
+                    settings.clientTls() == null ? clients : clients.withTls(settings.clientTls()),
+                    group,
+                    sockets.serverChannel());
+            // Who was removed can do nothing for them any more.
+            var _ = member.leaving()
+                    .thenRunAsync(
+                            server::dismissClients,
+                            task -> Thread.ofVirtual().name("store-dismiss").start(task));
+            var started = new StoreMember(settings, group, loop, disk, member, server, peerTls);
+            server.serveMetrics(new EtcdMetrics(started));
+            return started;
+        } catch (CompletionException e) {
+            end(group, loop, disk, peerTls);
+            throw new IOException(
+                    e.getCause() == null ? e.getMessage() : e.getCause().getMessage(), e);
+        } catch (IOException | RuntimeException e) {
+            if (member != null) {
+                // Before its disk.
+                member.close();
+            }
+            end(group, loop, disk, peerTls);
+            throw e;
+        }
+    }
+
+    private static InetSocketAddress address(URI url) {
+        return new InetSocketAddress(url.getHost(), url.getPort());
+    }
+
+    public InetSocketAddress clientAddress() {
+        return server.address();
+    }
+
+    /** All that is wrong with it, for its operators. */
+    public List<String> problems() {
+        List<String> problems = new ArrayList<>(member.status().errors());
+        String tls = tlsProblem();
+        if (tls != null) {
+            problems.add(tls);
+        }
+        return problems;
+    }
+
+    /** Why the files of TLS as they are now are not in force; null if they are. */
+    public @Nullable String tlsProblem() {
+        String problem = server.tlsProblem();
+        return problem != null || peerTls == null ? problem : peerTls.problem();
+    }
+
+    /** By which clients and members know it, and it them, as the files are at this moment. */
+    List<CertificateEnd> certificates() {
+        List<CertificateEnd> ends = new ArrayList<>();
+        EtcdServerTls clients = settings.clientTls();
+        if (clients != null) {
+            ends.addAll(TlsFiles.expiries(
+                    new TlsFiles(clients.clientAuthority(), clients.certificate(), clients.key()), "clients"));
+        }
+        ends.addAll(TlsFiles.expiries(settings.peerTls(), "members"));
+        return CertificateEnd.distinct(ends);
+    }
+
+    SyncTimes syncTimes() {
+        return disk.syncTimes();
+    }
+
+    public EtcdServer server() {
+        return server;
+    }
+
+    public RunningMember member() {
+        return member;
+    }
+
+    /**
+     * Has another member lead, if this one does: clients wait for less than until the others notice that it is gone.
+     */
+    public void giveUpLeading() {
+        MemberStatus status = member.status();
+        if (status.leader() == status.memberId()) {
+            boolean _ = member.members().stream()
+                    .filter(other -> !other.learner() && other.id() != status.memberId())
+                    .anyMatch(other -> leads(other.id()));
+        }
+    }
+
+    private boolean leads(long other) {
+        return Attempt.at(() -> member.transferLeadership(other).get(TRANSFER_SECONDS, TimeUnit.SECONDS))
+                instanceof Attempt.Made<Void>;
+    }
+
+    @Override
+    public void close() {
+        server.close();
+        member.close();
+        end(group, loop, disk, peerTls);
+    }
+
+    private static void end(
+            EventLoopGroup group, EventLoop loop, @Nullable FileDisk disk, @Nullable Renewed<PeerTls> peerTls) {
+        if (peerTls != null) {
+            peerTls.close();
+        }
+        if (disk != null) {
+            // On the loop, whose disk it is: no completion may find it closed.
+            loop.submit(disk::close).syncUninterruptibly();
+        }
+        group.shutdownGracefully(/* quietPeriod= */ 0, /* timeout= */ 5, TimeUnit.SECONDS);
+    }
+}

@@ -1,0 +1,192 @@
+package io.headgate.member;
+
+import static io.headgate.telemetry.Appearance.shown;
+import static io.headgate.telemetry.Column.count;
+import static io.headgate.telemetry.Column.flag;
+import static io.headgate.telemetry.Column.items;
+import static io.headgate.telemetry.Column.number;
+import static io.headgate.telemetry.Column.optionalText;
+import static io.headgate.telemetry.Column.text;
+import static io.headgate.telemetry.Column.word;
+import static io.headgate.telemetry.Column.words;
+
+import io.grpc.StatusRuntimeException;
+import io.headgate.etcd.EtcdConnection;
+import io.headgate.etcd.EtcdMethods;
+import io.headgate.etcd.EtcdProto.AlarmRequest;
+import io.headgate.etcd.EtcdProto.AlarmResponse;
+import io.headgate.etcd.EtcdProto.StatusRequest;
+import io.headgate.etcd.EtcdProto.StatusResponse;
+import io.headgate.telemetry.Cells;
+import io.headgate.telemetry.Column;
+import io.headgate.telemetry.Relation;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a member of a store says of itself when a client asks it, Headgate's or an etcd's.
+ *
+ * @param alarms that are raised, each with the member that raised it
+ */
+public record StoreStatusRow(StoreEndpoint endpoint, StatusResponse status, List<String> alarms) {
+    private static final Column<StoreStatusRow> ENDPOINT =
+            text("endpoint", "Where it was asked.", row -> row.endpoint.toString(), shown("ENDPOINT"));
+
+    private static final Column<StoreStatusRow> MEMBER = text(
+            "member",
+            "The id of the member.",
+            row -> StoreText.id(row.status.getHeader().getMemberId()),
+            shown("MEMBER"));
+
+    private static final Column<StoreStatusRow> AGREED = count(
+            "format",
+            "The format in which the members have agreed to write.",
+            row -> row.status.getHeadgateFormat(),
+            shown("FORMAT"));
+
+    private static final Column<StoreStatusRow> NEWEST = count(
+            "newestFormat", "The newest format that this member knows.", row -> row.status.getHeadgateNewestFormat());
+
+    private static final Column<StoreStatusRow> HELD = flag(
+            "formatHeld", "Whether somebody keeps the format from rising.", row -> row.status.getHeadgateFormatHeld());
+
+    private static final Column<StoreStatusRow> WITHOUT = items(
+            "membersWithoutFormat",
+            "Other members that do not say that they know the newest format.",
+            String.class,
+            row -> row.status.getHeadgateWithoutFormatList().stream()
+                    .map(StoreText::id)
+                    .toList());
+
+    /** {@code headgate store format}. */
+    public static final Relation<StoreStatusRow> FORMAT = Relation.<StoreStatusRow>of("storeFormat")
+            .with(
+                    ENDPOINT,
+                    MEMBER,
+                    AGREED,
+                    NEWEST.and(shown("KNOWS")),
+                    HELD.and(shown("HELD")),
+                    WITHOUT.and(shown("WAITS FOR")));
+
+    /** {@code headgate store status}. */
+    public static final Relation<StoreStatusRow> RELATION = Relation.<StoreStatusRow>of("storeStatus")
+            .with(
+                    ENDPOINT,
+                    text(
+                            "cluster",
+                            "The id of the cluster.",
+                            row -> StoreText.id(row.status.getHeader().getClusterId())),
+                    MEMBER,
+                    word(
+                            "role",
+                            "What it does in the cluster.",
+                            List.of("leader", "follower", "learner"),
+                            StoreStatusRow::role,
+                            shown("ROLE")),
+                    optionalText(
+                            "leader",
+                            "The id of the member that it follows; null: it knows no leader.",
+                            row -> row.status.getLeader() == 0 ? null : StoreText.id(row.status.getLeader()),
+                            shown("LEADER").ifEmpty("none")),
+                    count(
+                            "ballot",
+                            "Round of the ballot that it follows; etcd's term.",
+                            row -> row.status.getRaftTerm(),
+                            shown("BALLOT")),
+                    count(
+                            "chosenSlot",
+                            "The highest slot that it knows to be chosen.",
+                            row -> row.status.getRaftIndex(),
+                            shown("CHOSEN")),
+                    count(
+                            "appliedSlot",
+                            "The highest slot that it has applied.",
+                            row -> row.status.getRaftAppliedIndex(),
+                            shown("APPLIED")),
+                    count(
+                            "revision",
+                            "The newest revision that it has.",
+                            row -> row.status.getHeader().getRevision(),
+                            shown("REVISION")),
+                    count(
+                            "storeBytes",
+                            "What the store takes, as quotas count it.",
+                            row -> row.status.getDbSize(),
+                            shown("BYTES")),
+                    count(
+                            "liveBytes",
+                            "Of those what compaction would leave.",
+                            row -> row.status.getDbSizeInUse(),
+                            shown("LIVE")),
+                    count("quotaBytes", "What the store may take.", row -> row.status.getDbSizeQuota()),
+                    number("QUOTA", row -> row.count("quotaBytes") == 0 ? "-" : row.count("quotaBytes")),
+                    count(
+                            "heapBytes",
+                            "How large the heap may become that the store lives in.",
+                            row -> row.status.getHeadgateHeapBytes()),
+                    count(
+                            "heapLiveBytes",
+                            "What the last collection of old objects left in it; 0 before the first one.",
+                            row -> row.status.getHeadgateHeapLiveBytes()),
+                    number("HEAP", StoreStatusRow::heap),
+                    flag(
+                            "openToAnybody",
+                            "Whether other machines may connect and nobody has to show a certificate.",
+                            row -> row.status.getHeadgateOpenToAnybody()),
+                    AGREED,
+                    NEWEST,
+                    HELD,
+                    WITHOUT,
+                    items("alarms", "Alarms that are raised.", String.class, StoreStatusRow::alarms, shown("ALARMS")),
+                    items(
+                            "errors",
+                            "What is wrong with the member.",
+                            String.class,
+                            row -> List.copyOf(row.status.getErrorsList())),
+                    words(
+                            "ERRORS",
+                            row -> row.texts("errors").isEmpty() ? "-" : String.join("; ", row.texts("errors"))));
+
+    /** The members that a node asks, but for those that do not answer in time. */
+    public static List<StoreStatusRow> of(StoreAccess store, Duration timeout) {
+        List<StoreStatusRow> rows = new ArrayList<>();
+        for (StoreEndpoint endpoint : store.endpoints()) {
+            try (EtcdConnection connection = store.connection(endpoint)) {
+                StatusResponse status =
+                        connection.call(EtcdMethods.STATUS, StatusRequest.getDefaultInstance(), timeout);
+                rows.add(new StoreStatusRow(endpoint, status, alarms(connection, timeout)));
+            } catch (StatusRuntimeException | IOException _) {
+                // It is missing among the others.
+            }
+        }
+        return rows;
+    }
+
+    /** Alarms that are raised, each with its member. */
+    public static List<String> alarms(EtcdConnection connection, Duration timeout) {
+        AlarmResponse answer = connection.call(EtcdMethods.ALARM, AlarmRequest.getDefaultInstance(), timeout);
+        return answer.getAlarmsList().stream()
+                .map(alarm -> alarm.getAlarm() + "@" + StoreText.id(alarm.getMemberID()))
+                .toList();
+    }
+
+    private String role() {
+        if (status.getIsLearner()) {
+            return "learner";
+        }
+        return status.getLeader() != 0
+                        && status.getLeader() == status.getHeader().getMemberId()
+                ? "leader"
+                : "follower";
+    }
+
+    /**
+     * How full it was after the last collection; nothing before the first one, nor of a member that does not say it.
+     */
+    private static String heap(Cells row) {
+        long liveBytes = row.count("heapLiveBytes");
+        return liveBytes == 0 ? "-" : 100 * liveBytes / row.count("heapBytes") + "%";
+    }
+}

@@ -1,0 +1,78 @@
+package io.headgate.member;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.headgate.pki.ConnectionFailure;
+import io.headgate.store.MemberStatus;
+import io.headgate.telemetry.Shown;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Keys, values and ids of a store as text. Stateless. */
+public final class StoreText {
+    private static final Pattern OCTET = Pattern.compile("[\\x80-\\xff]");
+
+    private StoreText() {}
+
+    /** For people, on one line: UTF-8 as text, otherwise each octet beyond ASCII as {@code \xNN}. */
+    public static String shown(ByteString bytes) {
+        Charset charset = bytes.isValidUtf8() ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1;
+        String text = bytes.toString(charset).replace("\\", "\\\\");
+        return Shown.text(bytes.isValidUtf8() ? text : OCTET.matcher(text).replaceAll(StoreText::octet));
+    }
+
+    private static String octet(MatchResult found) {
+        return Matcher.quoteReplacement("\\x")
+                + HexFormat.of().toHexDigits((byte) found.group().charAt(0));
+    }
+
+    /** For programs: under {@code name} if it is UTF-8, in Base64 under {@code nameBase64} if not. */
+    public static void put(Map<String, Object> into, String name, ByteString bytes) {
+        if (bytes.isValidUtf8()) {
+            into.put(name, bytes.toStringUtf8());
+        } else {
+            into.put(name + "Base64", Base64.getEncoder().encodeToString(bytes.toByteArray()));
+        }
+    }
+
+    /** For whoever runs a member that other machines reach and that knows none of them. */
+    public static final String OPEN_TO_ANYBODY =
+            "whoever reaches it may read and change everything in it, the configuration and the secret of all nodes"
+                    + " included, as nobody has to show a certificate of your own authority (expected: serve with"
+                    + " --client-ca FILE)";
+
+    /** What a member's store takes, and may take, in a line for its operator. */
+    public static String sizes(MemberStatus status) {
+        return "store: " + mebibytes(status.storeBytes()) + " of " + mebibytes(status.quotaBytes()) + " MiB, "
+                + mebibytes(status.liveBytes()) + " without history; heap: " + mebibytes(status.heapBytes()) + " MiB";
+    }
+
+    private static long mebibytes(long bytes) {
+        return Math.ceilDiv(bytes, 1 << 20);
+    }
+
+    /** An id of a member, cluster or lease as all clients of the API write it: hexadecimal. */
+    public static String id(long id) {
+        return Long.toHexString(id);
+    }
+
+    /** Describes a failed call in one line. */
+    public static String reason(Status status) {
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            // gRPC's own description is a trace of its load balancer.
+            return "no answer in time";
+        }
+        Throwable cause = status.getCause();
+        if (cause != null) {
+            // gRPC's own description is "io exception" and a dump of its channel pipeline.
+            return ConnectionFailure.root(cause);
+        }
+        return status.getDescription() == null ? status.getCode().toString() : status.getDescription();
+    }
+}

@@ -1,0 +1,100 @@
+package io.headgate.member;
+
+import io.headgate.admin.CertificateEnd;
+import io.headgate.etcd.EtcdClientTls;
+import io.headgate.etcd.EtcdServerTls;
+import io.headgate.pki.Authorities;
+import io.headgate.pki.CertifiedKey;
+import io.headgate.pki.Renewed;
+import io.headgate.pki.Validity;
+import io.headgate.replica.PeerTls;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContextBuilder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * By what a node or a member of a store knows others and is known: files in PEM. They are read again when they change.
+ *
+ * @param authority signed the others' certificates; null, or {@link Authorities#SYSTEM}: those that the machine trusts
+ *     did
+ * @param certificate null: it shows none
+ * @param key null if it stands beside the certificate, or there is none
+ */
+public record TlsFiles(
+        @Nullable Path authority,
+        @Nullable Path certificate,
+        @Nullable Path key) {
+
+    /** Reads the expiry of the certificate and the CA in {@code files}; empty if that is null. */
+    public static List<CertificateEnd> expiries(@Nullable TlsFiles files, String use) {
+        return files == null ? List.of() : CertificateEnd.read(files.certificate, files.authority, use);
+    }
+
+    /** Whether both sides can know each other. */
+    public boolean areAll() {
+        return authority != null && certificate != null;
+    }
+
+    /** What is wrong with what is in them now, or soon will be; null if nothing is. */
+    public @Nullable String problem() {
+        try {
+            if (authority != null) {
+                Authorities.read(authority).certificates();
+            }
+            if (certificate != null) {
+                String concern =
+                        Validity.of(CertifiedKey.read(certificate, key).leaf()).concern(Instant.now());
+                return concern == null
+                        ? null
+                        : certificate + ": the certificate " + concern + " (expected: one that is valid for longer)";
+            }
+            return null;
+        } catch (IOException e) {
+            return String.valueOf(e.getMessage());
+        }
+    }
+
+    /** Null if nothing was said of TLS. */
+    public @Nullable EtcdClientTls asClient() {
+        return authority == null && certificate == null ? null : new EtcdClientTls(authority, certificate, key);
+    }
+
+    /**
+     * For a member's clients, who have to show certificates too if there is an authority; null without a certificate.
+     */
+    public @Nullable EtcdServerTls forClients() {
+        return certificate == null ? null : new EtcdServerTls(certificate, key == null ? certificate : key, authority);
+    }
+
+    /**
+     * Between members, who show one another their certificates. To be closed by the member.
+     *
+     * @throws IOException naming the file that is not what it should be
+     */
+    Renewed<PeerTls> betweenMembers() throws IOException {
+        Path signing = authority;
+        Path shown = certificate;
+        if (signing == null || shown == null) {
+            throw new IllegalStateException(this + " (expected: an authority and a certificate)");
+        }
+        return Renewed.of(Arrays.asList(Authorities.file(signing), shown, key), () -> {
+            CertifiedKey certified = CertifiedKey.read(shown, key);
+            List<X509Certificate> trusted = Authorities.read(signing).certificates();
+            return new PeerTls(
+                    SslContextBuilder.forClient()
+                            .keyManager(certified)
+                            .trustManager(trusted)
+                            .build(),
+                    SslContextBuilder.forServer(certified)
+                            .trustManager(trusted)
+                            .clientAuth(ClientAuth.REQUIRE)
+                            .build());
+        });
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.member;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,43 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.headgate</groupId>
+    <artifactId>headgate</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>headgate-node</artifactId>
+  <name>Headgate: node</name>
+
+  <dependencies>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-pki</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-store</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-replica</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-etcd</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-sql</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-pgwire</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-http</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-handover</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-balance</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-limit</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-nftables</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-dns</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-proxy</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-telemetry</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-configuration</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-ratelimit</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-fleet</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-autoscale</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-systables</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-drill</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-process</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-admin</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-member</artifactId></dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
+  </dependencies>
+</project>

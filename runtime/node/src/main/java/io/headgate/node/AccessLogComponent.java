@@ -1,0 +1,62 @@
+package io.headgate.node;
+
+import io.headgate.configuration.model.AccessLogConfig;
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.node.component.NodeComponent;
+import io.headgate.proxy.Proxy;
+import io.headgate.proxy.route.Snapshot;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** Opens the access log for each configuration, and directs the proxy's log lines to it. */
+final class AccessLogComponent implements NodeComponent {
+    private final Proxy proxy;
+    private @Nullable AccessLogFile active;
+
+    AccessLogComponent(Proxy proxy) {
+        this.proxy = proxy;
+    }
+
+    @Override
+    public Change prepare(FrontDoor next, Snapshot snapshot) throws IOException {
+        AccessLogFile previous = active;
+        AccessLogFile log = open(next.accessLog());
+        return new Change() {
+            @Override
+            public void commit() {
+                active = log;
+                proxy.logTo(log);
+                if (previous != null && previous != log) {
+                    previous.close();
+                }
+            }
+
+            @Override
+            public void abort() {
+                if (log != null && log != active) {
+                    log.close();
+                }
+            }
+        };
+    }
+
+    /** Reopens the file, because it may have been rotated, unless the open one is blocked by its reader. */
+    private @Nullable AccessLogFile open(@Nullable AccessLogConfig wanted) throws IOException {
+        AccessLogFile current = active;
+        if (wanted == null) {
+            return null;
+        }
+        return current != null && current.staysFor(wanted) ? current : AccessLogFile.open(wanted);
+    }
+
+    /** Writes all pending lines and closes the file. */
+    @Override
+    public void close() {
+        AccessLogFile current = active;
+        active = null;
+        if (current != null) {
+            proxy.logTo(null);
+            current.close();
+        }
+    }
+}

@@ -1,0 +1,236 @@
+package io.headgate.node;
+
+import io.headgate.configuration.error.Background;
+import io.headgate.configuration.model.AccessLogConfig;
+import io.headgate.configuration.yaml.Source;
+import io.headgate.proxy.accesslog.AccessLog;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Appends the access log to a file or to the standard output, on a thread of its own: a slow disk costs lines, never
+ * requests.
+ *
+ * <p>Batches wait in a bounded queue; when it is full they are dropped, counted and reported. A file that a log
+ * rotation has moved away is opened anew by a reload.
+ */
+public final class AccessLogFile implements AccessLog, AutoCloseable {
+    /** Of up to about 40 KiB each. */
+    private static final int MAX_WAITING_BATCHES = 512;
+
+    private static final long REPORT_NANOS = 10_000_000_000L;
+
+    private static final Logger log = LoggerFactory.getLogger(AccessLogFile.class);
+    /** No lines: nothing follows. */
+    private static final byte[] LAST = {};
+
+    /**
+     * What a start or an edit waits for at most: the folder's disk to open the file, and the last lines of the one
+     * before to be written.
+     */
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    /** What opens the log, and may take long. */
+    public interface Opening {
+        OutputStream open() throws IOException;
+    }
+
+    /** Null: the standard output. Others write to that too: it is not ours to close. */
+    private final @Nullable Path path;
+
+    private final BlockingQueue<byte[]> waiting = new ArrayBlockingQueue<>(MAX_WAITING_BATCHES);
+    /** Not reported yet. */
+    private final AtomicLong lostBatches = new AtomicLong();
+    /** Ends when the log is open, or whoever opens it does not wait any more. */
+    private final CompletableFuture<Void> opened = new CompletableFuture<>();
+    /** Written once, by the writer. */
+    private volatile boolean isOpen;
+    /** Ends when nothing follows what is waiting. */
+    private final CountDownLatch ending = new CountDownLatch(1);
+    // Confined to the writer.
+    private @Nullable String lastError;
+    private boolean everReported;
+    private long reportedAtNanos;
+
+    private final Thread writer;
+
+    private AccessLogFile(@Nullable Path path, Opening opening) {
+        this.path = path;
+        writer = Thread.ofPlatform().daemon().name("headgate-access-log").start(() -> run(opening));
+    }
+
+    /** Writes to {@code out}, which is closed in the end. */
+    public AccessLogFile(OutputStream out) {
+        this(Path.of(""), () -> out);
+    }
+
+    /**
+     * Opens what the configuration names. What does not open soon, such as a pipe that nobody reads yet or a file on a
+     * disk that hangs, is waited for while lines wait or are lost.
+     *
+     * @throws IOException naming the file if it cannot be opened
+     */
+    public static AccessLogFile open(AccessLogConfig config) throws IOException {
+        return switch (config) {
+            case AccessLogConfig.StandardOutput _ ->
+                new AccessLogFile(null, () -> new FileOutputStream(FileDescriptor.out));
+            case AccessLogConfig.File(var source, var path) ->
+                open(
+                        source,
+                        path,
+                        () -> Files.newOutputStream(
+                                path, StandardOpenOption.CREATE, StandardOpenOption.APPEND, StandardOpenOption.WRITE));
+        };
+    }
+
+    public static AccessLogFile open(Source source, Path path, Opening opening) throws IOException {
+        var log = new AccessLogFile(path, opening);
+        log.awaitOpen(source, path);
+        return log;
+    }
+
+    private void awaitOpen(Source source, Path path) throws IOException {
+        try {
+            opened.get(PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            throw new IOException(
+                    source + " access-log.path: " + path + " (expected: a file that can be appended to): "
+                            + cause.getMessage(),
+                    cause);
+        } catch (TimeoutException _) {
+            opened.complete(null);
+            log.warn("access log: {} does not open; lines wait, and are lost if it takes long", path);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * Whether this is to go on when a configuration comes into force that wants {@code next}: there is but one standard
+     * output, and a file that stands still would only do so once more.
+     */
+    boolean staysFor(AccessLogConfig next) {
+        return switch (next) {
+            case AccessLogConfig.StandardOutput _ -> path == null;
+            case AccessLogConfig.File(var _, var wanted) ->
+                wanted.equals(path) && (!isOpen || waiting.remainingCapacity() == 0);
+        };
+    }
+
+    @Override
+    public void accept(byte[] lines) {
+        if (!waiting.offer(lines)) {
+            lostBatches.incrementAndGet();
+        }
+    }
+
+    private void run(Opening opening) {
+        OutputStream out = null;
+        try {
+            out = opened(opening);
+            while (out != null) {
+                OutputStream open = out;
+                byte[] lines = waiting.take();
+                if (lines.length > 0) {
+                    Background.run("access log", () -> write(open, lines));
+                }
+                if (ending.getCount() == 0 && waiting.isEmpty()) {
+                    break;
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        if (path != null && out != null) {
+            close(out);
+        }
+    }
+
+    /** Null if it cannot be opened and whoever waits for that has been told, or if it is not wanted any more. */
+    private @Nullable OutputStream opened(Opening opening) throws InterruptedException {
+        do {
+            try {
+                OutputStream out = opening.open();
+                isOpen = true;
+                opened.complete(null);
+                return out;
+            } catch (IOException | RuntimeException e) {
+                if (opened.completeExceptionally(e)) {
+                    return null;
+                }
+                lastError = e.getMessage();
+                report(System.nanoTime());
+            }
+        } while (!ending.await(PATIENCE.toNanos(), TimeUnit.NANOSECONDS));
+        return null;
+    }
+
+    private void write(OutputStream out, byte[] lines) {
+        try {
+            out.write(lines);
+        } catch (IOException e) {
+            lostBatches.incrementAndGet();
+            lastError = e.getMessage();
+        }
+        report(System.nanoTime());
+    }
+
+    private static void close(OutputStream out) {
+        try {
+            out.close();
+        } catch (IOException e) {
+            log.error("access log: cannot be closed: {}", e.getMessage());
+        }
+    }
+
+    /** Says what was lost, at most once in {@link #REPORT_NANOS}: a full disk must not fill the event log, too. */
+    private void report(long nowNanos) {
+        if (lostBatches.get() > 0 && (!everReported || nowNanos - reportedAtNanos >= REPORT_NANOS)) {
+            everReported = true;
+            reportedAtNanos = nowNanos;
+            log.warn(
+                    "access log: {} batches of up to 40 KiB were lost: {}",
+                    lostBatches.getAndSet(0),
+                    lastError == null ? "they came faster than they could be written" : lastError);
+            lastError = null;
+        }
+    }
+
+    /** Writes what is waiting, then closes; what nobody takes for a while is lost. Standard output stays open. */
+    @Override
+    public void close() {
+        ending.countDown();
+        // If there is no room the writer has something to take, and then sees that this is the end.
+        var _ = waiting.offer(LAST);
+        try {
+            if (writer.join(PATIENCE)) {
+                return;
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        int lost = waiting.size();
+        waiting.clear();
+        // Ends a write to a pipe, too.
+        writer.interrupt();
+        log.warn("access log: {} batches of up to 40 KiB were lost at its end: nobody took them", lost);
+    }
+}

@@ -1,0 +1,92 @@
+package io.headgate.node;
+
+import io.headgate.admin.AdminRoute;
+import io.headgate.autoscale.Capacity;
+import io.headgate.autoscale.ScalingRow;
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.node.api.ScalingApi;
+import io.headgate.node.component.NodeComponent;
+import io.headgate.node.component.StatusRows;
+import io.headgate.proxy.Proxy;
+import io.headgate.proxy.route.Snapshot;
+import java.util.List;
+
+/**
+ * Connects autoscaling to a node's lifecycle. It does not close {@link Capacity}, because local replicas must outlive
+ * the proxy.
+ */
+final class AutoscalingComponent implements NodeComponent {
+    private final Capacity capacity;
+
+    AutoscalingComponent(Capacity capacity, Proxy proxy) {
+        this.capacity = capacity;
+        capacity.connect(proxy);
+    }
+
+    @Override
+    public Change prepare(FrontDoor next, Snapshot snapshot) {
+        return new PoolChange(next, () -> capacity.adopt(next));
+    }
+
+    @Override
+    public Change prepareEndpoints(FrontDoor next, Snapshot snapshot) {
+        return new PoolChange(next, () -> {});
+    }
+
+    /** Queues requests for pools that are about to become empty, and releases those whose pools have replicas. */
+    private final class PoolChange implements Change {
+        private final FrontDoor next;
+        private final Runnable onCommit;
+        private boolean hasBegun;
+
+        PoolChange(FrontDoor next, Runnable onCommit) {
+            this.next = next;
+            this.onCommit = onCommit;
+        }
+
+        @Override
+        public void beforeSwap() {
+            hasBegun = true;
+            capacity.prepare(next);
+        }
+
+        @Override
+        public void afterSwap() {
+            capacity.open(next);
+        }
+
+        @Override
+        public void commit() {
+            // The other components have committed, so a failure from here on must not restore the previous pools.
+            hasBegun = false;
+            onCommit.run();
+        }
+
+        @Override
+        public void abort() {
+            if (hasBegun) {
+                capacity.stay();
+            }
+        }
+    }
+
+    @Override
+    public void report(StatusRows status) {
+        status.putAll(ScalingRow.RELATION, capacity.rows());
+    }
+
+    @Override
+    public List<AdminRoute> adminRoutes() {
+        return ScalingApi.routes(capacity);
+    }
+
+    @Override
+    public void release() {
+        capacity.leave();
+    }
+
+    @Override
+    public void takeOver() {
+        capacity.begin();
+    }
+}

@@ -1,0 +1,74 @@
+package io.headgate.node;
+
+import io.headgate.drill.PracticeLoop;
+import io.headgate.drill.run.ReadyRow;
+import io.headgate.fleet.SharedSource;
+import io.headgate.fleet.membership.SharedRow;
+import io.headgate.fleet.quota.ShareFollower;
+import io.headgate.fleet.quota.ShareLimits;
+import io.headgate.fleet.quota.SharesRow;
+import io.headgate.node.component.NodeComponent;
+import io.headgate.node.component.NodeContext;
+import io.headgate.node.component.StatusRows;
+import io.headgate.node.config.NodeFile;
+import io.headgate.ratelimit.RateLimits;
+import io.headgate.telemetry.Event;
+import io.headgate.telemetry.EventLog;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's part in a fleet that shares a store: it leases quota for global rate limits, and reports the state of the
+ * shared configuration and of drills. It does nothing on a node whose configuration is a file.
+ */
+final class FleetComponent implements NodeComponent {
+    /** The timeout of a request to the store. */
+    static final Duration STORE_TIMEOUT = Duration.ofSeconds(5);
+
+    private final @Nullable SharedSource shared;
+    private final @Nullable ShareFollower shares;
+    private final PracticeLoop practice;
+
+    FleetComponent(NodeContext context, RateLimits limits) {
+        shared = context.shared();
+        practice = context.practice();
+        NodeFile node = context.node();
+        shares = node == null ? null : follow(context, node, limits.share());
+    }
+
+    /** During a handover both processes have clients, so the new one leases quota under a name of its own. */
+    private static ShareFollower follow(NodeContext context, NodeFile node, ShareLimits limits) {
+        String name = node.name()
+                + (context.isSuccessor() ? "@" + ProcessHandle.current().pid() : "");
+        EventLog events = context.events();
+        return new ShareFollower(
+                name,
+                () -> node.store().connect(STORE_TIMEOUT),
+                limits,
+                other -> events.publish(
+                        Event.Kind.PROBLEM,
+                        "the clock of " + other + " or of this node is wrong (expected: clocks that drift apart by a"
+                                + " thousandth at most; limits may let through more)"));
+    }
+
+    @Override
+    public void report(StatusRows status) {
+        status.put(SharedRow.RELATION, shared == null ? null : shared.status());
+        status.put(SharesRow.RELATION, shares == null ? null : shares.row());
+        status.putAll(ReadyRow.RELATION, practice.ready());
+    }
+
+    @Override
+    public void release() {
+        if (shared != null) {
+            shared.leave();
+        }
+    }
+
+    @Override
+    public void close() {
+        if (shares != null) {
+            shares.close();
+        }
+    }
+}

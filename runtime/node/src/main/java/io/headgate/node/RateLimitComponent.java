@@ -1,0 +1,146 @@
+package io.headgate.node;
+
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.handover.Predecessor;
+import io.headgate.limit.SecretHash;
+import io.headgate.node.component.NodeComponent;
+import io.headgate.node.component.NodeContext;
+import io.headgate.node.component.StatusRows;
+import io.headgate.proxy.route.Snapshot;
+import io.headgate.ratelimit.ConcurrencyRow;
+import io.headgate.ratelimit.LimitFiles;
+import io.headgate.ratelimit.LimitNews;
+import io.headgate.ratelimit.LimitRow;
+import io.headgate.ratelimit.RateLimits;
+import io.headgate.ratelimit.envoy.InquiriesRow;
+import io.headgate.ratelimit.envoy.InquiryListeners;
+import io.headgate.telemetry.Event;
+import io.headgate.telemetry.EventLog;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.UUID;
+
+/** Runs a node's rate and concurrency limits, and the listeners that answer Envoy's rate limit requests. */
+public final class RateLimitComponent implements NodeComponent {
+    private final RateLimits limits = new RateLimits(RateLimitComponent::newSecret, System::nanoTime);
+    private final InquiryListeners listeners;
+    private final EventLog events;
+    private boolean isDraining;
+
+    RateLimitComponent(NodeContext context) {
+        events = context.events();
+        listeners = new InquiryListeners(limits, context.workers());
+        limits.keepIn(() -> new LimitFiles(
+                context.data().resolve("limits"),
+                stateName(context),
+                problem -> events.publish(Event.Kind.PROBLEM, problem)));
+    }
+
+    /** Keys are hashed only on this node, so no other node needs the secret. */
+    private static byte[] newSecret() {
+        var secret = new byte[SecretHash.SECRET_BYTES];
+        new SecureRandom().nextBytes(secret);
+        return secret;
+    }
+
+    /** Returns a file name for this node's state. Several nodes may share the default data directory. */
+    private static String stateName(NodeContext context) {
+        String identity = context.node() == null
+                ? context.file().toAbsolutePath().normalize().toString()
+                : context.name();
+        return UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8)).toString();
+    }
+
+    public RateLimits limits() {
+        return limits;
+    }
+
+    @Override
+    public Change prepare(FrontDoor next, Snapshot snapshot) throws IOException {
+        InquiryListeners.Change bound = listeners.prepare(next);
+        return new Change() {
+            @Override
+            public void commit() {
+                limits.adopt(next);
+                bound.commit();
+            }
+
+            @Override
+            public void abort() {
+                bound.close();
+            }
+        };
+    }
+
+    @Override
+    public Change prepareEndpoints(FrontDoor next, Snapshot snapshot) {
+        return () -> limits.adopt(next);
+    }
+
+    /** Publishes an event for each limit that needs an operator's attention. */
+    @Override
+    public void maintain() {
+        for (LimitNews news : limits.news()) {
+            SequencedMap<String, Object> fields = new LinkedHashMap<>();
+            fields.put("limit", news.limit());
+            events.publish(Event.Kind.LIMIT, news.words(), fields);
+        }
+    }
+
+    @Override
+    public void report(StatusRows status) {
+        status.putAll(LimitRow.RELATION, limits.rows());
+        status.putAll(InquiriesRow.RELATION, listeners.rows());
+        status.putAll(ConcurrencyRow.RELATION, limits.concurrencyRows());
+    }
+
+    @Override
+    public void inherit(Predecessor predecessor) {
+        limits.become(RateLimits.Role.SUCCESSOR);
+        listeners.succeed(predecessor.sockets());
+    }
+
+    @Override
+    public void saveForHandover() {
+        limits.save();
+    }
+
+    @Override
+    public void release() {
+        listeners.leave();
+        limits.become(RateLimits.Role.REPLACED);
+    }
+
+    @Override
+    public void takeOver() {
+        limits.become(RateLimits.Role.SERVING);
+    }
+
+    @Override
+    public void beginDrain() {
+        isDraining = true;
+        listeners.leave();
+    }
+
+    /** Saves the limits after the last request. Tunnels may stay open for hours, and take no tokens. */
+    @Override
+    public boolean drain(Duration timeout) throws InterruptedException {
+        try (limits) {
+            return listeners.drain(timeout);
+        }
+    }
+
+    @Override
+    public void close() {
+        try (listeners) {
+            // An interrupted drain may not have reached this component. A node that never served saves nothing.
+            if (isDraining) {
+                limits.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,304 @@
+package io.headgate.node;
+
+import io.headgate.autoscale.Capacity;
+import io.headgate.configuration.LiveConfiguration;
+import io.headgate.configuration.LiveEndpoints;
+import io.headgate.configuration.filter.spi.FilterProvider;
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.yaml.Problem;
+import io.headgate.handover.Predecessor;
+import io.headgate.node.api.Admin;
+import io.headgate.node.api.ConfigApi;
+import io.headgate.node.component.NodeComponent;
+import io.headgate.node.component.NodeComponents;
+import io.headgate.node.component.NodeComponents.ProxySwap;
+import io.headgate.node.component.NodeContext;
+import io.headgate.node.config.OwnFile;
+import io.headgate.node.dns.DnsNode;
+import io.headgate.node.kernel.KernelListeners;
+import io.headgate.node.sql.SqlPlace;
+import io.headgate.node.tables.NodeTables;
+import io.headgate.proxy.Proxy;
+import io.headgate.proxy.health.HealthFeed;
+import io.headgate.proxy.l4.UdpClient;
+import io.headgate.proxy.route.Snapshot;
+import io.headgate.ratelimit.RateLimits;
+import io.headgate.telemetry.EventLog;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/**
+ * The proxy and the components of a running node. Applies each configuration to all of them or to none, and takes them
+ * through handover and drain. Confined to one thread at a time, except for {@link #end}.
+ */
+public final class ServingNode implements LiveConfiguration.Owner, AutoCloseable {
+    /**
+     * A starting node waits this long for its first health checks before it answers DNS, and as long again for all
+     * subscribers to receive them before it is ready.
+     */
+    private static final Duration FIRST_HEALTH_TIMEOUT = Duration.ofSeconds(1);
+
+    private final Proxy proxy;
+    private final Capacity capacity;
+    private final RefusalEvents refusals;
+    private final NodeComponents components;
+
+    // The components that are also used directly.
+    private final DnsNode dns;
+    private final RateLimits limits;
+    private final KernelListeners kernel;
+    private final NodeTables tables;
+    private final SqlPlace sql;
+    private final Admin admin;
+
+    /** Whether the proxy has served a configuration. */
+    private boolean hasServed;
+
+    /** Whether further configurations are rejected. Written once by any thread. */
+    private volatile boolean isEnding;
+
+    /** Creates the components, which serve nothing until the first {@link #apply}. */
+    public ServingNode(NodeContext context) {
+        EventLog events = context.events();
+        proxy = context.proxy();
+        capacity = context.capacity();
+        refusals = new RefusalEvents(context.file(), events);
+        // On the thread that produced the health status, so that even the briefest change is logged.
+        proxy.health().listen(Runnable::run, new ProxyEvents(events));
+
+        // The list of components. Those that serve clients precede the admin endpoint, so that it never reports a
+        // revision that one of them does not serve yet.
+        components = new NodeComponents(events);
+        try {
+            dns = components.add(new DnsNode(context.workers(), context.name(), proxy.health(), events));
+            limits = components.add(new RateLimitComponent(context)).limits();
+            kernel = components.add(new KernelListeners(context.file(), proxy.health(), events));
+            tables = components.add(new NodeTables(context, this::admin));
+            sql = components.add(new SqlPlace(context.name(), tables::cancel, tables::engine, events));
+            admin = components.add(new Admin(context, components, InstantSource.system()));
+            components.add(ConfigApi.of(context.node(), context.file()));
+            components.add(new AutoscalingComponent(capacity, proxy));
+            components.add(new AccessLogComponent(proxy));
+            components.add(new FleetComponent(context, limits));
+        } catch (RuntimeException | Error failed) {
+            components.close();
+            throw failed;
+        }
+    }
+
+    public NodeComponents components() {
+        return components;
+    }
+
+    public Admin admin() {
+        return admin;
+    }
+
+    DnsNode dns() {
+        return dns;
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Configuration changes.
+
+    @Override
+    public List<FilterProvider> filterProviders() {
+        return List.of(limits, capacity.filterProvider());
+    }
+
+    @Override
+    public LiveEndpoints endpoints() {
+        return capacity.endpoints();
+    }
+
+    @Override
+    public void apply(FrontDoor frontDoor, Snapshot snapshot) throws IOException {
+        refusals.accepted();
+        components.change(component -> component.prepare(frontDoor, snapshot), new Swap(() -> proxy.swap(snapshot)));
+    }
+
+    @Override
+    public void refill(FrontDoor frontDoor, Snapshot snapshot) throws IOException {
+        components.change(
+                component -> component.prepareEndpoints(frontDoor, snapshot), new Swap(() -> proxy.refill(snapshot)));
+    }
+
+    /** Gives the proxy a snapshot, or throws and changes nothing. */
+    @FunctionalInterface
+    private interface SnapshotUpdate {
+        void run() throws IOException;
+    }
+
+    private final class Swap implements ProxySwap {
+        private final Snapshot previous = proxy.snapshot();
+        private final SnapshotUpdate update;
+
+        Swap(SnapshotUpdate update) {
+            this.update = update;
+        }
+
+        @Override
+        public void check() throws IOException {
+            if (isEnding) {
+                throw new IOException("the node ends");
+            }
+        }
+
+        @Override
+        public void swap() throws IOException {
+            update.run();
+        }
+
+        /** A DNS client that is sent to a dead site keeps using it until the TTL expires. */
+        @Override
+        public void awaitReady() {
+            if (hasServed) {
+                return;
+            }
+            hasServed = true;
+            try {
+                proxy.awaitFirstHealth(FIRST_HEALTH_TIMEOUT);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        @Override
+        public void restore() throws IOException {
+            proxy.swap(previous);
+        }
+    }
+
+    /**
+     * Opens the admin endpoint of the node file before there is a configuration, which may have to be applied there.
+     *
+     * @throws IOException if the address cannot be bound
+     */
+    void answerAs(OwnFile own) throws IOException {
+        admin.become(own.now().admin());
+    }
+
+    /** Reloads the node file and returns whether it was accepted. The caller then reloads the configuration. */
+    boolean take(OwnFile own) {
+        return own.load(admin, this, proxy.snapshot().revision());
+    }
+
+    @Override
+    public void report(Problem problem) {
+        refusals.report(problem);
+    }
+
+    @Override
+    public void refused(List<String> problems, long revision) {
+        admin.rejected(problems);
+        refusals.refused(problems, revision);
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // While it serves.
+
+    /** Answers the SQL requests of other nodes, once no previous process has that address. */
+    void answerOtherNodes() {
+        tables.answer(sql::cancel);
+    }
+
+    /**
+     * Keeps the kernel's rules in step with endpoint health until the result is closed. Waits until all subscribers
+     * know the current health, so that a node that is ready sends no client to a dead endpoint.
+     *
+     * @param upkeep runs the tasks that change the node, one at a time
+     */
+    HealthFeed.Subscription followHealth(Executor upkeep) throws InterruptedException {
+        HealthFeed.Subscription subscription = proxy.health().listen(upkeep, _ -> kernel.maintain());
+        proxy.health().awaitHeard(FIRST_HEALTH_TIMEOUT);
+        return subscription;
+    }
+
+    /** Runs the periodic work of all components. */
+    void maintain() {
+        components.forEach(NodeComponent::maintain);
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Handover.
+
+    /** Receives the sockets and health results of the previous process. Call it before the first configuration. */
+    void inherit(Predecessor predecessor) {
+        proxy.succeed(predecessor.sockets(), FoundHealth.of(predecessor.verdicts()));
+        components.forEach(component -> component.inherit(predecessor));
+    }
+
+    /**
+     * Reports to the previous process that this one serves, and waits until that one has released everything.
+     *
+     * @param member called when the store member can be opened
+     * @return false if the previous process keeps serving
+     */
+    boolean takeOver(Predecessor predecessor, Predecessor.Member member) {
+        Predecessor.Sessions sessions = (lines, descriptors) -> {
+            List<UdpClient> clients = new ArrayList<>();
+            for (int i = 0; i < lines.size(); i++) {
+                clients.add(UdpClient.of(lines.get(i), descriptors.get(i)));
+            }
+            proxy.resumeDatagrams(clients);
+        };
+        boolean isAlone = predecessor.serves(sessions, member);
+        if (isAlone) {
+            components.forEach(NodeComponent::takeOver);
+        }
+        return isAlone;
+    }
+
+    /** Saves the state that the next process starts from. */
+    void saveForHandover() {
+        components.forEach(NodeComponent::saveForHandover);
+    }
+
+    /** Leaves every address to the next process. Work in flight continues; call {@link #drain} next. */
+    void release() {
+        end();
+        proxy.leave();
+        components.forEach(NodeComponent::release);
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Shutdown.
+
+    /** Rejects all further configurations, except one that is already being swapped in. Any thread. */
+    void end() {
+        isEnding = true;
+    }
+
+    /**
+     * Stops accepting connections and waits for those in flight.
+     *
+     * @param tunnelTimeout for upgraded HTTP connections, counted from the same moment
+     * @return whether all ended in time
+     */
+    boolean drain(Duration timeout, Duration tunnelTimeout) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        long tunnelDeadlineNanos = System.nanoTime() + tunnelTimeout.toNanos();
+        for (NodeComponent component : components) {
+            component.beginDrain();
+        }
+        boolean all = proxy.drainRequests(timeout);
+        for (NodeComponent component : components) {
+            all &= component.drain(left(deadlineNanos));
+        }
+        return proxy.drainTunnels(left(tunnelDeadlineNanos)) && all;
+    }
+
+    private static Duration left(long deadlineNanos) {
+        return Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
+    }
+
+    /** Closes the components, but not the services of the {@link NodeContext}. */
+    @Override
+    public void close() {
+        components.close();
+    }
+}

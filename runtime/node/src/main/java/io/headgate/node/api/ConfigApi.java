@@ -1,0 +1,451 @@
+package io.headgate.node.api;
+
+import static io.headgate.telemetry.Column.count;
+import static io.headgate.telemetry.Column.flag;
+import static io.headgate.telemetry.Column.rows;
+
+import io.headgate.admin.AdminRoute;
+import io.headgate.admin.AdminRoute.Form;
+import io.headgate.admin.AdminRoute.Parameter;
+import io.headgate.admin.AdminServer.Answer;
+import io.headgate.admin.AdminServer.Refused;
+import io.headgate.admin.AdminServer.Request;
+import io.headgate.admin.OpenApi;
+import io.headgate.configuration.error.ConfigRefused;
+import io.headgate.configuration.model.AdminRole;
+import io.headgate.configuration.model.SiteDrain;
+import io.headgate.configuration.objects.ConfigDiff;
+import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.configuration.objects.ConfigObjects;
+import io.headgate.configuration.objects.ObjectId;
+import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.Problem;
+import io.headgate.configuration.yaml.TextFile;
+import io.headgate.fleet.config.ConfigChange;
+import io.headgate.fleet.config.ConfigEditor;
+import io.headgate.fleet.config.ConfigEditor.Outcome;
+import io.headgate.fleet.config.ConfigEditor.Signature;
+import io.headgate.fleet.config.ConfigEditor.Wish;
+import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.membership.NodeRoster;
+import io.headgate.fleet.membership.NodeRow;
+import io.headgate.fleet.membership.RevisionAnswers;
+import io.headgate.fleet.secrets.SecretRotation;
+import io.headgate.node.component.NodeComponent;
+import io.headgate.node.config.NodeFile;
+import io.headgate.store.AbortedException;
+import io.headgate.store.RefusedException;
+import io.headgate.store.Store;
+import io.headgate.store.Unavailable;
+import io.headgate.telemetry.Relation;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands that look at the shared configuration and change it, over HTTP: {@code /v1/apply} is {@code headgate
+ * apply}. Each request asks the store by a connection of its own. Any thread.
+ */
+public final class ConfigApi implements NodeComponent {
+    /** How long the store may take for one answer. */
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    /** The admin server's answers may take a minute. */
+    private static final DurationRange WAIT = new DurationRange(Duration.ofMillis(1), Duration.ofSeconds(50));
+
+    private static final int POLL_MILLIS = 50;
+    private static final int DEFAULT_REVISIONS = 20;
+    private static final int MAX_CHANGES = 10;
+
+    private static final Parameter MESSAGE = Parameter.optional("message", Form.TEXT, "Why; for the history.");
+    private static final Parameter FORCE = Parameter.optional(
+            "force", Form.FLAG, "Also if a host loses its last endpoint for new clients, or the last site is drained.");
+    private static final Parameter SITE = Parameter.required("site", Form.TEXT, "A site of the shared configuration.");
+
+    /** Null: the node's configuration is a file. */
+    private final @Nullable NodeFile node;
+
+    private final Path folder;
+
+    private ConfigApi(@Nullable NodeFile node, Path folder) {
+        this.node = node;
+        this.folder = folder;
+    }
+
+    /**
+     * Of a node.
+     *
+     * @param node null: its configuration is a file
+     * @param file the node's own
+     */
+    public static ConfigApi of(@Nullable NodeFile node, Path file) {
+        Path folder = file.toAbsolutePath().normalize().getParent();
+        return new ConfigApi(node, folder == null ? Path.of("").toAbsolutePath() : folder);
+    }
+
+    /** A configuration, or a part of it. */
+    record Configuration(long revision, Object objects) {}
+
+    /**
+     * Who changed what.
+     *
+     * @param revision what the change made, or the newest one then if it was no change of the configuration
+     * @param changed objects that are as they are since then
+     * @param removed objects that it has taken away
+     * @param secret the number of the nodes' new secret; null if that was not changed
+     */
+    record Revision(
+            long revision,
+            String time,
+            String author,
+            String message,
+            List<String> changed,
+            List<String> removed,
+            @Nullable Long secret) {
+        static Revision of(SecretRotation rotation) {
+            return new Revision(
+                    rotation.revision(),
+                    rotation.time(),
+                    rotation.author(),
+                    rotation.message(),
+                    List.of(),
+                    List.of(),
+                    rotation.secret());
+        }
+
+        static Revision of(ConfigRevision before, ConfigRevision revision) {
+            return new Revision(
+                    revision.number(),
+                    revision.time(),
+                    revision.author(),
+                    revision.message(),
+                    revision.changed(),
+                    revision.removed(before),
+                    /* secret= */ null);
+        }
+    }
+
+    /** A change; {@code revision} is {@code before} if there was nothing to change, or nothing to be written. */
+    record Applied(long before, long revision, List<ConfigDiff> differences, List<String> warnings) {
+        static Applied of(Outcome outcome) {
+            return new Applied(
+                    outcome.before().number(),
+                    outcome.after().number(),
+                    outcome.diffs(),
+                    outcome.warnings().stream().map(Problem::toString).toList());
+        }
+    }
+
+    /**
+     * Who serves what.
+     *
+     * @param isServed whether all that are there serve the revision that was asked for
+     * @param absent nodes that are lost or stopped
+     */
+    record Nodes(long revision, boolean isServed, List<NodeReport> nodes, List<NodeRoster.Entry> absent) {
+        static final Relation<Nodes> RELATION = Relation.<Nodes>of("ConfigApi.Nodes")
+                .with(
+                        count("revision", "The revision that was asked for.", Nodes::revision),
+                        flag("isServed", "Whether all that are there serve it.", Nodes::isServed),
+                        rows("nodes", "Those that are there.", NodeRow.PRESENT, Nodes::nodes),
+                        rows("absent", "Those that are lost or stopped.", NodeRow.ABSENT, Nodes::absent));
+    }
+
+    @Override
+    public List<AdminRoute> adminRoutes() {
+        return List.of(
+                AdminRoute.get(
+                        "/v1/get",
+                        AdminRole.READ,
+                        "The shared configuration, or a part of it",
+                        Configuration.class,
+                        request -> with(store -> get(store, request)),
+                        Parameter.optional("objects", Form.TEXT, "Such as pools/api,hosts; everything unless given."),
+                        Parameter.optional("revision", Form.NUMBER, "As it was then; the newest unless given.")),
+                AdminRoute.get(
+                        "/v1/history",
+                        AdminRole.READ,
+                        "Who changed the configuration or the nodes' secret, newest first",
+                        OpenApi.listOf(Revision.class),
+                        request -> with(store -> history(store, request)),
+                        Parameter.optional("limit", Form.NUMBER, "How many; 20 unless given.")),
+                AdminRoute.get(
+                        "/v1/diff",
+                        AdminRole.READ,
+                        "What a revision changed, or what differs between two",
+                        OpenApi.listOf(ConfigDiff.class),
+                        request -> with(store -> diff(store, request)),
+                        Parameter.required("revision", Form.NUMBER, "The later one."),
+                        Parameter.optional("from", Form.NUMBER, "The earlier one; the one before unless given.")),
+                AdminRoute.get(
+                        "/v1/why",
+                        AdminRole.READ,
+                        "Who or what has changed an object, when, why and how, newest first",
+                        OpenApi.listOf(ConfigEditor.Change.class),
+                        request -> with(store -> why(store, request)),
+                        Parameter.required("object", Form.TEXT, "Such as sites/east.")),
+                AdminRoute.get(
+                        "/v1/nodes",
+                        AdminRole.READ,
+                        "The nodes, and what they serve",
+                        OpenApi.rowOf(() -> Nodes.RELATION),
+                        _ -> with(store -> Nodes.RELATION.json(nodes(store, new RevisionAnswers(store, 0), 0)))),
+                AdminRoute.post(
+                        "/v1/nodes/remove",
+                        AdminRole.OPERATE,
+                        "Take a node off the list that is lost or stopped, and will not come back",
+                        NodeRoster.Entry.class,
+                        request -> with(store -> NodeRoster.remove(store, request.parameter("node"))),
+                        Parameter.required("node", Form.TEXT, "As /v1/nodes names it.")),
+                AdminRoute.get(
+                        "/v1/wait",
+                        AdminRole.READ,
+                        "The nodes, as soon as all serve a revision or time is up",
+                        OpenApi.rowOf(() -> Nodes.RELATION),
+                        request -> with(store -> Nodes.RELATION.json(await(store, request))),
+                        Parameter.optional("revision", Form.NUMBER, "The newest unless given."),
+                        Parameter.optional("for", Form.DURATION, "How long at most, " + WAIT + "; 10s unless given.")),
+                AdminRoute.post(
+                                "/v1/apply",
+                                AdminRole.ADMIN,
+                                "Put objects into the configuration: all of them or none",
+                                Applied.class,
+                                request -> with(store -> apply(store, request)),
+                                MESSAGE,
+                                FORCE,
+                                Parameter.optional("prune", Form.FLAG, "Remove every object that is not in the body."),
+                                Parameter.optional(
+                                        "base",
+                                        Form.NUMBER,
+                                        "The revision that the body was made from: what others have changed since is"
+                                                + " not overwritten."),
+                                Parameter.optional(
+                                        "dry-run", Form.FLAG, "Check it, say what would change, and change nothing."))
+                        .taking("A configuration, or objects of one, as a file has them"),
+                AdminRoute.post(
+                        "/v1/rollback",
+                        AdminRole.ADMIN,
+                        "Make a new revision that equals an old one",
+                        Applied.class,
+                        request -> with(store -> tidied(
+                                store,
+                                editor(store)
+                                        .rollback(
+                                                number(request, "revision"),
+                                                request.flag("force"),
+                                                signed(request, "as revision " + request.parameter("revision"))))),
+                        Parameter.required("revision", Form.NUMBER, "One of the history."),
+                        MESSAGE,
+                        FORCE),
+                AdminRoute.post(
+                        "/v1/drain",
+                        AdminRole.OPERATE,
+                        "Send no new clients to a site",
+                        Applied.class,
+                        request -> with(store -> drain(store, request, drain(request))),
+                        SITE,
+                        Parameter.optional(
+                                "over",
+                                Form.DURATION,
+                                "Let clients leave one after the other, the last ones after this time."),
+                        MESSAGE,
+                        FORCE),
+                AdminRoute.post(
+                        "/v1/undrain",
+                        AdminRole.OPERATE,
+                        "Send clients to a site again",
+                        Applied.class,
+                        request -> with(store -> drain(store, request, null)),
+                        SITE,
+                        MESSAGE),
+                AdminRoute.post(
+                        "/v1/limit",
+                        AdminRole.ADMIN,
+                        "Change how much a limit lets through",
+                        Applied.class,
+                        request -> with(store -> limit(store, request)),
+                        Parameter.required("limit", Form.TEXT, "A limit of the shared configuration."),
+                        Parameter.optional("rate", Form.TEXT, "Such as 100/s; as it was unless given."),
+                        Parameter.optional("burst", Form.NUMBER, "As it was unless given."),
+                        MESSAGE));
+    }
+
+    @FunctionalInterface
+    private interface Work {
+        Object with(Store store) throws InterruptedException;
+    }
+
+    private Answer with(Work work) throws InterruptedException {
+        if (node == null) {
+            throw new Refused(409, "this node's configuration is a file", List.of("a node that shares one by a store"));
+        }
+        try (Store store = node.store().connect(PATIENCE)) {
+            return Answer.json(200, work.with(store));
+        } catch (ConfigRefused refused) {
+            throw new Refused(409, String.join("\n", refused.reasons()), List.of());
+        } catch (Unavailable unavailable) {
+            throw new Refused(
+                    503,
+                    unavailable.getMessage()
+                            + (unavailable.definite() ? "" : " (it may have been done: /v1/history tells)"),
+                    List.of());
+        } catch (AbortedException | RefusedException | IOException failed) {
+            throw new Refused(503, String.valueOf(failed.getMessage()), List.of());
+        }
+    }
+
+    private ConfigEditor editor(Store store) {
+        return new ConfigEditor(new SharedConfiguration(store), ConfigFiles.elsewhere(folder));
+    }
+
+    /** Whose token it was, and by which node. */
+    private Signature signed(Request request, String otherwise) {
+        String message = request.parameter("message");
+        return new Signature(
+                Instant.now().truncatedTo(ChronoUnit.MILLIS).toString(),
+                request.by() + "@" + Objects.requireNonNull(node).name(),
+                message.isEmpty() ? otherwise : message);
+    }
+
+    private static long number(Request request, String name) {
+        return Objects.requireNonNull(request.number(name));
+    }
+
+    private Configuration get(Store store, Request request) {
+        var shared = new SharedConfiguration(store);
+        Long number = request.number("revision");
+        ConfigRevision revision = number == null
+                ? shared.newest()
+                : shared.revision(number)
+                        .orElseThrow(() ->
+                                new ConfigRefused(List.of("revision " + number + " (expected: one of /v1/history)")));
+        Set<ObjectId> wanted = new java.util.HashSet<>();
+        for (String name : request.parameter("objects").split(",", -1)) {
+            if (!name.isEmpty()) {
+                wanted.add(ObjectId.parse(name));
+            }
+        }
+        return new Configuration(
+                revision.number(),
+                Objects.requireNonNull(ConfigObjects.plain(editor(store).document(revision, wanted))));
+    }
+
+    private static List<Revision> history(Store store, Request request) {
+        long limit = Objects.requireNonNullElse(request.number("limit"), (long) DEFAULT_REVISIONS);
+        return SecretRotation.history(
+                store, (int) Math.min(limit, SharedConfiguration.KEPT), Revision::of, Revision::of);
+    }
+
+    private List<ConfigDiff> diff(Store store, Request request) {
+        long to = number(request, "revision");
+        return editor(store).diff(Objects.requireNonNullElse(request.number("from"), Math.max(0, to - 1)), to);
+    }
+
+    private List<ConfigEditor.Change> why(Store store, Request request) {
+        List<ConfigEditor.Change> changes =
+                editor(store).changes(ObjectId.parse(request.parameter("object")), MAX_CHANGES);
+        if (changes.isEmpty()) {
+            throw new Refused(404, "object: " + request.parameter("object"), List.of("an object that /v1/get shows"));
+        }
+        return changes;
+    }
+
+    private static Nodes nodes(Store store, RevisionAnswers answers, long revision) {
+        List<RevisionAnswers.Said> said = answers.now();
+        List<NodeReport> nodes = said.stream().map(RevisionAnswers.Said::node).toList();
+        return new Nodes(
+                revision,
+                said.stream().allMatch(each -> each.answer() == RevisionAnswers.Answer.SERVES),
+                nodes,
+                NodeRoster.absent(store));
+    }
+
+    private static Nodes await(Store store, Request request) throws InterruptedException {
+        String limit = request.parameter("for");
+        Duration patience = limit.isEmpty() ? Duration.ofSeconds(10) : DurationRange.parse(limit);
+        if (patience == null || !WAIT.contains(patience)) {
+            throw new Refused(400, "for: " + limit, List.of(WAIT.toString()));
+        }
+        Long asked = request.number("revision");
+        long revision = asked == null ? new SharedConfiguration(store).newest().number() : asked;
+        long deadlineNanos = System.nanoTime() + patience.toNanos();
+        var answers = new RevisionAnswers(store, revision);
+        while (true) {
+            Nodes nodes = nodes(store, answers, revision);
+            if (nodes.isServed() || deadlineNanos - System.nanoTime() <= 0) {
+                return nodes;
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+    }
+
+    private Applied apply(Store store, Request request) {
+        var wish = new Wish(
+                ConfigFiles.objects("body", text(request.body())),
+                Set.of(),
+                request.flag("prune"),
+                request.number("base"),
+                request.flag("force"));
+        return request.flag("dry-run")
+                ? Applied.of(editor(store).preview(wish))
+                : tidied(store, editor(store).apply(wish, signed(request, "")));
+    }
+
+    private static String text(byte[] body) {
+        try {
+            return TextFile.decode(body);
+        } catch (TextFile.Undecodable e) {
+            throw new ConfigRefused(List.of("body, " + e.getMessage()));
+        }
+    }
+
+    private static Applied tidied(Store store, Outcome outcome) {
+        new SharedConfiguration(store).tidy(outcome.after());
+        return Applied.of(outcome);
+    }
+
+    private static SiteDrain drain(Request request) {
+        String over = request.parameter("over");
+        if (over.isEmpty()) {
+            return SiteDrain.AT_ONCE;
+        }
+        Duration time = DurationRange.parse(over);
+        if (time == null || !SiteDrain.OVER.contains(time)) {
+            throw new Refused(400, "over: " + over, List.of(SiteDrain.OVER.toString()));
+        }
+        return SiteDrain.slowly(time);
+    }
+
+    private Applied limit(Store store, Request request) {
+        String limit = request.parameter("limit");
+        String rate = request.parameter("rate");
+        Long burst = request.number("burst");
+        var change = new ConfigChange.Quota(
+                limit,
+                rate.isEmpty() ? null : rate,
+                burst == null ? null : (Integer) (int) Math.min(burst, Integer.MAX_VALUE));
+        return tidied(
+                store, editor(store).apply(List.of(change), /* force= */ false, signed(request, "set limit " + limit)));
+    }
+
+    private Applied drain(Store store, Request request, @Nullable SiteDrain drain) {
+        String site = request.parameter("site");
+        String what = (drain == null ? "undrain" : "drain") + " site " + site;
+        return tidied(
+                store,
+                editor(store)
+                        .apply(
+                                List.of(new ConfigChange.Drain(site, drain)),
+                                request.flag("force"),
+                                signed(request, what)));
+    }
+}

@@ -1,0 +1,77 @@
+package io.headgate.node.api;
+
+import io.headgate.admin.AdminRoute;
+import io.headgate.admin.AdminRoute.Form;
+import io.headgate.admin.AdminRoute.Parameter;
+import io.headgate.admin.AdminServer.Answer;
+import io.headgate.admin.AdminServer.Refused;
+import io.headgate.admin.AdminServer.Request;
+import io.headgate.autoscale.Capacity;
+import io.headgate.configuration.model.AdminRole;
+import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.store.AbortedException;
+import io.headgate.store.RefusedException;
+import io.headgate.store.Unavailable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+
+/** Sizes of pools that people want for a while, over HTTP. Any thread. */
+public final class ScalingApi {
+    public static final String SET = "/v1/scale";
+    public static final String RELEASE = "/v1/scale/release";
+
+    /** A longer one belongs into the configuration, where everybody sees it. */
+    public static final DurationRange TIME = new DurationRange(Duration.ofMinutes(1), Duration.ofDays(30));
+
+    private static final Parameter POOL =
+            Parameter.required("pool", Form.TEXT, "The pool, or the name of its scaling where it has several.");
+
+    private ScalingApi() {}
+
+    public static List<AdminRoute> routes(Capacity capacity) {
+        return List.of(
+                AdminRoute.post(
+                        SET,
+                        AdminRole.OPERATE,
+                        "Have a pool have so many replicas for a while, whatever its load is",
+                        Capacity.Wanted.class,
+                        request -> answer(() -> set(capacity, request)),
+                        POOL,
+                        Parameter.required("size", Form.NUMBER, "Replicas, or how large they are."),
+                        Parameter.required("for", Form.DURATION, "How long, " + TIME + ".")),
+                AdminRoute.post(
+                        RELEASE,
+                        AdminRole.OPERATE,
+                        "Have the load decide again how many replicas a pool has",
+                        Capacity.Wanted.class,
+                        request -> answer(() -> capacity.release(request.parameter("pool"))),
+                        POOL));
+    }
+
+    private static Capacity.Wanted set(Capacity capacity, Request request) throws IOException {
+        String text = request.parameter("for");
+        Duration time = DurationRange.parse(text);
+        if (time == null || !TIME.contains(time)) {
+            throw new Refused(400, "for: " + text, List.of(TIME.toString()));
+        }
+        long size = Math.min(Integer.MAX_VALUE, Objects.requireNonNull(request.number("size")));
+        return capacity.want(request.parameter("pool"), (int) size, time, request.by());
+    }
+
+    @FunctionalInterface
+    private interface Work {
+        Capacity.Wanted run() throws IOException;
+    }
+
+    private static Answer answer(Work work) {
+        try {
+            return Answer.json(200, work.run());
+        } catch (IllegalArgumentException wrong) {
+            throw new Refused(409, String.valueOf(wrong.getMessage()), List.of());
+        } catch (Unavailable | AbortedException | RefusedException | IOException failed) {
+            throw new Refused(503, String.valueOf(failed.getMessage()), List.of());
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.node.api;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,42 @@
+package io.headgate.node.component;
+
+import io.headgate.autoscale.Capacity;
+import io.headgate.drill.PracticeLoop;
+import io.headgate.fleet.SharedSource;
+import io.headgate.node.config.NodeFile;
+import io.headgate.node.config.OwnMember;
+import io.headgate.proxy.Proxy;
+import io.headgate.telemetry.EventLog;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings and shared services from which a node's components are built. The caller closes the services, after the
+ * components.
+ *
+ * @param file the configuration file, or the node file if the configuration is in a store
+ * @param workers the number of event loops for each kind of listener
+ * @param data the directory for state that outlives the process
+ * @param node the node file as read at start-up; null if the configuration is a file
+ * @param shared the configuration in the store; null if it is a file
+ * @param member the embedded store member; null if the node has none
+ * @param isSuccessor whether this process is taking over from another one
+ */
+public record NodeContext(
+        Path file,
+        int workers,
+        Path data,
+        @Nullable NodeFile node,
+        @Nullable SharedSource shared,
+        @Nullable OwnMember member,
+        boolean isSuccessor,
+        Proxy proxy,
+        Capacity capacity,
+        PracticeLoop practice,
+        EventLog events) {
+
+    /** Returns the node's name; empty if the configuration is a file. */
+    public String name() {
+        return node == null ? "" : node.name();
+    }
+}

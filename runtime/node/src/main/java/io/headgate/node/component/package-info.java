@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.node.component;
+
+import org.jspecify.annotations.NullMarked;

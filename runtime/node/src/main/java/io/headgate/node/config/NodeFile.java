@@ -1,0 +1,496 @@
+package io.headgate.node.config;
+
+import io.headgate.admin.CertificateEnd;
+import io.headgate.configuration.file.FileBounds;
+import io.headgate.configuration.model.AdminConfig;
+import io.headgate.configuration.read.AddressReader;
+import io.headgate.configuration.read.FileReader;
+import io.headgate.configuration.read.FrontDoorReader;
+import io.headgate.configuration.read.SqlReader;
+import io.headgate.configuration.yaml.Problem;
+import io.headgate.configuration.yaml.Problem.Kind;
+import io.headgate.configuration.yaml.Problems;
+import io.headgate.configuration.yaml.Section;
+import io.headgate.configuration.yaml.TextFile;
+import io.headgate.configuration.yaml.TextRule;
+import io.headgate.configuration.yaml.Value;
+import io.headgate.configuration.yaml.YamlNode.Mapping;
+import io.headgate.configuration.yaml.YamlNode.Member;
+import io.headgate.configuration.yaml.YamlReader;
+import io.headgate.etcd.EtcdClientTls;
+import io.headgate.etcd.EtcdServerSettings;
+import io.headgate.fleet.NodeIdentity;
+import io.headgate.fleet.OwnPart;
+import io.headgate.member.MemberValues;
+import io.headgate.member.StoreAccess;
+import io.headgate.member.StoreEndpoint;
+import io.headgate.member.TlsFiles;
+import io.headgate.pki.Authorities;
+import io.headgate.replica.Retention;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The file of a node that takes its configuration from a store, or keeps that store with others, or both: what cannot
+ * be agreed on, since it differs from node to node.
+ *
+ * @param name of the node; no two that run have the same
+ * @param site where it is; null: its configuration has no sites
+ * @param gossip where it hears of other nodes' health checks; null: it checks by itself
+ * @param files where files are that the shared configuration names; null: anywhere
+ * @param store where the configuration is
+ * @param isEdge whether it serves that configuration; if not, it is a member and nothing else
+ * @param member null: others keep the store
+ * @param admin where this node's operators ask; null: the configuration says it
+ * @param own addresses of this node, which take the place of those in the configuration
+ */
+public record NodeFile(
+        String name,
+        @Nullable String site,
+        @Nullable InetSocketAddress gossip,
+        @Nullable FileBounds files,
+        StoreAccess store,
+        boolean isEdge,
+        @Nullable NodeMember member,
+        @Nullable AdminConfig admin,
+        Mapping own)
+        implements OwnPart {
+    /** Some lines; what is larger is no such file. */
+    private static final int MAX_BYTES = 64 << 10;
+
+    private static final String STORE = "store";
+    private static final String MEMBER = "member";
+
+    /** Top-level keys that are the node's own business wherever its configuration comes from. */
+    private static final Set<String> OWN = Set.of("admin", "sql", "access-log");
+
+    /** What came of reading one. */
+    public sealed interface Result {
+        /** It is one; {@code warnings} say what its author should know. */
+        record Valid(NodeFile node, List<Problem> warnings) implements Result {}
+
+        /** It is meant to be one. */
+        record Invalid(List<Problem> problems) implements Result {}
+    }
+
+    /** By which the store and the other members know this node, and it them, as the files are at this moment. */
+    public List<CertificateEnd> certificates() {
+        List<CertificateEnd> ends = new ArrayList<>();
+        EtcdClientTls tls = store.tls();
+        if (tls != null) {
+            ends.addAll(TlsFiles.expiries(new TlsFiles(tls.authority(), tls.certificate(), tls.key()), "store"));
+        }
+        if (member != null) {
+            ends.addAll(TlsFiles.expiries(member.files(), "member"));
+        }
+        return CertificateEnd.distinct(ends);
+    }
+
+    /**
+     * Reads a file if it is one of these: if it has the key {@code store} or {@code member}. Anything else is left to
+     * {@link ConfigReader}.
+     */
+    public static Optional<Result> read(Path file) {
+        return read(file, _ -> {});
+    }
+
+    /** @param opening told of each file that matters to what comes of it, before it is looked at */
+    public static Optional<Result> read(Path file, Consumer<Path> opening) {
+        opening.accept(file);
+        String text;
+        try {
+            if (Files.size(file) > MAX_BYTES) {
+                return Optional.empty();
+            }
+            text = TextFile.read(file);
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+        if (!text.contains(STORE) && !text.contains(MEMBER)) {
+            return Optional.empty();
+        }
+        var problems = new Problems();
+        if (!(YamlReader.read(file.toString(), text, problems) instanceof Mapping root)
+                || !(root.members().containsKey(STORE) || root.members().containsKey(MEMBER))) {
+            return Optional.empty();
+        }
+        var reader = new Reader(FileReader.beside(file, opening), root);
+        NodeFile node = new Value(root, "", problems).object(reader::read);
+        return Optional.of(
+                node == null || problems.refused()
+                        ? new Result.Invalid(problems.sorted())
+                        : new Result.Valid(node, problems.sorted()));
+    }
+
+    /**
+     * Where a store is, as {@code store} says it.
+     *
+     * @param files beside the file that says so
+     * @return null if something is wrong, which is told
+     */
+    public static @Nullable StoreAccess store(FileReader files, Mapping root, Value value) {
+        var reader = new Reader(files, root);
+        return value.object(section -> reader.store(section, /* member= */ null));
+    }
+
+    /** Who a node is. */
+    private record Identity(
+            String name,
+            @Nullable String site,
+            @Nullable InetSocketAddress gossip,
+            @Nullable FileBounds files) {}
+
+    private record Reader(FileReader files, Mapping root) {
+        @Nullable
+        NodeFile read(Section top) {
+            Identity node = top.require("node", value -> value.object(this::identity));
+            NodeMember member = top.read(MEMBER, value -> value.object(this::member));
+            boolean isEdge = top.has(STORE) || !top.has(MEMBER);
+            StoreAccess store = isEdge
+                    ? top.require(STORE, value -> value.object(section -> store(section, member)))
+                    : member == null ? null : member.access();
+            var own = new LinkedHashMap<String, Member>();
+            for (String key : List.of("admin", "sql", "access-log", "dns", "listeners")) {
+                Member there = root.members().get(key);
+                if (there != null) {
+                    own.put(key, there);
+                }
+            }
+            AdminConfig admin = top.read("admin", value -> value.object(its -> FrontDoorReader.admin(its, files)));
+            // Read again when it has taken its place in the configuration; here for what is wrong with it.
+            top.read("sql", value -> value.object(section -> SqlReader.read(section, files, admin)));
+            top.read("access-log", value -> value.object(section -> FrontDoorReader.accessLog(section, files)));
+            top.read(
+                    "dns",
+                    value -> value.object(section -> section.require("bind", all -> all.list(AddressReader::bind))));
+            top.read("listeners", value -> {
+                value.named()
+                        .forEach(
+                                entry -> entry.value().object(section -> section.require("bind", AddressReader::bind)));
+                return value;
+            });
+            return node == null || store == null
+                    ? null
+                    : new NodeFile(
+                            node.name,
+                            node.site,
+                            node.gossip,
+                            node.files,
+                            store,
+                            isEdge,
+                            member,
+                            admin,
+                            new Mapping(root.at(), own));
+        }
+
+        private @Nullable Identity identity(Section section) {
+            String name = section.require("name", text -> text.text(TextRule.NAME));
+            String site = section.read("site", text -> text.text(TextRule.NAME));
+            InetSocketAddress gossip = section.read("gossip", Reader::reachable);
+            List<Path> folders = section.read("files", this::folders);
+            return name == null
+                    ? null
+                    : new Identity(
+                            name,
+                            site,
+                            gossip,
+                            folders == null || folders.isEmpty()
+                                    ? null
+                                    : new FileBounds(folders, root.at().file()));
+        }
+
+        /** One, or a list of them. */
+        private @Nullable List<Path> folders(Value value) {
+            if (value.isEmptyList()) {
+                return value.wrong("at least one folder");
+            }
+            if (!value.isScalar()) {
+                return value.list(this::shared);
+            }
+            Path folder = shared(value);
+            return folder == null ? null : List.of(folder);
+        }
+
+        private @Nullable Path shared(Value value) {
+            Path folder = folder(value);
+            if (folder != null && !Files.isDirectory(folder)) {
+                value.warning(Kind.FILE, folder + " (expected: a folder that is there)");
+            } else if (folder != null
+                    && Path.of(root.at().file()).toAbsolutePath().normalize().startsWith(folder)) {
+                value.warning(
+                        Kind.FILE,
+                        folder
+                                + " has this very file in it, which the shared configuration could then name"
+                                + " (expected: a folder for nothing else)");
+            }
+            return folder;
+        }
+
+        /** Others are told this very address. */
+        private static @Nullable InetSocketAddress reachable(Value value) {
+            InetSocketAddress address = AddressReader.bind(value);
+            return address == null || !address.getAddress().isAnyLocalAddress()
+                    ? address
+                    : value.wrong("an address by which the other nodes reach this one");
+        }
+
+        /** @param member of this node, which is asked if nothing else is said */
+        private @Nullable StoreAccess store(Section section, @Nullable NodeMember member) {
+            if (member != null && !section.has("endpoints")) {
+                return member.access();
+            }
+            List<StoreEndpoint> endpoints = section.require("endpoints", Reader::endpoints);
+            TlsFiles files = files(section);
+            if (endpoints == null || endpoints.isEmpty() || files == null) {
+                return null;
+            }
+            var access = new StoreAccess(endpoints, files.asClient());
+            warnOfPlainText(section, access);
+            return access;
+        }
+
+        /** It may be a network that nobody else is in. */
+        private static void warnOfPlainText(Section section, StoreAccess access) {
+            Value endpoints = section.find("endpoints");
+            if (endpoints != null && !access.isTls()) {
+                access.endpoints().stream()
+                        .filter(endpoint -> !endpoint.isOnLoopback())
+                        .findFirst()
+                        .ifPresent(endpoint -> endpoints.warning(
+                                Kind.VALUE,
+                                endpoint
+                                        + " is asked in plain text: whoever is on the way reads the configuration and"
+                                        + " the nodes' secret (expected: https://, or ca beside it)"));
+            }
+        }
+
+        /** Null if something is wrong. */
+        private @Nullable TlsFiles files(Section section) {
+            Path ca = section.read("ca", value -> value.isWord("system") ? Authorities.SYSTEM : file(value));
+            Path cert = section.read("cert", this::file);
+            Path key = section.read("key", this::file);
+            if (section.has("key") && !section.has("cert")) {
+                section.conflict("key", "alone (expected: cert beside it)");
+                return null;
+            }
+            boolean isRead = section.has("ca") == (ca != null)
+                    && section.has("cert") == (cert != null)
+                    && section.has("key") == (key != null);
+            if (!isRead) {
+                return null;
+            }
+            var files = new TlsFiles(ca, cert, key);
+            warnOfContent(section, files);
+            return files;
+        }
+
+        /** No error: a node serves without the store, and tries again until the files are right. */
+        private static void warnOfContent(Section section, TlsFiles files) {
+            String problem = files.problem();
+            Value first = section.find(section.has("cert") ? "cert" : "ca");
+            if (problem != null && first != null) {
+                first.warning(Kind.FILE, problem);
+            }
+        }
+
+        private @Nullable NodeMember member(Section section) {
+            TlsFiles files = files(section);
+            URI client = section.require("client", value -> url(value, files));
+            URI peer = section.require("peer", value -> url(value, files));
+            URI advertisedClient = section.read("advertise-client", Reader::url);
+            URI advertisedPeer = section.read("advertise-peer", Reader::url);
+            URI join = section.read("join", Reader::url);
+            Map<String, URI> cluster = section.read("cluster", Reader::cluster);
+            Path data = section.read("data", this::folder);
+            Long quotaBytes = section.read("quota-backend-bytes", Reader::bytes);
+            String mode = section.read("auto-compaction-mode", value -> value.text(TextRule.NAME));
+            Retention retention = section.read(
+                    "auto-compaction-retention", value -> retention(mode == null ? "periodic" : mode, value));
+            Duration progressInterval = section.read(
+                    "watch-progress-notify-interval", value -> value.duration(MemberValues.PROGRESS_INTERVALS));
+            if (section.has("join") && section.has("cluster")) {
+                section.conflict(
+                        "join", "beside cluster (expected: cluster if it begins with this member, join if not)");
+            }
+            return client == null || peer == null || files == null
+                    ? null
+                    : new NodeMember(
+                            client,
+                            peer,
+                            advertisedClient,
+                            advertisedPeer,
+                            cluster,
+                            join,
+                            files,
+                            data,
+                            quotaBytes == null ? 0 : quotaBytes,
+                            retention == null ? new Retention.All() : retention,
+                            progressInterval == null ? EtcdServerSettings.PROGRESS_INTERVAL : progressInterval);
+        }
+
+        private static @Nullable Long bytes(Value value) {
+            String text = value.text(TextRule.ANY);
+            if (text == null) {
+                return null;
+            }
+            return text.matches("\\d{1,18}") ? Long.valueOf(text) : value.wrong("a number of bytes");
+        }
+
+        private static @Nullable Retention retention(String mode, Value value) {
+            String text = value.text(TextRule.ANY);
+            try {
+                return text == null ? null : MemberValues.retention(mode, text);
+            } catch (IllegalArgumentException _) {
+                return value.wrong("30m or 12h; with auto-compaction-mode: revision a number, such as 1000");
+            }
+        }
+
+        private static @Nullable URI url(Value value) {
+            String expected = "http://HOST:PORT or https://HOST:PORT";
+            String text = value.text(new TextRule(TextRule.ANY.pattern(), 300, expected));
+            if (text == null) {
+                return null;
+            }
+            URI url = text.matches("https?://[a-zA-Z0-9._:\\[\\]-]+") ? URI.create(text) : null;
+            return url != null && MemberValues.isUrl(url) ? url : value.wrong(expected);
+        }
+
+        /** Where a member serves: in plain text on loopback only. */
+        private static @Nullable URI url(Value value, @Nullable TlsFiles files) {
+            URI url = url(value);
+            if (url == null || files == null) {
+                return null;
+            }
+            boolean isTls = "https".equals(url.getScheme());
+            if (isTls && !files.areAll()) {
+                return value.wrong("ca, cert and key beside it, as others are to be known by their certificates");
+            }
+            return isTls || MemberValues.isLoopback(url.getHost())
+                    ? url
+                    : value.wrong("an address of loopback, or https:// with ca, cert and key");
+        }
+
+        private static @Nullable Map<String, URI> cluster(Value value) {
+            Map<String, URI> cluster = new TreeMap<>();
+            for (Value.Named entry : value.named()) {
+                URI url = url(entry.value());
+                if (url != null) {
+                    cluster.put(entry.name(), url);
+                }
+            }
+            return cluster.isEmpty() ? null : cluster;
+        }
+
+        private @Nullable Path folder(Value value) {
+            String name = value.text(TextRule.FILE);
+            return name == null ? null : files.folder().resolve(name).normalize();
+        }
+
+        private static @Nullable List<StoreEndpoint> endpoints(Value value) {
+            return value.isEmptyList() ? value.wrong("at least one endpoint") : value.list(Reader::endpoint);
+        }
+
+        private static @Nullable StoreEndpoint endpoint(Value value) {
+            String text = value.text(new TextRule(TextRule.ANY.pattern(), 300, StoreEndpoint.EXPECTED));
+            if (text == null) {
+                return null;
+            }
+            StoreEndpoint endpoint = StoreEndpoint.parse(text).orElse(null);
+            return endpoint == null ? value.wrong(StoreEndpoint.EXPECTED) : endpoint;
+        }
+
+        private @Nullable Path file(Value value) {
+            String name = value.text(TextRule.FILE);
+            if (name == null) {
+                return null;
+            }
+            Path file = files.folder().resolve(name).normalize();
+            return Files.isReadable(file)
+                    ? file
+                    : value.error(Kind.FILE, file + " (expected: a PEM file that can be read)");
+        }
+    }
+
+    /** Who the node is among those that share its configuration. */
+    public NodeIdentity identity() {
+        return new NodeIdentity(name, site, gossip, store);
+    }
+
+    /** The keys by which another file makes this another node, or one of another store; none if it does not. */
+    List<String> identityChanges(NodeFile other) {
+        var same = new LinkedHashMap<String, Boolean>();
+        same.put("node.name", name.equals(other.name));
+        same.put("node.site", Objects.equals(site, other.site));
+        same.put("node.gossip", Objects.equals(gossip, other.gossip));
+        same.put(STORE, isEdge == other.isEdge && store.equals(other.store));
+        same.put(MEMBER, Objects.equals(member, other.member));
+        return same.entrySet().stream()
+                .filter(key -> !key.getValue())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** {@code node edge-1 in east, configuration from the store at 10.0.0.1:2379}. */
+    public String summary() {
+        return "node " + name + (site == null ? "" : " in " + site)
+                + (isEdge ? ", configuration from the store at " + store : "")
+                + (files == null ? "" : ", its files in " + files)
+                + (member == null ? "" : ", member of the store");
+    }
+
+    /**
+     * The configuration as this node serves it: with its own addresses. An address of something that is not configured
+     * counts nothing.
+     */
+    @Override
+    public Mapping over(Mapping shared) {
+        Map<String, Member> members = new LinkedHashMap<>(shared.members());
+        own.members().forEach((key, member) -> {
+            Member there = members.get(key);
+            if (OWN.contains(key)) {
+                members.put(key, member);
+            } else if (there != null
+                    && there.value() instanceof Mapping below
+                    && member.value() instanceof Mapping mine) {
+                Mapping merged = key.equals("dns") ? bound(below, mine) : listeners(below, mine);
+                members.put(key, new Member(there.keyAt(), merged));
+            }
+        });
+        return new Mapping(shared.at(), new LinkedHashMap<>(members));
+    }
+
+    private static Mapping listeners(Mapping shared, Mapping mine) {
+        var listeners = new LinkedHashMap<>(shared.members());
+        mine.members().forEach((name, member) -> {
+            Member there = listeners.get(name);
+            if (there != null && there.value() instanceof Mapping below && member.value() instanceof Mapping its) {
+                listeners.put(name, new Member(there.keyAt(), bound(below, its)));
+            }
+        });
+        return new Mapping(shared.at(), listeners);
+    }
+
+    /** {@code shared} with the {@code bind} of {@code mine}. */
+    private static Mapping bound(Mapping shared, Mapping mine) {
+        var members = new LinkedHashMap<>(shared.members());
+        Member bind = mine.members().get("bind");
+        if (bind != null) {
+            members.put("bind", bind);
+        }
+        return new Mapping(shared.at(), members);
+    }
+}

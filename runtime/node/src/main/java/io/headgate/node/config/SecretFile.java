@@ -1,0 +1,193 @@
+package io.headgate.node.config;
+
+import io.headgate.balance.CookieSecret;
+import io.headgate.configuration.compile.PersistenceSecret;
+import io.headgate.configuration.error.Attempt;
+import io.headgate.configuration.file.SeenFiles;
+import io.headgate.configuration.yaml.Json;
+import io.headgate.fleet.secrets.NodeSecrets;
+import io.headgate.pki.PrivateFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The secret of persistence cookies as a file of the node's data folder, so that clients find their endpoints again
+ * after a restart. Made at random when it is first wanted and not there; refused when others might have read it, for
+ * they could write cookies. Once it was changed, those before it stand in a file beside it. Confined to one thread, but
+ * for what {@link #secrets} gives.
+ */
+public final class SecretFile implements PersistenceSecret {
+    private static final Logger LOG = LoggerFactory.getLogger(SecretFile.class);
+
+    public static final String NAME = "persistence-secret";
+
+    /** {@link NodeSecrets}, there once the secret was changed. */
+    static final String ALL = "persistence-secrets.json";
+
+    private static final int LENGTH = 32;
+
+    private final Path folder;
+    private final Consumer<NodeSecrets> changed;
+    private final SeenFiles seen = new SeenFiles();
+
+    /** Null before it is wanted. Written by the one thread, read by any. */
+    private volatile @Nullable List<CookieSecret> known;
+
+    /** The same each time, so that a pool is the same as before. */
+    private final Supplier<List<CookieSecret>> current = this::known;
+
+    /**
+     * Reads nothing yet.
+     *
+     * @param folder made when it is needed
+     * @param changed told of others than at the start
+     */
+    public SecretFile(Path folder, Consumer<NodeSecrets> changed) {
+        this.folder = folder;
+        this.changed = changed;
+    }
+
+    /**
+     * The folder for a node's data unless one is named: systemd's, else the XDG base directory specification's.
+     *
+     * @param environment of the process
+     * @param home of the user
+     */
+    public static Path defaultFolder(Map<String, String> environment, String home) {
+        String bySystemd = environment.getOrDefault("STATE_DIRECTORY", "");
+        if (!bySystemd.isEmpty()) {
+            // systemd lists several as in a search path; the first is as good as any.
+            return Path.of(bySystemd.split(":", 2)[0]);
+        }
+        String byXdg = environment.getOrDefault("XDG_STATE_HOME", "");
+        return (byXdg.isEmpty() ? Path.of(home, ".local", "state") : Path.of(byXdg)).resolve("headgate");
+    }
+
+    @Override
+    public Supplier<List<CookieSecret>> secrets() throws IOException {
+        if (known == null) {
+            Path file = folder.resolve(NAME);
+            if (!Files.exists(file)) {
+                create(file);
+            }
+            // Read back even if just made: of two nodes that start together the first one's file is both's.
+            known = read().forCookies();
+        }
+        return current;
+    }
+
+    private List<CookieSecret> known() {
+        return Objects.requireNonNull(known);
+    }
+
+    /** Takes over what {@link #change} has done, in whichever process. What cannot be read changes nothing. */
+    @Override
+    public void follow() {
+        if (known == null || !seen.haveChanged()) {
+            return;
+        }
+        try {
+            NodeSecrets now = read();
+            known = now.forCookies();
+            changed.accept(now);
+        } catch (IOException e) {
+            LOG.warn("{}; the secret of persistence cookies stays what it was", e.getMessage());
+        }
+    }
+
+    /**
+     * Changes them, for a node that runs with this folder, too. Gives what they are then.
+     *
+     * @throws IOException naming what is in the way; then nothing has changed
+     */
+    public NodeSecrets change(UnaryOperator<NodeSecrets> change) throws IOException {
+        Path file = folder.resolve(NAME);
+        if (!Files.exists(file)) {
+            throw new IOException(
+                    file + " is not there (expected: the folder of headgate run --data, of a node that has"
+                            + " signed cookies)");
+        }
+        NodeSecrets next = change.apply(read());
+        // Should only the first be written, the secret is as it was.
+        PrivateFiles.replaceFor(file, folder.resolve(ALL), Json.line(next).getBytes(StandardCharsets.UTF_8));
+        PrivateFiles.replaceFor(file, file, next.used().bytes());
+        return next;
+    }
+
+    private NodeSecrets read() throws IOException {
+        Path file = folder.resolve(NAME);
+        Path all = folder.resolve(ALL);
+        seen.forget();
+        seen.opening(file);
+        seen.opening(all);
+        String used = HexFormat.of().formatHex(read(file));
+        if (!Files.exists(all)) {
+            return NodeSecrets.first(used);
+        }
+        checkPrivate(all);
+        byte[] json = Files.readAllBytes(all);
+        return switch (Attempt.at(() -> Json.read(json, NodeSecrets.class))) {
+            case Attempt.Made<NodeSecrets>(var recorded) -> NodeSecrets.of(used, recorded);
+            case Attempt.Failed<NodeSecrets>(var why) ->
+                throw new IOException(
+                        all + ": " + why + " (expected: what headgate secret rotate has written, or no such file)");
+        };
+    }
+
+    private static byte[] read(Path file) throws IOException {
+        checkPrivate(file);
+        long length = Files.size(file);
+        byte[] secret = length > LENGTH + 2 ? new byte[0] : withoutLineEnd(Files.readAllBytes(file));
+        if (secret.length != LENGTH) {
+            throw new IOException(
+                    file + ": " + length + " bytes (expected: " + LENGTH + "; without the file a new one is made)");
+        }
+        return secret;
+    }
+
+    private static void checkPrivate(Path file) throws IOException {
+        if (!PrivateFiles.isPrivate(file)) {
+            throw new IOException(file + ": " + PosixFilePermissions.toString(PrivateFiles.permissions(file))
+                    + " (expected: rw-------; if nobody else has read it: chmod 600)");
+        }
+    }
+
+    /** Whoever copies it by an editor or a shell leaves one behind it. */
+    private static byte[] withoutLineEnd(byte[] secret) {
+        boolean hasLineEnd = secret.length > LENGTH
+                && secret[secret.length - 1] == '\n'
+                && (secret.length == LENGTH + 1 || secret[LENGTH] == '\r');
+        return hasLineEnd ? Arrays.copyOf(secret, LENGTH) : secret;
+    }
+
+    /** Whole or not at all, and never over another: written beside, forced to the disk, linked to its name. */
+    private void create(Path file) throws IOException {
+        byte[] secret = new byte[LENGTH];
+        new SecureRandom().nextBytes(secret);
+        Path beside = PrivateFiles.writeBeside(file, secret);
+        try {
+            Files.createLink(file, beside);
+        } catch (FileAlreadyExistsException _) {
+            // Another node was first.
+        } finally {
+            Files.deleteIfExists(beside);
+        }
+        PrivateFiles.keepNames(folder.toAbsolutePath());
+    }
+}

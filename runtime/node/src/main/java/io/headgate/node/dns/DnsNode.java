@@ -1,0 +1,458 @@
+package io.headgate.node.dns;
+
+import static io.headgate.telemetry.EventLog.fields;
+import static java.util.Map.entry;
+
+import io.headgate.admin.AdminRoute;
+import io.headgate.admin.AdminServer;
+import io.headgate.configuration.error.Background;
+import io.headgate.configuration.model.DnsConfig;
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.SiteConfig;
+import io.headgate.configuration.model.SiteDrain;
+import io.headgate.configuration.model.ZoneConfig;
+import io.headgate.dns.CookieSecrets;
+import io.headgate.dns.DnsSnapshot;
+import io.headgate.dns.RateLimit;
+import io.headgate.dns.ResponderSettings;
+import io.headgate.dns.server.DnsListenerStats;
+import io.headgate.dns.server.DnsServer;
+import io.headgate.dns.server.DnsService;
+import io.headgate.dns.server.DnsTransport;
+import io.headgate.dns.steering.SiteStates;
+import io.headgate.dns.wire.DnsName;
+import io.headgate.dns.wire.Octets;
+import io.headgate.dns.zone.ZoneSet;
+import io.headgate.handover.BoundSockets;
+import io.headgate.handover.Predecessor;
+import io.headgate.node.component.NodeComponent;
+import io.headgate.node.component.StatusRows;
+import io.headgate.node.dns.SiteWatch.Effect;
+import io.headgate.node.dns.SiteWatch.Input;
+import io.headgate.process.AfterStart;
+import io.headgate.process.ThreadOrder;
+import io.headgate.proxy.health.HealthFeed;
+import io.headgate.proxy.health.HealthPeers;
+import io.headgate.proxy.health.Verdict;
+import io.headgate.proxy.route.Snapshot;
+import io.headgate.proxy.upstream.Pool;
+import io.headgate.telemetry.Event;
+import io.headgate.telemetry.EventLog;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's authoritative DNS: the server, and a thread that hears how endpoints stand and tells the server which sites
+ * are up. Whoever configures and closes it is one thread; any thread may ask how things stand.
+ *
+ * <p>Nothing runs before the first configuration with {@code dns} in it.
+ */
+public final class DnsNode implements NodeComponent {
+    private static final Logger LOG = LoggerFactory.getLogger(DnsNode.class);
+
+    /** A site that dies may take ten thousand hosts with it; the first ones say what happened. */
+    private static final int MAX_EVENTS_AT_ONCE = 20;
+
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final int workers;
+    private final Octets name;
+    private final HealthFeed health;
+    private final EventLog log;
+
+    /** Keeps cookies good for as long as the process lives; a client with an old one simply gets another. */
+    private final CookieSecrets cookies;
+
+    /** Confined to the configuring thread, but that others see it once it is there. */
+    private volatile @Nullable Running running;
+
+    /** For the server, when there is one. Confined to the configuring thread. */
+    private BoundSockets handedOver = BoundSockets.NONE;
+
+    /** The configuration that the admin routes explain; null before the first one. Read by any thread. */
+    private volatile @Nullable FrontDoor active;
+
+    /** What was heard before there was somebody to tell. */
+    private volatile Set<String> deserted = Set.of();
+
+    /**
+     * @param workers event loops for datagrams
+     * @param name what clients are told that ask which node answers; empty if the node has none
+     * @param health says which endpoints are alive
+     */
+    public DnsNode(int workers, String name, HealthFeed health, EventLog log) {
+        this.workers = workers;
+        this.name = Octets.ofText(name);
+        this.health = health;
+        this.log = log;
+        var secret = new byte[CookieSecrets.OCTETS];
+        new SecureRandom().nextBytes(secret);
+        cookies = new CookieSecrets(Octets.of(secret), null);
+    }
+
+    /** The server and its control thread. */
+    private final class Running implements AutoCloseable {
+        private final DnsServer server = new DnsServer(workers, DnsTransport.AUTO);
+        private final ScheduledThreadPoolExecutor control = new ScheduledThreadPoolExecutor(
+                1, Thread.ofPlatform().daemon().name("headgate-dns").factory());
+
+        /** Confined to {@link #control}, as is the next one. */
+        private final SiteWatch watch = new SiteWatch();
+
+        private @Nullable ScheduledFuture<?> wakeUp;
+        private final HealthFeed.Subscription hearing;
+
+        Running() {
+            // What still waits when this is closed is cancelled, so that nobody waits for it.
+            control.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+            hearing = health.listen(control, this::hear);
+            AfterStart.run("dns-priority", ThreadOrder::raiseLoops);
+        }
+
+        private void hear(List<Verdict> verdicts) {
+            for (Verdict verdict : verdicts) {
+                take(new Input.Verdict(
+                        verdict.endpoint().pool(), verdict.endpoint().id(), verdict.to()));
+            }
+        }
+
+        void step(Input input, Consumer<SiteStates> publish) {
+            List<Effect.Changed> changes = new ArrayList<>();
+            for (Effect effect : watch.step(input, System.nanoTime())) {
+                switch (effect) {
+                    case Effect.Publish(var states) -> publish.accept(states);
+                    case Effect.Changed changed -> changes.add(changed);
+                    case Effect.WakeAt(var nanos) -> wakeAt(nanos - System.nanoTime());
+                }
+            }
+            tell(changes);
+        }
+
+        private void wakeAt(long delayNanos) {
+            ScheduledFuture<?> before = wakeUp;
+            if (before != null) {
+                before.cancel(false);
+            }
+            wakeUp = control.schedule(() -> run(new Input.Tick()), delayNanos, TimeUnit.NANOSECONDS);
+        }
+
+        /** Does not wait, and does nothing once this is closed. */
+        void run(Input input) {
+            try {
+                control.execute(() -> take(input));
+            } catch (RejectedExecutionException _) {
+                LOG.debug("dns: {} came after the end", input);
+            }
+        }
+
+        private void take(Input input) {
+            if (!Background.run("dns", () -> step(input, server::publish))) {
+                // Answers stay as they are; whoever would have woken it up may not have been asked to.
+                wakeAt(RETRY_NANOS);
+            }
+        }
+
+        @Override
+        public void close() {
+            hearing.close();
+            control.shutdown();
+            server.close();
+        }
+    }
+
+    private void tell(List<Effect.Changed> changes) {
+        for (Effect.Changed change : changes.subList(0, Math.min(changes.size(), MAX_EVENTS_AT_ONCE))) {
+            String host = change.host().withoutDot();
+            String to = change.up() ? "up" : "down";
+            log.publish(
+                    Event.Kind.SITE,
+                    "host " + host + ", site " + change.site() + ": " + to + ": " + change.why(),
+                    fields(
+                            entry("host", host),
+                            entry("site", change.site()),
+                            entry("to", to),
+                            entry("reason", change.why())));
+        }
+        if (changes.size() > MAX_EVENTS_AT_ONCE) {
+            log.publish(
+                    Event.Kind.SITE,
+                    "and " + (changes.size() - MAX_EVENTS_AT_ONCE) + " more of hosts and sites: headgate status");
+        }
+    }
+
+    @Override
+    public void inherit(Predecessor predecessor) {
+        handedOver = predecessor.sockets();
+    }
+
+    @Override
+    public void release() {
+        Running serving = running;
+        if (serving != null) {
+            serving.server.leave();
+        }
+    }
+
+    /** Binds the configured addresses without answering there. */
+    @Override
+    public Change prepare(FrontDoor next, Snapshot snapshot) throws IOException {
+        DnsConfig dns = next.dns();
+        Running current = running;
+        if (dns == null) {
+            return new ServerChange(next, snapshot.pools(), null, null);
+        }
+        Running serving = current == null ? new Running() : current;
+        serving.server.succeed(handedOver);
+        try {
+            return new ServerChange(next, snapshot.pools(), serving, serving.server.prepare(service(dns)));
+        } catch (IOException e) {
+            if (current == null) {
+                serving.close();
+            }
+            throw new IOException("dns.bind: " + e.getMessage(), e);
+        }
+    }
+
+    private DnsService service(DnsConfig dns) {
+        int rate = dns.responsesPerSecond();
+        return new DnsService(
+                dns.bind(),
+                new ResponderSettings(
+                        ResponderSettings.DEFAULT_UDP_OCTETS,
+                        cookies,
+                        rate == DnsConfig.UNLIMITED ? null : RateLimit.of(rate),
+                        name),
+                dns.tcp(),
+                DnsSnapshot.of(
+                        ZoneSet.of(dns.zones().stream().map(ZoneConfig::zone).toList()), SiteStates.ALL_UP));
+    }
+
+    @Override
+    public Change prepareEndpoints(FrontDoor next, Snapshot snapshot) {
+        return () -> {
+            Running serving = running;
+            DnsConfig dns = next.dns();
+            if (serving != null && dns != null) {
+                ask(serving, () -> {
+                    serving.step(configured(next, dns, snapshot.pools()), serving.server::publish);
+                    return true;
+                });
+            }
+            active = next;
+        };
+    }
+
+    /** Starts, reconfigures or stops the server. {@code next} and {@code change} are null if it is to stop. */
+    private final class ServerChange implements Change {
+        private final FrontDoor frontDoor;
+        private final List<Pool> pools;
+        private final @Nullable Running next;
+        private final DnsServer.@Nullable Change change;
+
+        ServerChange(FrontDoor frontDoor, List<Pool> pools, @Nullable Running next, DnsServer.@Nullable Change change) {
+            this.frontDoor = frontDoor;
+            this.pools = pools;
+            this.next = next;
+            this.change = change;
+        }
+
+        /** The admin endpoint of a starting node answers from here on. */
+        @Override
+        public void afterSwap() {
+            if (active == null) {
+                active = frontDoor;
+            }
+        }
+
+        @Override
+        public void commit() {
+            Running before = running;
+            Running serving = next;
+            DnsServer.Change prepared = change;
+            running = serving;
+            if (serving != null && prepared != null) {
+                DnsConfig dns = Objects.requireNonNull(frontDoor.dns());
+                // Looked at in turn with the verdicts: none that is heard later is older than what is seen now.
+                ask(serving, () -> {
+                    serving.step(configured(frontDoor, dns, pools), prepared::commit);
+                    if (serving != before) {
+                        serving.step(new Input.Deserted(deserted), serving.server::publish);
+                    }
+                    return true;
+                });
+            } else if (before != null) {
+                before.close();
+            }
+            active = frontDoor;
+        }
+
+        @Override
+        public void abort() {
+            if (change != null) {
+                change.close();
+            }
+            if (next != null && next != running) {
+                next.close();
+            }
+        }
+    }
+
+    private Input configured(FrontDoor frontDoor, DnsConfig dns, List<Pool> pools) {
+        List<SiteWatch.Host> hosts = new ArrayList<>();
+        for (HostConfig host : frontDoor.hosts()) {
+            if (host.dns() != null) {
+                hosts.add(new SiteWatch.Host(
+                        host.dns().name(), host.dns().policy().sites(), host.reachablePools()));
+            }
+        }
+        return new Input.Configured(
+                dns.rise(),
+                dns.fall(),
+                drains(frontDoor.sites(), System.nanoTime(), Instant.now()),
+                hosts,
+                pools.stream().map(pool -> watched(pool, health)).toList());
+    }
+
+    /** A pool as it stands now. */
+    public static SiteWatch.Pool watched(Pool pool, HealthFeed health) {
+        return new SiteWatch.Pool(
+                pool.name(),
+                pool.plan().endpoints().stream()
+                        .map(spec -> new SiteWatch.Endpoint(
+                                spec.id(),
+                                spec.site(),
+                                spec.draining(),
+                                health.health(new HealthPeers.Endpoint(pool.name(), spec.id()))))
+                        .toList());
+    }
+
+    /** The sites that are being emptied, by both clocks of this moment. */
+    public static Map<String, SiteWatch.Drain> drains(List<SiteConfig> sites, long nowNanos, Instant now) {
+        Map<String, SiteWatch.Drain> drains = new HashMap<>();
+        for (SiteConfig site : sites) {
+            SiteDrain drain = site.drain();
+            if (drain != null) {
+                // Longer ago makes no difference, and would be more than nanoseconds can say.
+                Duration elapsed = Duration.between(drain.since(), now);
+                Duration settled = drain.settled();
+                Duration counted = elapsed.compareTo(settled) < 0 ? elapsed : settled;
+                drains.put(site.name(), new SiteWatch.Drain(drain, nowNanos - counted.toNanos()));
+            }
+        }
+        return drains;
+    }
+
+    /** None of the nodes of these sites answers. Does not wait. */
+    public void deserted(Set<String> sites) {
+        deserted = sites;
+        Running serving = running;
+        if (serving != null) {
+            serving.run(new Input.Deserted(sites));
+        }
+    }
+
+    /** How DNS stands; empty maps while none is served. */
+    public record Report(
+            Map<InetSocketAddress, DnsListenerStats> listeners,
+            SiteStates states,
+            Map<DnsName, Map<String, SiteWatch.View>> hosts) {
+        static final Report NONE = new Report(Map.of(), SiteStates.ALL_UP, Map.of());
+
+        /** @param frontDoor the configuration in force */
+        DnsAnswers answers(FrontDoor frontDoor) {
+            return new DnsAnswers(frontDoor, states, hosts);
+        }
+    }
+
+    @Override
+    public void report(StatusRows status) {
+        FrontDoor configuration = status.configuration();
+        status.put(DnsRow.RELATION, configuration == null ? null : DnsRow.of(configuration, currentReport()));
+    }
+
+    @Override
+    public List<AdminRoute> adminRoutes() {
+        return DnsPages.routes(this::answers);
+    }
+
+    private DnsAnswers answers() {
+        FrontDoor configuration = active;
+        if (configuration == null) {
+            throw new AdminServer.Refused(503, "no configuration is in force yet", List.of());
+        }
+        return currentReport().answers(configuration);
+    }
+
+    private Report currentReport() {
+        Running serving = running;
+        try {
+            return serving == null
+                    ? Report.NONE
+                    : new Report(
+                            serving.server.stats(),
+                            serving.server.snapshot().states(),
+                            ask(serving, serving.watch::views));
+        } catch (CancellationException | RejectedExecutionException _) {
+            return Report.NONE; // closed meanwhile
+        }
+    }
+
+    /** Runs on the control thread and waits. */
+    private static <T> T ask(Running serving, Callable<T> question) {
+        boolean interrupted = false;
+        var answer = serving.control.submit(question);
+        try {
+            while (true) {
+                try {
+                    return answer.get();
+                } catch (InterruptedException _) {
+                    interrupted = true;
+                } catch (ExecutionException e) {
+                    throw new IllegalStateException(e.getCause());
+                }
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Waits for TCP connections. Datagrams are answered until {@link #close}. */
+    @Override
+    public boolean drain(Duration timeout) throws InterruptedException {
+        Running serving = running;
+        return serving == null || serving.server.drain(timeout);
+    }
+
+    /** Closes everything at once. */
+    @Override
+    public void close() {
+        Running serving = running;
+        running = null;
+        if (serving != null) {
+            serving.close();
+        }
+    }
+}

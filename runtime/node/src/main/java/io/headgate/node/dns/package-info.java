@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.node.dns;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,55 @@
+package io.headgate.node.kernel;
+
+import static io.headgate.telemetry.Appearance.counter;
+import static io.headgate.telemetry.Appearance.shown;
+import static io.headgate.telemetry.Column.optionalBytes;
+import static io.headgate.telemetry.Column.optionalCount;
+import static io.headgate.telemetry.Column.text;
+
+import io.headgate.telemetry.Relation;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counters of the traffic that the kernel has forwarded from a listener to one endpoint.
+ *
+ * @param connections connections and UDP clients; null with data-plane direct, which tracks none
+ * @param packets null with NAT, which counts only the first packet of each connection
+ * @param bytes null if {@code packets} is
+ */
+public record KernelEndpointRow(
+        String listener,
+        String bind,
+        String protocol,
+        String endpoint,
+        @Nullable Long connections,
+        @Nullable Long packets,
+        @Nullable Long bytes) {
+
+    public static final Relation<KernelEndpointRow> RELATION = Relation.<KernelEndpointRow>of("forwarded")
+            .labelled("listener", KernelEndpointRow::listener)
+            .labelled("endpoint", KernelEndpointRow::endpoint)
+            .with(
+                    text("listener", "The name of the listener.", KernelEndpointRow::listener, shown("NAME")),
+                    text("bind", "Where it listens.", KernelEndpointRow::bind, shown("BIND")),
+                    text("protocol", "tcp or udp.", KernelEndpointRow::protocol, shown("PROTOCOL")),
+                    text("endpoint", "The address that it is forwarded to.", KernelEndpointRow::endpoint, shown("TO")),
+                    optionalCount(
+                            "connections",
+                            "Connections and UDP clients that the kernel sent to an endpoint, with data-plane nat"
+                                    + " and transparent-nat.",
+                            KernelEndpointRow::connections,
+                            counter("headgate_kernel_connections_total"),
+                            shown("CONNECTIONS")),
+                    optionalCount(
+                            "packets",
+                            "Packets that the kernel sent to an endpoint, with data-plane direct.",
+                            KernelEndpointRow::packets,
+                            counter("headgate_kernel_packets_total"),
+                            shown("PACKETS")),
+                    optionalBytes(
+                            "bytes",
+                            "Bytes of these packets.",
+                            KernelEndpointRow::bytes,
+                            counter("headgate_kernel_bytes_total"),
+                            shown("")));
+}

@@ -1,0 +1,318 @@
+package io.headgate.node.kernel;
+
+import io.headgate.balance.BalancerPlan;
+import io.headgate.balance.Health;
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.read.TakenAddresses;
+import io.headgate.handover.Predecessor;
+import io.headgate.nftables.Forwarding;
+import io.headgate.nftables.KernelListener;
+import io.headgate.nftables.KernelPlane;
+import io.headgate.node.component.NodeComponent;
+import io.headgate.node.component.StatusRows;
+import io.headgate.proxy.health.HealthFeed;
+import io.headgate.proxy.health.HealthPeers;
+import io.headgate.proxy.route.Snapshot;
+import io.headgate.proxy.upstream.Pool;
+import io.headgate.telemetry.Event;
+import io.headgate.telemetry.EventLog;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The listeners that the kernel forwards, kept equal to the configuration and to how endpoints stand. Confined to one
+ * thread at a time, but for {@link #report}.
+ */
+@SuppressWarnings("ReferenceEquality") // a configuration that has changed is another one
+public final class KernelListeners implements NodeComponent {
+    private static final Logger log = LoggerFactory.getLogger(KernelListeners.class);
+
+    private final HealthFeed feed;
+    private final EventLog events;
+    private final KernelPlane plane;
+    /** Read by those who ask for the status, too. */
+    private volatile Configured configured = new Configured(List.of(), Map.of(), List.of());
+    /** Whether another process has the kernel forward until {@link #takeOver}. */
+    private boolean waits;
+    /**
+     * Whether rules that a killed process may have left are still to be looked for. Nft takes its time, so that whoever
+     * forwards nothing begins to serve before.
+     */
+    private boolean mayHaveLeftovers = true;
+    /** What the kernel's rules were last made of. */
+    private Map<String, List<Health>> health = Map.of();
+
+    /**
+     * Compiled listeners.
+     *
+     * @param pools the pool of each, by the listener's name
+     * @param sources what they were compiled from, in the same order
+     */
+    public record Configured(List<KernelListener> listeners, Map<String, String> pools, List<KernelSource> sources) {
+        public Configured {
+            listeners = List.copyOf(listeners);
+            pools = Map.copyOf(pools);
+            sources = List.copyOf(sources);
+        }
+
+        /** The same with the addresses that endpoints' names have now; this one if they are the same. */
+        Configured now() throws IOException {
+            List<KernelListener> next = new ArrayList<>();
+            boolean isSame = true;
+            for (int i = 0; i < sources.size(); i++) {
+                KernelListener before = listeners.get(i);
+                KernelListener moved = sources.get(i).movedFrom(before);
+                isSame &= moved.equals(before);
+                next.add(moved);
+            }
+            return isSame ? this : new Configured(next, pools, sources);
+        }
+    }
+
+    /** @param feed says how the endpoints of all pools stand */
+    public KernelListeners(Path file, HealthFeed feed, EventLog events) {
+        this.feed = feed;
+        this.events = events;
+        plane = new KernelPlane(table(file));
+    }
+
+    /** The name of a node's tables: the same whenever this file is served, and no other file's. */
+    public static String table(Path file) {
+        return String.format(
+                "headgate-%08x", file.toAbsolutePath().normalize().toString().hashCode());
+    }
+
+    /**
+     * What a configuration leaves to the kernel.
+     *
+     * @throws IOException if this machine cannot forward it
+     * @throws IllegalArgumentException if none could
+     */
+    public static Configured compile(FrontDoor frontDoor, Snapshot snapshot) throws IOException {
+        Map<String, Pool> pools = new HashMap<>();
+        snapshot.pools().forEach(pool -> pools.put(pool.name(), pool));
+        List<KernelListener> listeners = new ArrayList<>();
+        Map<String, String> poolOf = new HashMap<>();
+        List<KernelSource> sources = new ArrayList<>();
+        for (ListenerConfig config : frontDoor.listeners()) {
+            if (config instanceof ListenerConfig.Kernel kernel) {
+                var source = new KernelSource(kernel, Objects.requireNonNull(pools.get(kernel.pool())));
+                listeners.add(source.compile());
+                poolOf.put(kernel.name(), kernel.pool());
+                sources.add(source);
+            }
+        }
+        return new Configured(listeners, poolOf, sources);
+    }
+
+    @Override
+    public Change prepare(FrontDoor next, Snapshot snapshot) throws IOException {
+        Configured compiled = compile(next, snapshot);
+        Configured previous = configured;
+        return new Change() {
+            private boolean isInstalled;
+
+            // The kernel may reject the rules, and installing them is the only way to find out.
+            @Override
+            public void beforeSwap() throws IOException {
+                serve(compiled);
+                isInstalled = true;
+            }
+
+            @Override
+            public void commit() {
+                maintain();
+            }
+
+            @Override
+            public void abort() throws IOException {
+                if (isInstalled) {
+                    serve(previous);
+                }
+            }
+        };
+    }
+
+    @Override
+    public Change prepareEndpoints(FrontDoor next, Snapshot snapshot) throws IOException {
+        return prepare(next, snapshot);
+    }
+
+    /** Updates the rules to the current health and addresses of endpoints. The next call retries a failure. */
+    @Override
+    public void maintain() {
+        try {
+            follow();
+        } catch (IOException failed) {
+            events.publish(Event.Kind.PROBLEM, "the kernel is not told of health: " + failed.getMessage());
+        }
+    }
+
+    /** Leaves the rules to the previous process, which uses the same tables, until {@link #takeOver}. */
+    @Override
+    public void inherit(Predecessor predecessor) {
+        waits = true;
+    }
+
+    /** Replaces the rules of the other process, which has left them, in one step. */
+    @Override
+    public void takeOver() {
+        waits = false;
+        mayHaveLeftovers = false;
+        // The rules are made from the health that is known; none is, so that a failure is tried again.
+        health = Map.of();
+        try {
+            serve(configured);
+        } catch (IOException failed) {
+            log.warn("the kernel forwards as the process before has told it: {}", failed.getMessage());
+        }
+    }
+
+    /** Leaves the rules in force to the process that has taken over. */
+    @Override
+    public void release() {
+        configured = new Configured(List.of(), Map.of(), List.of());
+        plane.leave();
+    }
+
+    /**
+     * Has the kernel serve these and no others.
+     *
+     * @throws IOException naming what is missing; then nothing has changed
+     */
+    private void serve(Configured next) throws IOException {
+        if (waits || (mayHaveLeftovers && next.listeners().isEmpty())) {
+            configured = next;
+            return;
+        }
+        mayHaveLeftovers = false;
+        Map<String, List<Health>> known = health(next);
+        try {
+            plane.serve(next.listeners(), listener -> known.getOrDefault(listener.name(), List.of()));
+        } catch (IOException refused) {
+            if (!next.listeners().isEmpty() || !configured.listeners().isEmpty()) {
+                throw refused;
+            }
+            // All that was asked for is to remove what a killed process may have left.
+            log.warn("rules that an earlier run may have left in the kernel stay: {}", refused.getMessage());
+        }
+        configured = next;
+        health = known;
+    }
+
+    /**
+     * Tells the kernel how endpoints stand, and where those with a name have moved. Cheap when it knows. Due when the
+     * feed has news, and from time to time: names have no feed, and what has failed is tried again.
+     *
+     * @throws IOException if it cannot be told
+     */
+    private void follow() throws IOException {
+        Configured before = configured;
+        if (mayHaveLeftovers && !waits) {
+            mayHaveLeftovers = false;
+            serve(before);
+            return;
+        }
+        if (before.listeners().isEmpty()) {
+            return;
+        }
+        Configured now = before.now();
+        if (now != before || !health(now).equals(health)) {
+            serve(now);
+        }
+    }
+
+    /** By listener, in the order of its endpoints. */
+    private Map<String, List<Health>> health(Configured of) {
+        if (of.listeners().isEmpty()) {
+            return Map.of();
+        }
+        Map<String, List<Health>> health = new HashMap<>();
+        for (KernelListener listener : of.listeners()) {
+            String pool = Objects.requireNonNull(of.pools().get(listener.name()));
+            health.put(listener.name(), standing(feed, pool, listener.plan()));
+        }
+        return health;
+    }
+
+    /** How the kernel is to take the endpoints of a pool, in the plan's order. */
+    public static List<Health> standing(HealthFeed feed, String pool, BalancerPlan plan) {
+        List<Health> found = plan.endpoints().stream()
+                .map(endpoint -> feed.health(new HealthPeers.Endpoint(pool, endpoint.id())))
+                .toList();
+        // Before the first verdict all are used: what a process before this one had installed may be serving, and goes
+        // now.
+        boolean nothingKnown = found.stream().allMatch(Health.PENDING::equals);
+        return nothingKnown ? Collections.nCopies(found.size(), Health.HEALTHY) : found;
+    }
+
+    @Override
+    public void report(StatusRows status) {
+        status.putAll(KernelEndpointRow.RELATION, forwarded());
+    }
+
+    /** Returns each endpoint's counters, or zeros if the kernel does not report them. */
+    private List<KernelEndpointRow> forwarded() {
+        List<KernelListener> listeners = configured.listeners();
+        if (listeners.isEmpty()) {
+            return List.of();
+        }
+        Map<String, KernelPlane.Forwarded> counted = new HashMap<>();
+        try {
+            plane.forwarded().forEach(one -> counted.put(one.listener() + " " + one.endpoint(), one));
+        } catch (IOException _) {
+            // The rest of the status is worth having.
+        }
+        List<KernelEndpointRow> forwarded = new ArrayList<>();
+        for (KernelListener listener : listeners) {
+            boolean tracked = listener.forwarding() instanceof Forwarding.Translated;
+            for (InetSocketAddress endpoint : new LinkedHashSet<>(listener.endpoints())) {
+                KernelPlane.Forwarded its = counted.get(listener.name() + " " + endpoint);
+                long packets = its == null ? 0 : its.packets();
+                forwarded.add(new KernelEndpointRow(
+                        listener.name(),
+                        TakenAddresses.shown(listener.bind()),
+                        listener.protocol().word(),
+                        TakenAddresses.shown(endpoint),
+                        tracked ? packets : null,
+                        tracked ? null : packets,
+                        tracked ? null : its == null ? 0 : its.bytes()));
+            }
+        }
+        return forwarded;
+    }
+
+    @Override
+    public void beginDrain() throws InterruptedException {
+        drain(Duration.ZERO);
+    }
+
+    /** Stops forwarding new connections, and waits for those that the kernel translates. */
+    @Override
+    public boolean drain(Duration timeout) throws InterruptedException {
+        try {
+            return configured.listeners().isEmpty() || plane.drain(timeout);
+        } catch (IOException failed) {
+            events.publish(Event.Kind.PROBLEM, "the kernel goes on until the end: " + failed.getMessage());
+            return true;
+        }
+    }
+
+    /** Removes all rules. */
+    @Override
+    public void close() {
+        plane.close();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.node.kernel;
+
+import org.jspecify.annotations.NullMarked;

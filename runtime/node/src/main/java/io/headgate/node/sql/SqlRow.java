@@ -1,0 +1,33 @@
+package io.headgate.node.sql;
+
+import static io.headgate.telemetry.Appearance.counter;
+import static io.headgate.telemetry.Appearance.gauge;
+import static io.headgate.telemetry.Column.count;
+import static io.headgate.telemetry.Column.flag;
+import static io.headgate.telemetry.Column.text;
+
+import io.headgate.telemetry.Relation;
+
+/** Where a node answers clients of PostgreSQL, and what they have asked since that began. */
+public record SqlRow(String bind, boolean isTls, long clients, long statements, long refused, long rows) {
+    public static final Relation<SqlRow> RELATION = Relation.<SqlRow>of("sql")
+            .with(
+                    text("bind", "Where clients of PostgreSQL connect.", SqlRow::bind),
+                    flag("tls", "Whether clients may ask for TLS.", SqlRow::isTls),
+                    count(
+                            "clients",
+                            "Clients of PostgreSQL that are connected.",
+                            SqlRow::clients,
+                            gauge("headgate_sql_clients")),
+                    count(
+                            "statements",
+                            "Statements that clients of PostgreSQL have run.",
+                            SqlRow::statements,
+                            counter("headgate_sql_statements_total")),
+                    count(
+                            "refused",
+                            "Statements of theirs that were refused, or have failed.",
+                            SqlRow::refused,
+                            counter("headgate_sql_refused_total")),
+                    count("rows", "Rows that they were sent.", SqlRow::rows, counter("headgate_sql_rows_total")));
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.node.sql;
+
+import org.jspecify.annotations.NullMarked;

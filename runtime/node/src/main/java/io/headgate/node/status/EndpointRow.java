@@ -1,0 +1,298 @@
+package io.headgate.node.status;
+
+import static io.headgate.telemetry.Appearance.counter;
+import static io.headgate.telemetry.Appearance.gauge;
+import static io.headgate.telemetry.Appearance.notInJson;
+import static io.headgate.telemetry.Appearance.shown;
+import static io.headgate.telemetry.Column.count;
+import static io.headgate.telemetry.Column.flag;
+import static io.headgate.telemetry.Column.items;
+import static io.headgate.telemetry.Column.millis;
+import static io.headgate.telemetry.Column.number;
+import static io.headgate.telemetry.Column.optionalText;
+import static io.headgate.telemetry.Column.part;
+import static io.headgate.telemetry.Column.text;
+import static io.headgate.telemetry.Column.words;
+
+import io.headgate.balance.EndpointView;
+import io.headgate.balance.Health;
+import io.headgate.configuration.model.EndpointConfig;
+import io.headgate.configuration.model.PoolConfig;
+import io.headgate.pki.AddressText;
+import io.headgate.proxy.resolve.HostName;
+import io.headgate.proxy.resolve.HostNames;
+import io.headgate.proxy.stats.EndpointStats;
+import io.headgate.proxy.stats.ProxyStats;
+import io.headgate.proxy.stats.ProxyStats.PoolView;
+import io.headgate.telemetry.Cells;
+import io.headgate.telemetry.Relation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An endpoint of a pool. Each worker chooses by itself, so each may have ejected it or not.
+ *
+ * @param views one for each worker; none: it is no longer configured, and its last connections end
+ * @param isChecked whether there are active checks
+ * @param counted by all workers
+ * @param hostName null: it has an address instead
+ */
+record EndpointRow(
+        String pool,
+        String id,
+        List<EndpointView> views,
+        boolean isChecked,
+        EndpointStats counted,
+        @Nullable HostName hostName) {
+
+    private static final EndpointStats NOTHING = new EndpointStats();
+    private static final double NANOS_PER_MILLI = 1e6;
+
+    /** The health of an endpoint without active checks. */
+    private static final String UNCHECKED = "unchecked";
+
+    private static final Relation<HostName> NAME = Relation.<HostName>of("endpointName")
+            .with(
+                    items("addresses", "Those that it stands for now.", String.class, EndpointRow::addresses),
+                    optionalText(
+                            "problem",
+                            "Why it has none, or why these may be old; null: nothing is wrong.",
+                            HostName::problem));
+
+    /** Scrapes leave out those that only end their connections: without their site they would be new series. */
+    static final Relation<EndpointRow> RELATION = Relation.<EndpointRow>of("endpoint")
+            .labelled("pool", EndpointRow::pool)
+            .labelled("site", EndpointRow::site)
+            .labelled("endpoint", EndpointRow::id)
+            .scraping(EndpointRow::isConfigured)
+            .with(
+                    words("POOL", row -> row.parent().text("name")),
+                    text("id", "Its site and its address, as configured.", EndpointRow::id, shown("ENDPOINT")),
+                    text("site", "Empty if it has none.", EndpointRow::site),
+                    words("HEALTH", EndpointRow::healthInWords),
+                    count(
+                            "weight",
+                            "Its configured share.",
+                            row -> row.isConfigured() ? row.first().spec().weight() : 0,
+                            gauge("headgate_endpoint_weight"),
+                            shown("WEIGHT")),
+                    flag(
+                            "configured",
+                            "Whether it still is; if not, its last connections end.",
+                            EndpointRow::isConfigured),
+                    flag(
+                            "draining",
+                            "Whether it only keeps the clients that it has.",
+                            row -> !row.isConfigured() || row.first().spec().draining()),
+                    text(
+                            "health",
+                            "What active checks say: healthy, unhealthy, pending; unchecked without checks,"
+                                    + " removed when it is no longer configured.",
+                            EndpointRow::health),
+                    flag(
+                            "healthy",
+                            "1 unless active checks say otherwise.",
+                            row -> row.isConfigured() && row.first().health() == Health.HEALTHY,
+                            gauge("headgate_endpoint_healthy"),
+                            notInJson()),
+                    count(
+                            "ejectedWorkers",
+                            "Workers on which it is out of use because requests failed.",
+                            row -> workers(row.views, EndpointView::ejected),
+                            gauge("headgate_endpoint_ejected_workers")),
+                    count(
+                            "availableWorkers",
+                            "Workers that give it new requests, panic aside.",
+                            row -> workers(row.views, EndpointView::available),
+                            gauge("headgate_endpoint_available_workers")),
+                    count(
+                            "inFlight",
+                            "Tries under way now.",
+                            row -> row.counted.inFlight(),
+                            gauge("headgate_endpoint_requests_in_flight"),
+                            shown("IN FLIGHT")),
+                    count(
+                            "pending",
+                            "Requests waiting for a connection now.",
+                            row -> row.counted.pending(),
+                            gauge("headgate_endpoint_requests_pending")),
+                    count(
+                            "openConnections",
+                            "Connections open now, those being made included.",
+                            row -> row.counted.openConnections(),
+                            gauge("headgate_endpoint_connections"),
+                            shown("OPEN")),
+                    count(
+                            "idleConnections",
+                            "Connections open now and unused.",
+                            row -> row.counted.idleConnections(),
+                            gauge("headgate_endpoint_connections_idle")),
+                    count(
+                            "connects",
+                            "Connections made.",
+                            row -> row.counted.connects(),
+                            counter("headgate_endpoint_connects_total")),
+                    count(
+                            "connectFailures",
+                            "Connections that could not be made.",
+                            row -> row.counted.connectFailures(),
+                            counter("headgate_endpoint_connect_failures_total")),
+                    count(
+                            "requests",
+                            "Tries sent to it.",
+                            row -> row.counted.requests(),
+                            counter("headgate_endpoint_requests_total"),
+                            shown("REQUESTS")),
+                    count(
+                            "failures",
+                            "Tries that ended in a reset, a timeout or a 5xx.",
+                            row -> row.counted.failures(),
+                            counter("headgate_endpoint_failures_total")),
+                    number("FAILED", row -> row.count("failures") + row.count("connectFailures")),
+                    count(
+                            "addresses",
+                            "Addresses that it has now; 0 while its name has none.",
+                            row -> row.hostName == null
+                                    ? 1
+                                    : row.hostName.addresses().size(),
+                            gauge("headgate_endpoint_addresses"),
+                            notInJson()),
+                    millis(
+                            "latencyMillis",
+                            "Recent latency, rising at once and falling slowly; the worst over all workers, 0 if"
+                                    + " unknown.",
+                            EndpointRow::latencyMillis,
+                            gauge("headgate_endpoint_latency_seconds"),
+                            shown("LATENCY")),
+                    part("name", "What its name stands for; null: it has an address.", NAME, EndpointRow::hostName),
+                    count(
+                            "boundClients",
+                            "Clients with connections of their own, for NTLM or Negotiate.",
+                            row -> row.counted.boundClients(),
+                            gauge("headgate_endpoint_bound_clients")));
+
+    EndpointRow {
+        id = AddressText.canonical(id);
+    }
+
+    /** All that are configured, then those that still have connections open. */
+    static List<EndpointRow> of(PoolConfig pool, List<PoolView> workers, ProxyStats stats) {
+        Map<String, List<EndpointView>> views = new LinkedHashMap<>();
+        for (PoolView worker : workers) {
+            for (EndpointView view : worker.endpoints()) {
+                views.computeIfAbsent(view.spec().id(), _ -> new ArrayList<>()).add(view);
+            }
+        }
+        Map<String, HostName> names = names(pool);
+        var counted = new HashMap<>(stats.endpoints().getOrDefault(pool.name(), Map.of()));
+        List<EndpointRow> rows = new ArrayList<>(views.size());
+        views.forEach((id, its) -> {
+            EndpointStats stood = counted.remove(id);
+            rows.add(new EndpointRow(
+                    pool.name(), id, its, pool.health() != null, stood == null ? NOTHING : stood, names.get(id)));
+        });
+        rows.addAll(removed(pool.name(), counted));
+        return rows;
+    }
+
+    /** Those of a pool that is no longer configured. */
+    static List<EndpointRow> ofRemoved(String pool, ProxyStats stats) {
+        return removed(pool, stats.endpoints().getOrDefault(pool, Map.of()));
+    }
+
+    private static List<EndpointRow> removed(String pool, Map<String, EndpointStats> counted) {
+        List<EndpointRow> rows = new ArrayList<>();
+        new TreeMap<>(counted)
+                .forEach(
+                        (id, its) -> rows.add(new EndpointRow(pool, id, List.of(), /* isChecked= */ false, its, null)));
+        return rows;
+    }
+
+    /** The names that endpoints of a pool have, by the endpoints' ids. */
+    private static Map<String, HostName> names(PoolConfig pool) {
+        Map<String, HostName> names = new HashMap<>();
+        for (EndpointConfig endpoint : pool.endpoints()) {
+            HostName name = HostNames.ofMachine().known(endpoint.address().host());
+            if (name != null) {
+                names.put(endpoint.id(), name);
+            }
+        }
+        return names;
+    }
+
+    private static List<String> addresses(HostName name) {
+        return name.addresses().stream().map(AddressText::of).toList();
+    }
+
+    private static long workers(List<EndpointView> views, Predicate<EndpointView> isSo) {
+        long count = 0;
+        for (EndpointView view : views) {
+            count += isSo.test(view) ? 1 : 0;
+        }
+        return count;
+    }
+
+    private boolean isConfigured() {
+        return !views.isEmpty();
+    }
+
+    /** As one worker sees it; what checks and the configuration say is the same for all. */
+    private EndpointView first() {
+        return views.getFirst();
+    }
+
+    private String site() {
+        return isConfigured() ? first().spec().site() : "";
+    }
+
+    private String health() {
+        if (!isConfigured()) {
+            return "removed";
+        }
+        // Without checks only a name that has no address makes it anything but healthy.
+        Health health = first().health();
+        return isChecked || health != Health.HEALTHY ? health.name().toLowerCase(Locale.ROOT) : UNCHECKED;
+    }
+
+    /** To a microsecond: more would not be true. */
+    private double latencyMillis() {
+        long worstNanos = 0;
+        for (EndpointView view : views) {
+            worstNanos = Math.max(worstNanos, view.latencyNanos());
+        }
+        return RouteRow.rounded(worstNanos / NANOS_PER_MILLI);
+    }
+
+    private static String healthInWords(Cells row) {
+        Cells pool = row.parent();
+        long workers = pool.parent().count("workers");
+        var words = new StringBuilder(row.text("health"));
+        if (row.flag("configured") && row.flag("draining")) {
+            words.append(", draining");
+        }
+        if (row.count("ejectedWorkers") > 0) {
+            words.append(", ejected ")
+                    .append(row.count("ejectedWorkers"))
+                    .append('/')
+                    .append(workers);
+        }
+        if (pool.count("panicWorkers") > 0) {
+            words.append(", panic ")
+                    .append(pool.count("panicWorkers"))
+                    .append('/')
+                    .append(workers);
+        }
+        Cells name = row.part("name");
+        if (name != null && name.has("problem")) {
+            words.append(", ").append(name.text("problem"));
+        }
+        return words.toString();
+    }
+}

@@ -1,0 +1,221 @@
+package io.headgate.node.status;
+
+import static io.headgate.telemetry.Appearance.counter;
+import static io.headgate.telemetry.Appearance.gauge;
+import static io.headgate.telemetry.Appearance.notInJson;
+import static io.headgate.telemetry.Appearance.shown;
+import static io.headgate.telemetry.Column.bytes;
+import static io.headgate.telemetry.Column.count;
+import static io.headgate.telemetry.Column.counts;
+import static io.headgate.telemetry.Column.number;
+import static io.headgate.telemetry.Column.text;
+import static io.headgate.telemetry.Column.time;
+
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.read.TakenAddresses;
+import io.headgate.node.kernel.KernelEndpointRow;
+import io.headgate.proxy.stats.Cut;
+import io.headgate.proxy.stats.DropReason;
+import io.headgate.proxy.stats.ListenerStats;
+import io.headgate.proxy.stats.ProxyStats;
+import io.headgate.telemetry.Appearance.InScrape;
+import io.headgate.telemetry.Relation;
+import io.headgate.telemetry.RowKind;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A listener of the data plane, and what was counted there. Those that the kernel forwards are {@link
+ * KernelEndpointRow}, those that answer proxies elsewhere {@code InquiriesRow}.
+ *
+ * @param config null: it is no longer configured, and its last connections end
+ */
+public record ListenerRow(String name, @Nullable ListenerConfig config, ListenerStats counted) {
+    /** Listeners of HTTP; one that is no longer configured is shown among them. */
+    public static final RowKind LAYER_7 = RowKind.where("protocol", "http", "https", "");
+
+    public static final RowKind LAYER_4 = RowKind.where("protocol", "tcp", "udp");
+
+    private static final ListenerStats NOTHING = new ListenerStats();
+
+    private static final InScrape TIMEOUTS = counter("headgate_listener_timeouts_total")
+            .saying("Heads and TLS handshakes (head) and bodies (body) that took too long.")
+            .by("phase");
+    private static final InScrape BYTES = counter("headgate_listener_bytes_total")
+            .saying("Bytes that clients sent (received) and were sent (sent); of tcp and udp listeners.")
+            .by("direction")
+            .of(LAYER_4);
+
+    static final Relation<ListenerRow> RELATION = Relation.<ListenerRow>of("listener")
+            .labelled("listener", ListenerRow::name)
+            .with(
+                    text("name", "The name of the listener.", ListenerRow::name, shown("NAME")),
+                    text(
+                            "bind",
+                            "Where it listens, as configured; empty when it no longer is.",
+                            ListenerRow::bind,
+                            shown("BIND").ifEmpty("removed")),
+                    text(
+                            "protocol",
+                            "As configured; empty when it no longer is.",
+                            ListenerRow::protocol,
+                            shown("PROTOCOL")),
+                    count(
+                            "open",
+                            "Connections open now.",
+                            row -> row.counted.open(),
+                            gauge("headgate_listener_connections"),
+                            shown("OPEN")),
+                    count(
+                            "accepted",
+                            "Connections accepted.",
+                            row -> row.counted.accepted(),
+                            counter("headgate_listener_connections_accepted_total"),
+                            shown("ACCEPTED")),
+                    count(
+                            "refused",
+                            "Connections closed at once because too many were open.",
+                            row -> row.counted.refused(),
+                            counter("headgate_listener_connections_refused_total"),
+                            shown("REFUSED")),
+                    count(
+                            "requests",
+                            "Request heads that parsed.",
+                            row -> row.counted.requests(),
+                            counter("headgate_listener_requests_total"),
+                            shown("REQUESTS").of(LAYER_7)),
+                    number("MALFORMED", LAYER_7, row -> row.total("refusedHeads")),
+                    number("TIMEOUTS", LAYER_7, row -> row.count("headTimeouts") + row.count("bodyTimeouts")),
+                    count(
+                            "tlsFailures",
+                            "TLS handshakes that failed.",
+                            row -> row.counted.tlsFailures(),
+                            counter("headgate_listener_tls_failures_total")),
+                    time(
+                            "certificateEnd",
+                            "When the first of its certificates expires, in seconds since 1970; of https listeners.",
+                            ListenerRow::certificateEnd,
+                            gauge("headgate_listener_certificate_end_timestamp_seconds"),
+                            notInJson()),
+                    count(
+                            "headTimeouts",
+                            "Heads and TLS handshakes that took too long.",
+                            row -> row.counted.headTimeouts(),
+                            TIMEOUTS.as("head")),
+                    count(
+                            "bodyTimeouts",
+                            "Bodies that took too long.",
+                            row -> row.counted.bodyTimeouts(),
+                            TIMEOUTS.as("body")),
+                    counts(
+                            "refusedHeads",
+                            "Requests refused for their form, by reason.",
+                            ListenerRow::refusedHeads,
+                            counter("headgate_listener_requests_refused_total").by("reason")),
+                    bytes(
+                            "received",
+                            "Bytes that clients of a tcp or udp listener sent.",
+                            row -> row.counted.received(),
+                            BYTES.as("received"),
+                            shown("RECEIVED").of(LAYER_4)),
+                    bytes(
+                            "sent",
+                            "Bytes that clients of a tcp or udp listener were sent.",
+                            row -> row.counted.sent(),
+                            BYTES.as("sent"),
+                            shown("SENT").of(LAYER_4)),
+                    bytes(
+                            "spliced",
+                            "How many of these bytes the kernel passed on without copying them, as it does for tcp"
+                                    + " listeners with what comes in bulk.",
+                            row -> row.counted.spliced(),
+                            counter("headgate_listener_spliced_bytes_total").of(LAYER_4)),
+                    count(
+                            "dropped",
+                            "Datagrams that could not be passed on, in either direction; of udp listeners.",
+                            row -> row.counted.dropped(),
+                            counter("headgate_listener_datagrams_dropped_total").of(LAYER_4),
+                            shown("DROPPED").of(LAYER_4)),
+                    counts(
+                            "drops",
+                            "Datagrams that udp listeners dropped, by reason; includes receive buffer overflows.",
+                            ListenerRow::drops,
+                            counter("headgate_listener_datagram_drops_total")
+                                    .by("reason")
+                                    .of(LAYER_4),
+                            shown("DROP REASONS").of(LAYER_4)),
+                    counts(
+                            "cuts",
+                            "Clients of tcp and udp listeners that were sent away before they were done, by reason.",
+                            ListenerRow::cuts,
+                            counter("headgate_listener_cuts_total").by("reason").of(LAYER_4),
+                            shown("SENT AWAY").of(LAYER_4)));
+
+    /** All that are configured, zeros where nothing has happened, then those that still have connections open. */
+    static List<ListenerRow> of(FrontDoor frontDoor, ProxyStats stats) {
+        List<ListenerRow> rows = new ArrayList<>();
+        var gone = new TreeMap<>(stats.listeners());
+        for (ListenerConfig config : frontDoor.listeners()) {
+            if (!(config instanceof ListenerConfig.Kernel) && !(config instanceof ListenerConfig.Inquiries)) {
+                ListenerStats counted = gone.remove(config.name());
+                rows.add(new ListenerRow(config.name(), config, counted == null ? NOTHING : counted));
+            }
+        }
+        gone.forEach((name, counted) -> rows.add(new ListenerRow(name, null, counted)));
+        return rows;
+    }
+
+    private String bind() {
+        return config == null ? "" : TakenAddresses.shown(config.bind());
+    }
+
+    private String protocol() {
+        return config == null ? "" : config.protocol();
+    }
+
+    private @Nullable Instant certificateEnd() {
+        return config instanceof ListenerConfig.Http http
+                        && http.transport() instanceof ListenerConfig.Transport.Tls(var certificates, var _)
+                ? certificates.stream()
+                        .map(each -> each.served().leaf().getNotAfter().toInstant())
+                        .min(Comparator.naturalOrder())
+                        .orElseThrow()
+                : null;
+    }
+
+    /** HTTP/2 adds streams and connections that broke the protocol. */
+    private Map<String, Long> refusedHeads() {
+        Map<String, Long> refused = new LinkedHashMap<>();
+        new TreeMap<>(counted.refusedHeads()).forEach((error, count) -> refused.put(error.code(), count));
+        refused.put("http2-stream", counted.malformedStreams());
+        refused.put("regex-gave-up", counted.undecided());
+        refused.put("http2-connection", counted.http2Failures());
+        refused.values().removeIf(count -> count == 0);
+        return refused;
+    }
+
+    private Map<String, Long> drops() {
+        Map<String, Long> drops = new LinkedHashMap<>();
+        if (config instanceof ListenerConfig.Udp) {
+            for (DropReason reason : DropReason.values()) {
+                drops.put(reason.code(), counted.drops().getOrDefault(reason, 0L));
+            }
+        }
+        return drops;
+    }
+
+    private Map<String, Long> cuts() {
+        Map<String, Long> cuts = new LinkedHashMap<>();
+        for (Cut why : Cut.values()) {
+            cuts.put(why.code(), counted.cuts().getOrDefault(why, 0L));
+        }
+        return cuts;
+    }
+}

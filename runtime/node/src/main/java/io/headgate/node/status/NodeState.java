@@ -1,0 +1,75 @@
+package io.headgate.node.status;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import io.headgate.configuration.model.FrontDoor;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How far a node has come, as of the last thing it did. Immutable.
+ *
+ * @param inForce null until the first configuration is
+ * @param rejected the last refusal, if it is newer than what is in force
+ * @param applied configurations that came into force, the first included
+ * @param refused configurations that did not
+ */
+public record NodeState(
+        Phase phase, @Nullable InForce inForce, @Nullable Rejected rejected, long applied, long refused) {
+
+    public static final NodeState STARTING = new NodeState(Phase.STARTING, null, null, 0, 0);
+
+    /** What a node is doing. Runs from first to last, never back. */
+    public enum Phase {
+        /** Not yet ready: no configuration is in force, or the first health checks are out. */
+        STARTING,
+        /** Takes requests. */
+        SERVING,
+        /** Told to stop: says so for a while, then takes nothing new and ends what is under way. */
+        DRAINING;
+
+        /** Lower case. */
+        @JsonValue
+        public String code() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** The configuration that every worker serves. */
+    public record InForce(FrontDoor frontDoor, long revision, Instant appliedAt) {}
+
+    /** A configuration that was refused, and why, at most {@link #MAX_PROBLEMS} of it. */
+    public record Rejected(Instant at, List<String> problems) {
+        /** A file can have a problem on every line; whoever wants them all asks {@code headgate check}. */
+        public static final int MAX_PROBLEMS = 20;
+
+        public Rejected {
+            problems = List.copyOf(problems.subList(0, Math.min(problems.size(), MAX_PROBLEMS)));
+        }
+    }
+
+    public NodeState in(Phase next) {
+        return new NodeState(next, inForce, rejected, applied, refused);
+    }
+
+    public NodeState with(InForce next) {
+        return new NodeState(phase, next, null, applied + 1, refused);
+    }
+
+    /** The same configuration, with other endpoints. */
+    public NodeState with(FrontDoor refilled) {
+        return inForce == null
+                ? this
+                : new NodeState(
+                        phase,
+                        new InForce(refilled, inForce.revision(), inForce.appliedAt()),
+                        rejected,
+                        applied,
+                        refused);
+    }
+
+    public NodeState with(Rejected next) {
+        return new NodeState(phase, inForce, next, applied, refused + 1);
+    }
+}

@@ -1,0 +1,68 @@
+package io.headgate.node.status;
+
+import static io.headgate.telemetry.Appearance.gauge;
+import static io.headgate.telemetry.Column.count;
+import static io.headgate.telemetry.Column.flag;
+import static io.headgate.telemetry.Column.rows;
+import static io.headgate.telemetry.Column.text;
+
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.PolicyConfig;
+import io.headgate.configuration.model.PoolConfig;
+import io.headgate.proxy.stats.ProxyStats;
+import io.headgate.proxy.stats.ProxyStats.PoolView;
+import io.headgate.telemetry.Relation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A pool, as it is configured and as each worker sees it.
+ *
+ * @param config null: it is no longer configured, and its last connections end
+ */
+record PoolRow(String name, @Nullable PoolConfig config, List<PoolView> views, List<EndpointRow> endpoints) {
+    static final Relation<PoolRow> RELATION = Relation.<PoolRow>of("pool")
+            .labelled("pool", PoolRow::name)
+            .scraping(PoolRow::isConfigured)
+            .with(
+                    text("name", "The name of the pool.", PoolRow::name),
+                    flag("configured", "Whether it still is; if not, its last connections end.", PoolRow::isConfigured),
+                    text("policy", "As configured; empty when it no longer is.", PoolRow::policy),
+                    count(
+                            "panicWorkers",
+                            "Workers that use endpoints which are not available, because too few are.",
+                            row -> row.views.stream().filter(PoolView::inPanic).count(),
+                            gauge("headgate_pool_panic_workers")),
+                    rows("endpoints", "The endpoints of the pool.", EndpointRow.RELATION, PoolRow::endpoints));
+
+    /** All that are configured, then those that still have connections open. */
+    static List<PoolRow> of(FrontDoor frontDoor, ProxyStats stats) {
+        List<PoolRow> rows = new ArrayList<>();
+        var gone = new TreeSet<>(stats.endpoints().keySet());
+        for (PoolConfig config : frontDoor.pools()) {
+            gone.remove(config.name());
+            List<PoolView> views = stats.pools().getOrDefault(config.name(), List.of());
+            rows.add(new PoolRow(config.name(), config, views, EndpointRow.of(config, views, stats)));
+        }
+        gone.forEach(name -> rows.add(new PoolRow(name, null, List.of(), EndpointRow.ofRemoved(name, stats))));
+        return rows;
+    }
+
+    private boolean isConfigured() {
+        return config != null;
+    }
+
+    private String policy() {
+        return config == null
+                ? ""
+                : switch (config.policy()) {
+                    case PolicyConfig.RoundRobin() -> "round-robin";
+                    case PolicyConfig.LeastRequest() -> "least-request";
+                    case PolicyConfig.PeakEwma() -> "peak-ewma";
+                    case PolicyConfig.Random() -> "random";
+                    case PolicyConfig.Maglev _ -> "maglev";
+                };
+    }
+}

@@ -1,0 +1,150 @@
+package io.headgate.node.status;
+
+import static io.headgate.telemetry.Appearance.counter;
+import static io.headgate.telemetry.Appearance.metric;
+import static io.headgate.telemetry.Appearance.shown;
+import static io.headgate.telemetry.Column.count;
+import static io.headgate.telemetry.Column.counts;
+import static io.headgate.telemetry.Column.distribution;
+import static io.headgate.telemetry.Column.millis;
+import static io.headgate.telemetry.Column.number;
+import static io.headgate.telemetry.Column.part;
+import static io.headgate.telemetry.Column.text;
+
+import io.headgate.configuration.model.Action;
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.RouteConfig;
+import io.headgate.proxy.stats.ProxyStats;
+import io.headgate.proxy.stats.RouteStats;
+import io.headgate.telemetry.Cells;
+import io.headgate.telemetry.Histogram;
+import io.headgate.telemetry.Metric;
+import io.headgate.telemetry.Relation;
+import io.headgate.telemetry.TextTable;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** A route of a host, and what was counted for it. */
+record RouteRow(String host, RouteConfig config, RouteStats counted) {
+    private static final RouteStats NOTHING = new RouteStats();
+    private static final double[] BOUNDS_SECONDS = RouteStats.bucketBoundsSeconds();
+    private static final double MILLIS_PER_SECOND = 1e3;
+
+    private static final Relation<Histogram> LATENCY = Relation.<Histogram>of("latency")
+            .with(
+                    millis("p50Millis", "Half of the responses took no longer.", its -> millisAt(its, 0.5)),
+                    millis("p90Millis", "Nine of ten responses took no longer.", its -> millisAt(its, 0.9)),
+                    millis("p99Millis", "99 of 100 responses took no longer.", its -> millisAt(its, 0.99)));
+
+    static final Relation<RouteRow> RELATION = Relation.<RouteRow>of("route")
+            .labelled("host", RouteRow::host)
+            .labelled("route", RouteRow::name)
+            .with(
+                    text("host", "The pattern of the host.", RouteRow::host, shown("HOST")),
+                    text("name", "The name of the route.", RouteRow::name, shown("ROUTE")),
+                    text("action", "What it does, such as pool api.", RouteRow::action, shown("ACTION")),
+                    count("responses", "All responses.", row -> row.counted.responses(), shown("RESPONSES")),
+                    number("5xx %", RouteRow::percentFailed),
+                    counts(
+                            "byClass",
+                            "Responses by class of status: 1xx to 5xx, other.",
+                            RouteRow::byClass,
+                            counter("headgate_route_responses_total").by("code")),
+                    distribution(
+                            "duration",
+                            "From a request's head to the end of its response.",
+                            RouteRow::durations,
+                            metric(Metric.Type.HISTOGRAM, "headgate_route_duration_seconds")),
+                    count(
+                            "retries",
+                            "Tries after the first.",
+                            row -> row.counted.retries(),
+                            counter("headgate_route_retries_total"),
+                            shown("RETRIES")),
+                    count(
+                            "cancelled",
+                            "Exchanges that the client gave up before the response was complete.",
+                            row -> row.counted.cancelledByClient(),
+                            counter("headgate_route_cancelled_total")),
+                    part(
+                            "latency",
+                            "Quantiles of the time from a request's head to its response's end; null before the first"
+                                    + " response.",
+                            LATENCY,
+                            RouteRow::latency),
+                    number("p50 ms", row -> latency(row, "p50Millis")),
+                    number("p99 ms", row -> latency(row, "p99Millis")));
+
+    /** Those of all hosts, in the order of the file. */
+    static List<RouteRow> of(FrontDoor frontDoor, ProxyStats stats) {
+        List<RouteRow> rows = new ArrayList<>();
+        for (HostConfig host : frontDoor.hosts()) {
+            String name = host.pattern().toString();
+            Map<String, RouteStats> counted = stats.routes().getOrDefault(name, Map.of());
+            host.routes()
+                    .forEach(route -> rows.add(new RouteRow(name, route, counted.getOrDefault(route.name(), NOTHING))));
+        }
+        return rows;
+    }
+
+    private String name() {
+        return config.name();
+    }
+
+    private String action() {
+        return switch (config.action()) {
+            case Action.ToPool(var pool, var _) -> "pool " + pool;
+            case Action.Split(var pools, var _) ->
+                "split "
+                        + pools.stream()
+                                .map(share -> share.pool() + ":" + share.weight())
+                                .collect(Collectors.joining(" "));
+            case Action.RedirectTo _ -> "redirect";
+            case Action.Respond(var status, var _, var _) -> "respond " + status;
+        };
+    }
+
+    private Map<String, Long> byClass() {
+        Map<String, Long> byClass = new LinkedHashMap<>();
+        long other = counted.responses();
+        for (int hundreds = 1; hundreds <= 5; hundreds++) {
+            byClass.put(hundreds + "xx", counted.responses(hundreds));
+            other -= counted.responses(hundreds);
+        }
+        byClass.put("other", other);
+        return byClass;
+    }
+
+    private Histogram durations() {
+        return new Histogram(BOUNDS_SECONDS, counted.buckets(), counted.latencySumSeconds());
+    }
+
+    private @Nullable Histogram latency() {
+        return counted.responses() == 0 ? null : durations();
+    }
+
+    private static double millisAt(Histogram seconds, double share) {
+        return rounded(seconds.quantile(share) * MILLIS_PER_SECOND);
+    }
+
+    /** To a microsecond: more would not be true. */
+    static double rounded(double millis) {
+        return Math.round(millis * 1e3) / 1e3;
+    }
+
+    private static String percentFailed(Cells row) {
+        long responses = row.count("responses");
+        long failed = row.counts("byClass").getOrDefault("5xx", 0L);
+        return responses == 0 ? "-" : TextTable.decimal(100.0 * failed / responses, 2);
+    }
+
+    private static String latency(Cells row, String quantile) {
+        Cells latency = row.part("latency");
+        return latency == null ? "-" : TextTable.decimal(latency.decimal(quantile), 1);
+    }
+}

@@ -1,0 +1,283 @@
+package io.headgate.node.tables;
+
+import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.configuration.objects.ConfigObjects;
+import io.headgate.configuration.read.TakenAddresses;
+import io.headgate.etcd.EtcdClientTls;
+import io.headgate.fleet.SharedSource;
+import io.headgate.member.StoreStatusRow;
+import io.headgate.node.api.Admin;
+import io.headgate.node.component.NodeComponent;
+import io.headgate.node.component.NodeContext;
+import io.headgate.node.config.NodeFile;
+import io.headgate.node.config.NodeMember;
+import io.headgate.node.config.OwnMember;
+import io.headgate.node.status.Status;
+import io.headgate.pgwire.CancelKey;
+import io.headgate.pgwire.PostgresCatalog;
+import io.headgate.pki.Authorities;
+import io.headgate.pki.CertifiedKey;
+import io.headgate.pki.ClientTls;
+import io.headgate.process.HostName;
+import io.headgate.sql.SqlEngine;
+import io.headgate.sql.SqlEnvironment;
+import io.headgate.sql.SqlRefused;
+import io.headgate.sql.SystemTable;
+import io.headgate.store.Store;
+import io.headgate.systables.Cancellation;
+import io.headgate.systables.ConfigurationTables;
+import io.headgate.systables.FleetTables;
+import io.headgate.systables.HistoryKeeper;
+import io.headgate.systables.KnownTable;
+import io.headgate.systables.NodeTls;
+import io.headgate.systables.OtherNodes;
+import io.headgate.systables.RelationTables;
+import io.headgate.systables.RequestTally;
+import io.headgate.systables.StoreTables;
+import io.headgate.systables.TableServer;
+import io.headgate.telemetry.Event;
+import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.EventRow;
+import io.headgate.telemetry.Metric;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node knows, as tables for SQL, and what it tells other nodes of that. {@link #all} is what an engine is given.
+ *
+ * <p>The command's thread begins and ends it; any thread may ask. Nobody has tables before somebody asks: until then
+ * there are counters, and a history that begins after ten seconds.
+ *
+ * <p>Whoever has something new to show adds its relation to {@link Status}, and it is here; what is of the whole fleet,
+ * as drills are, goes into {@link #ofStore}.
+ */
+public final class NodeTables implements NodeComponent {
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    private final Path file;
+    private final Supplier<Admin> admin;
+    private final EventLog events;
+    /** Null: the configuration is a file, and there are no other nodes. */
+    private final @Nullable NodeFile node;
+    /** Null as {@link #node}. */
+    private final @Nullable SharedSource shared;
+    /** Null as {@link #node}. */
+    private final @Nullable Store store;
+
+    private final HistoryKeeper history;
+    private final RequestTally requests = new RequestTally();
+
+    // Guarded by this object's monitor.
+    /** Null while nobody is answered. */
+    private @Nullable TableServer server;
+
+    /** Null before somebody asks. */
+    private @Nullable List<KnownTable> own;
+
+    /** Null before somebody asks. */
+    private @Nullable SqlEngine engine;
+
+    /**
+     * Starts counting requests and recording the history of metrics.
+     *
+     * @param admin supplies the node's status; first called when a table is read or the history begins
+     */
+    public NodeTables(NodeContext context, Supplier<Admin> admin) {
+        file = context.file();
+        node = context.node();
+        shared = context.shared();
+        store = node == null ? null : store(node, context.member());
+        this.admin = admin;
+        events = context.events();
+        context.proxy().watchExchanges(requests::part);
+        history = HistoryKeeper.begin(listener -> admin.get().tell(listener));
+    }
+
+    /** Runs what clients ask, with tables of their own if the node has a store. */
+    public synchronized SqlEngine engine() {
+        SqlEngine made = engine;
+        if (made == null) {
+            List<SystemTable> described = PostgresCatalog.tables();
+            made = new SqlEngine(
+                    store,
+                    () -> Stream.concat(all().stream(), described.stream()).toList(),
+                    PostgresCatalog.functions(),
+                    SqlEnvironment.real(new ClientsFirst()));
+            engine = made;
+        }
+        return made;
+    }
+
+    /** All there are, those of the other nodes included. */
+    public List<SystemTable> all() {
+        String self = node == null ? HostName.local() : node.name();
+        List<SystemTable> tables = new ArrayList<>(new FleetTables(self, own(), others()).tables());
+        tables.addAll(ofStore());
+        return List.copyOf(tables);
+    }
+
+    /** What this node says of itself. */
+    private synchronized List<KnownTable> own() {
+        List<KnownTable> known = own;
+        if (known == null) {
+            known = new ArrayList<>();
+            known.addAll(RelationTables.of(
+                    "nodes",
+                    "Nodes, and what runs there.",
+                    Status.RELATION,
+                    _ -> List.of(admin.get().status())));
+            known.removeIf(table -> table.name().equals("events"));
+            known.addAll(known.stream()
+                    .filter(table -> table.name().equals("endpoints"))
+                    .map(endpoints -> endpoints.only(
+                            "health",
+                            "What each node thinks of each endpoint.",
+                            List.of(
+                                    "pool",
+                                    "site",
+                                    "id",
+                                    "health",
+                                    "draining",
+                                    "ejected_workers",
+                                    "available_workers",
+                                    "name_problem")))
+                    .toList());
+            known.addAll(RelationTables.of(
+                    "events",
+                    "What has happened, the last " + EventLog.CAPACITY + " of each node.",
+                    EventRow.RELATION,
+                    _ -> events.since(0)));
+            known.addAll(requests.tables());
+            known.addAll(history.tables(Admin.metrics().stream()
+                    .map(Metric::labels)
+                    .flatMap(List::stream)
+                    .distinct()
+                    .toList()));
+            own = known;
+        }
+        return known;
+    }
+
+    /** What all nodes would say alike, so that one is enough. */
+    private List<KnownTable> ofStore() {
+        Store kept = store;
+        if (node == null || kept == null) {
+            return ConfigurationTables.of(_ -> ConfigFiles.read(List.of(file)).objects().entrySet().stream()
+                    .map(each -> new ConfigurationTables.Written(
+                            each.getKey(),
+                            /* changed= */ null,
+                            ConfigObjects.text(each.getValue().value())))
+                    .toList());
+        }
+        List<KnownTable> tables = new ArrayList<>(StoreTables.of(() -> kept));
+        tables.addAll(RelationTables.of(
+                "store_members",
+                "Members of the store that this node asks, and how they are.",
+                StoreStatusRow.RELATION,
+                _ -> StoreStatusRow.of(Objects.requireNonNull(node).store(), PATIENCE)));
+        return tables;
+    }
+
+    private static Store store(NodeFile its, @Nullable OwnMember member) {
+        NodeMember own = its.member();
+        boolean isOwn = own != null && own.access().equals(its.store());
+        return new NodeStore(isOwn ? member : null, its.store(), PATIENCE);
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Other nodes.
+
+    /** Null if there are none. */
+    private @Nullable OtherNodes others() {
+        return node == null || shared == null
+                ? null
+                : new OtherNodes(node.name(), shared::nodes, shared.seal(), tls(node));
+    }
+
+    /** Has the node that runs a client's statement cancel it; false if that cannot be told. */
+    public boolean cancel(CancelKey key) {
+        OtherNodes others = others();
+        try {
+            return others != null
+                    && others.cancel(
+                            new Cancellation(key.process(), key.secret()), name -> CancelKey.node(name) == key.node());
+        } catch (SqlRefused _) {
+            return false;
+        }
+    }
+
+    /** The files by which the store knows this node, read for each connection. */
+    private static NodeTls tls(NodeFile node) {
+        EtcdClientTls files = node.store().tls();
+        Path authority = files == null ? null : files.authority();
+        Path certificate = files == null ? null : files.certificate();
+        return files == null || authority == null || certificate == null
+                ? NodeTls.NONE
+                : () -> ClientTls.context(Authorities.read(authority), CertifiedKey.read(certificate, files.key()));
+    }
+
+    /**
+     * Answers other nodes, by TCP where gossip has the same address by UDP, and tells them so. Without TLS it does on
+     * loopback only. What is in the way is an event: nobody needs it to serve.
+     *
+     * @param canceled told which statements of this node are to end
+     */
+    public synchronized void answer(Consumer<CancelKey> canceled) {
+        InetSocketAddress address = node == null ? null : node.gossip();
+        SharedSource source = shared;
+        if (address == null || node == null || source == null || server != null) {
+            return;
+        }
+        NodeTls tls = tls(node);
+        if (tls.equals(NodeTls.NONE) && !address.getAddress().isLoopbackAddress()) {
+            return;
+        }
+        try {
+            server = TableServer.open(
+                    address,
+                    tls,
+                    source.seal(),
+                    this::own,
+                    wanted -> canceled.accept(new CancelKey(wanted.process(), wanted.secret())));
+            source.answerAt(TakenAddresses.shown(address));
+        } catch (IOException e) {
+            events.publish(
+                    Event.Kind.PROBLEM,
+                    "node.gossip: " + TakenAddresses.shown(address) + ": " + e.getMessage()
+                            + " (expected: a port that is free for TCP, too); what other nodes ask by SQL stays without"
+                            + " this one's answer");
+        }
+    }
+
+    @Override
+    public synchronized void release() {
+        TableServer open = server;
+        server = null;
+        if (open != null) {
+            open.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        release();
+        history.close();
+        synchronized (this) {
+            if (engine != null) {
+                engine.close();
+            }
+        }
+        if (store != null) {
+            store.close();
+        }
+    }
+}

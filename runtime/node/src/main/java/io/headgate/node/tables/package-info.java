@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.node.tables;
+
+import org.jspecify.annotations.NullMarked;

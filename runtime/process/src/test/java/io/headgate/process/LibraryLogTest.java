@@ -1,0 +1,67 @@
+package io.headgate.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.telemetry.Event;
+import io.headgate.telemetry.EventLog;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+class LibraryLogTest {
+    private final EventLog events = new EventLog(InstantSource.system());
+
+    @AfterEach
+    void toTheStandardErrorAgain() {
+        LibraryLog.tellTo(null);
+    }
+
+    @Test
+    void whatALibraryWarnsOfIsAnEventOfTheNode() {
+        Logger logger = LoggerFactory.getLogger("org.example.Pool");
+        LibraryLog.tellTo(events);
+        logger.info("has {} connections", 3);
+        logger.warn("{} of {} connections are gone", 2, 3, new IOException("reset by peer"));
+        assertThat(events.since(0)).singleElement().satisfies(event -> {
+            assertThat(event.kind()).isEqualTo(Event.Kind.PROBLEM);
+            assertThat(event.message()).isEqualTo("Pool: 2 of 3 connections are gone");
+            assertThat(event.fields())
+                    .containsEntry("level", "WARN")
+                    .containsEntry("logger", "org.example.Pool")
+                    .extractingByKey(EventFormat.TRACE)
+                    .asString()
+                    .startsWith("java.io.IOException: reset by peer");
+        });
+    }
+
+    @Test
+    void whatNoNodeTakesIsALineOnTheStandardErrorWithoutWhatMovesItsCursor() {
+        PrintStream before = System.err;
+        var said = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(said, /* autoFlush= */ true, StandardCharsets.UTF_8));
+        try {
+            LoggerFactory.getLogger("org.example.Pool").error("refused \u001b[2J", new IOException("reset by peer"));
+        } finally {
+            System.setErr(before);
+        }
+        assertThat(said.toString(StandardCharsets.UTF_8).lines())
+                .first()
+                .asString()
+                .matches("[-0-9T:.]+Z ERROR Pool: refused .*")
+                .doesNotContain("\u001b");
+        assertThat(said.toString(StandardCharsets.UTF_8)).contains("\n    java.io.IOException: reset by peer\n");
+    }
+
+    @Test
+    void nobodyIsToldThatThereIsNoNetworkCard() {
+        LibraryLog.tellTo(events);
+        LoggerFactory.getLogger("io.netty.util.internal.MacAddressUtil").warn("no usable hardware address");
+        assertThat(events.since(0)).isEmpty();
+    }
+}

@@ -1,0 +1,207 @@
+package io.headgate.server.simulation;
+
+import io.headgate.autoscale.control.Actuator;
+import io.headgate.autoscale.control.Order;
+import io.headgate.autoscale.control.Plan;
+import io.headgate.autoscale.control.PoolUse;
+import io.headgate.autoscale.control.Replica;
+import io.headgate.autoscale.control.ScalingLoop;
+import io.headgate.autoscale.control.Standing;
+import io.headgate.autoscale.control.Wish;
+import io.headgate.configuration.ConfigReader;
+import io.headgate.configuration.ConfigResult;
+import io.headgate.fleet.StoreVisit;
+import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.membership.SharedCopy;
+import io.headgate.fleet.secrets.NodeSecrets;
+import io.headgate.replica.ClusterMessage;
+import io.headgate.replica.SimulatedMember;
+import io.headgate.server.simulation.SiteMachines.Saying;
+import io.headgate.simulation.Node;
+import io.headgate.simulation.NodeEnvironment;
+import io.headgate.store.AbortedException;
+import io.headgate.store.RefusedException;
+import io.headgate.store.Store;
+import io.headgate.store.Unavailable;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** A node of the simulator that keeps the store, and has capacity follow demand together with the others. */
+final class ScalingNode implements Node<ClusterMessage> {
+    private static final long ROUND_NANOS = Duration.ofSeconds(2).toNanos();
+    private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private static final List<Plan> PLANS = plans();
+
+    private final NodeEnvironment<ClusterMessage> environment;
+    private final SimulatedMember member;
+    private final OwnStore store;
+    private final ScalingWorld world;
+    private final String name;
+    private final List<PoolUse.Minute> minutes = new ArrayList<>();
+    private final long begunMinute;
+
+    ScalingNode(NodeEnvironment<ClusterMessage> environment, SimulatedMember member, ScalingWorld world) {
+        this.environment = environment;
+        this.member = member;
+        this.world = world;
+        name = "n" + environment.self();
+        store = OwnStore.of(environment, member);
+        begunMinute = minute();
+    }
+
+    private static List<Plan> plans() {
+        return switch (ConfigReader.read("front.yaml", """
+                listeners: { web: { bind: "127.0.0.1:80" } }
+                sites: { east: {}, west: {} }
+                hosts: { "*": { routes: [{ pool: api }] } }
+                pools: { api: { endpoints: { east: ["127.0.0.1:81"], west: ["127.0.0.1:82"] } } }
+                scaling:
+                  east: { pool: api, site: east, %1$s }
+                  west: { pool: api, site: west, %1$s }
+                """.formatted(target()))) {
+            case ConfigResult.Valid(var frontDoor, var _) -> Plan.of(frontDoor);
+            case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
+        };
+    }
+
+    private static String target() {
+        return "min-replicas: " + ScalingWorld.LEAST + ", max-replicas: " + ScalingWorld.MOST
+                + ", replica: { requests: " + ScalingWorld.REQUESTS + " }"
+                + ", behavior: { small-window: 1m, large-window: 1m, evaluate: 5s, cool-down: 0s, drain: 5s"
+                + ", ready: 1h }"
+                + ", actuator: { exec: { command: [machines] } }";
+    }
+
+    private long minute() {
+        return Math.floorDiv(environment.wallMillis(), 60_000L);
+    }
+
+    @Override
+    public void start() {
+        member.start();
+        Strand.start(this::follow);
+    }
+
+    private void follow(Strand strand) {
+        var loop = new ScalingLoop(name, new Scaled());
+        NodeReport report = NodeReport.starting(name, ScalingWorld.site(environment.self()), name, null);
+        SharedCopy nothing = SharedCopy.of(ConfigRevision.NONE, new TreeMap<>(), NodeSecrets.first(""));
+        while (true) {
+            try (var client = new StrandStore(strand, environment, store::ask);
+                    var visit = new StoreVisit(name, client, List.of(loop), environment.random())) {
+                while (true) {
+                    boolean _ = visit.report(report);
+                    ScalingWorld.SITES.forEach(site -> write(site, client));
+                    visit.runLoops(
+                            nothing,
+                            visit.nodes(),
+                            environment.nanoTime(),
+                            Instant.ofEpochMilli(environment.wallMillis()));
+                    sleep(strand, ROUND_NANOS);
+                }
+            } catch (Unavailable | AbortedException | RefusedException failed) {
+                environment.log(failed.toString());
+            }
+            sleep(strand, PAUSE_NANOS);
+        }
+    }
+
+    /** As a node does that a person has asked. Written again if nobody knows whether it was. */
+    private void write(String site, Store client) {
+        Saying said = world.at(site).saying(environment.self());
+        if (said != null) {
+            long untilMillis = environment.wallMillis() + said.lasting().toMillis();
+            Wish wish = said.size() == 0 ? null : new Wish(said.size(), untilMillis, "somebody at " + name);
+            ScalingLoop.want(client, site, wish);
+            world.written(site, said, wish);
+        }
+    }
+
+    private void sleep(Strand strand, long nanos) {
+        boolean _ = strand.await(done -> environment.after(nanos, "round", () -> done.accept(true)));
+    }
+
+    /** What the loop sees of this node. */
+    private final class Scaled implements ScalingLoop.Node {
+        @Override
+        public List<Plan> plans() {
+            return PLANS;
+        }
+
+        @Override
+        public Map<String, PoolUse> uses() {
+            int load = world.tell(environment.self());
+            long now = minute();
+            if (minutes.isEmpty() ? now > begunMinute : now > minutes.getLast().minute() + 1) {
+                minutes.add(new PoolUse.Minute(now - 1, load));
+            }
+            List<PoolUse.Minute> latest = minutes.subList(Math.max(0, minutes.size() - 10), minutes.size());
+            return Map.of("api", new PoolUse(begunMinute, latest, load, environment.wallMillis(), 0, 0, 0, 0));
+        }
+
+        @Override
+        public long process() {
+            return begunMinute;
+        }
+
+        @Override
+        public Map<String, List<Replica>> replicas() {
+            return Map.of();
+        }
+
+        @Override
+        public Actuator actuator(Plan plan) {
+            return new Machines(plan.name());
+        }
+
+        @Override
+        public void hear(Map<String, Order> orders, Map<String, Map<String, List<Replica>>> replicas) {}
+
+        @Override
+        public void tell(Plan plan, Order before, Order now) {
+            environment.log(now.toString());
+        }
+    }
+
+    /** Tells the world outside, which this node may do although its turn is over. */
+    private final class Machines implements Actuator {
+        private final String site;
+
+        Machines(String site) {
+            this.site = site;
+        }
+
+        @Override
+        public Standing follow(Order order) {
+            if (!order.isUnderWay()) {
+                return Standing.DONE;
+            }
+            world.take(site, order);
+            return world.at(site).isDone(order) ? Standing.DONE : Standing.WORKING;
+        }
+
+        @Override
+        public Integer found() {
+            return ScalingWorld.LEAST;
+        }
+
+        @Override
+        public boolean become(Plan next) {
+            return true;
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    @Override
+    public void receive(int from, ClusterMessage message) {
+        store.receive(from, message);
+    }
+}

@@ -1,0 +1,18 @@
+package io.headgate.server.simulation;
+
+import io.headgate.property.HealthCheck;
+import io.headgate.property.HegelTest;
+import io.headgate.property.TestCase;
+import io.headgate.simulation.Simulation;
+import org.junit.jupiter.api.Tag;
+
+/** Nodes that scale a pool together, with the store that they keep. */
+@Tag("system-scale")
+final class ScalingSimulationTest {
+    private static final int CASES = 10;
+
+    @HegelTest(testCases = CASES, suppressHealthCheck = HealthCheck.TOO_SLOW)
+    void nothingIsDoneTwiceAndNoSizeIsOutsideOfItsBoundsWhicheverNodeDies(TestCase tc) {
+        Simulation.run(tc, ScalingScenario::new);
+    }
+}

@@ -1,0 +1,23 @@
+package io.headgate.server.simulation;
+
+import io.headgate.history.Access;
+import java.util.List;
+
+/** What clients and simulated nodes say to one another about SQL. */
+sealed interface SqlMessage {
+    /** Of a client: carry this out. Each has a greater id than those before, and a value that no other one writes. */
+    record Run(long id, SqlErrand errand, long value) implements SqlMessage {}
+
+    /** What came of it. */
+    record Ran(long id, Ending ending) implements SqlMessage {}
+
+    /** How a transaction has ended. */
+    sealed interface Ending {
+        record Committed(List<Access> accesses) implements Ending {}
+
+        /** Surely not done. */
+        record Refused(String why) implements Ending {}
+
+        record Unknown(String why) implements Ending {}
+    }
+}

@@ -1,0 +1,79 @@
+package io.headgate.server.simulation;
+
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Code that blocks, in a simulated world where nothing may. It runs on a thread of its own, but only while the
+ * simulator's thread waits for it: so all that happens has one order, and the same one in each run. What a crash ends
+ * is never heard of again; the thread goes with the garbage.
+ */
+final class Strand {
+    private final Semaphore turn = new Semaphore(0);
+    private final Semaphore pause = new Semaphore(0);
+
+    /** What it has thrown, for the simulator's thread. */
+    private @Nullable Throwable thrown;
+
+    private Strand() {}
+
+    /** Runs it until it waits for the first time. */
+    static void start(Consumer<Strand> body) {
+        var strand = new Strand();
+        Thread.ofVirtual().name("strand").start(() -> {
+            strand.turn.acquireUninterruptibly();
+            try {
+                body.accept(strand);
+            } catch (RuntimeException | Error failed) {
+                strand.thrown = failed;
+            }
+            strand.pause.release();
+        });
+        strand.goOn();
+    }
+
+    /** On the simulator's thread: runs it until it waits again, or ends. */
+    private void goOn() {
+        turn.release();
+        pause.acquireUninterruptibly();
+        switch (thrown) {
+            case null -> {}
+            case RuntimeException failed -> throw failed;
+            case Error failed -> throw failed;
+            case Throwable other -> throw new IllegalStateException(other);
+        }
+    }
+
+    /** What is waited for. */
+    private static final class Box<T> {
+        private @Nullable T value;
+        private boolean isThere;
+        private boolean isAwaited;
+    }
+
+    /** On its own thread: begins something and waits until that says what came of it, once. */
+    <T> T await(Consumer<Consumer<T>> begin) {
+        var box = new Box<T>();
+        begin.accept(value -> {
+            if (box.isThere) {
+                throw new IllegalStateException("told twice: " + box.value + " and " + value);
+            }
+            box.value = value;
+            box.isThere = true;
+            if (box.isAwaited) {
+                goOn();
+            }
+        });
+        if (!box.isThere) {
+            box.isAwaited = true;
+            pause.release();
+            turn.acquireUninterruptibly();
+        }
+        T value = box.value;
+        if (value == null) {
+            throw new IllegalStateException("nothing came of it");
+        }
+        return value;
+    }
+}

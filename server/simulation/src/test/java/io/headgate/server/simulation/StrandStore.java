@@ -1,0 +1,226 @@
+package io.headgate.server.simulation;
+
+import io.headgate.replica.ClusterMessage.Ask;
+import io.headgate.replica.ClusterMessage.Result;
+import io.headgate.simulation.Environment;
+import io.headgate.simulation.Timer;
+import io.headgate.store.Bytes;
+import io.headgate.store.Command;
+import io.headgate.store.CommitOutcome;
+import io.headgate.store.IsolationLevel;
+import io.headgate.store.KeyRange;
+import io.headgate.store.KeyValue;
+import io.headgate.store.LeaseHold;
+import io.headgate.store.Operation;
+import io.headgate.store.RefusedException;
+import io.headgate.store.Response;
+import io.headgate.store.Retries;
+import io.headgate.store.Store;
+import io.headgate.store.Subscription;
+import io.headgate.store.Transaction;
+import io.headgate.store.TransactionBackend;
+import io.headgate.store.TransactionId;
+import io.headgate.store.Unavailable;
+import io.headgate.store.WatchRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** The store as a node has it, by the member on the same simulated machine. For one {@link Strand}. */
+final class StrandStore implements Store {
+    private static final int RENEWALS = 3;
+
+    private final Strand strand;
+    private final Environment<?> environment;
+    private final Member member;
+    private final Backend backend = new Backend();
+
+    /** Who is asked. */
+    @FunctionalInterface
+    interface Member {
+        /** Tells {@code then} once, later, and that it failed if there is no answer. */
+        void ask(Ask what, Consumer<Result> then);
+    }
+
+    StrandStore(Strand strand, Environment<?> environment, Member member) {
+        this.strand = strand;
+        this.environment = environment;
+        this.member = member;
+    }
+
+    private Result ask(Ask what) {
+        Result result = strand.await(then -> member.ask(what, then));
+        if (result instanceof Result.Failed(var isDefinite, var why)) {
+            throw new Unavailable(Unavailable.Reason.TIMEOUT, isDefinite, why);
+        }
+        return result;
+    }
+
+    private Response answer(Ask what) {
+        Response response = ((Result.Got) ask(what)).response();
+        if (response instanceof Response.Refused(var refusal)) {
+            throw new RefusedException(refusal);
+        }
+        return response;
+    }
+
+    private static List<KeyValue> first(Response found, long limit) {
+        List<KeyValue> all = ((Response.Ranged) found).keyValues();
+        return limit == 0 ? all : all.subList(0, (int) Math.min(limit, all.size()));
+    }
+
+    @Override
+    public Transaction begin(IsolationLevel level) {
+        var begun = (Result.Revision) ask(new Ask.Begin(level == IsolationLevel.STRICT));
+        var id = new TransactionId(
+                environment.random().nextLong(), environment.random().nextLong());
+        return new Transaction(backend, id, level, begun.revision());
+    }
+
+    @Override
+    public <T> T run(IsolationLevel level, Function<Transaction, T> body) {
+        return retries(level).run(body).result();
+    }
+
+    private Retries retries(IsolationLevel level) {
+        return new Retries(
+                () -> begin(level),
+                environment.random(),
+                nanos -> strand.await(done -> environment.after(nanos, "pause", () -> done.accept(true))));
+    }
+
+    @Override
+    public Optional<KeyValue> get(Bytes key) {
+        return range(KeyRange.of(key), 0).stream().findFirst();
+    }
+
+    @Override
+    public List<KeyValue> range(KeyRange range, int limit) {
+        return first(answer(new Ask.ReadLatest(Operation.Range.of(range))), limit);
+    }
+
+    @Override
+    public List<KeyValue> rangeAt(long revision, KeyRange range, int limit) {
+        return backend.read(range, revision, limit);
+    }
+
+    @Override
+    public long put(Bytes key, Bytes value, long lease) {
+        return retries(IsolationLevel.SERIALIZABLE)
+                .run(transaction -> {
+                    transaction.put(key, value, lease);
+                    return key;
+                })
+                .revision();
+    }
+
+    @Override
+    public long delete(KeyRange range) {
+        var delete = new Operation.DeleteRange(range, /* previous= */ false);
+        return ((Response.Deleted) answer(new Ask.Submit(new Command.Execute(delete)))).count();
+    }
+
+    @Override
+    public Subscription watch(WatchRequest request) {
+        throw new UnsupportedOperationException("simulated nodes look now and then");
+    }
+
+    @Override
+    public LeaseHold lease(Duration ttl) {
+        long sentNanos = environment.nanoTime();
+        long id = environment.random().nextLong(1, Long.MAX_VALUE);
+        var granted = (Response.LeaseGranted) answer(new Ask.Submit(new Command.GrantLease(id, ttl.toSeconds())));
+        return new Hold(granted, sentNanos);
+    }
+
+    @Override
+    public void compact(long revision) {
+        answer(new Ask.Submit(new Command.Compact(revision)));
+    }
+
+    @Override
+    public void close() {}
+
+    private final class Backend implements TransactionBackend {
+        @Override
+        public long revision() {
+            return ((Result.Revision) ask(new Ask.Begin(/* isStrict= */ false))).revision();
+        }
+
+        @Override
+        public List<KeyValue> read(KeyRange range, long revision, long limit) {
+            return first(answer(new Ask.Read(Operation.Range.at(range, revision))), limit);
+        }
+
+        @Override
+        public CommitOutcome commit(Command.Commit commit) {
+            return ((Response.Ended) answer(new Ask.Submit(commit))).outcome();
+        }
+    }
+
+    /** Renewed by timers, whatever the strand does. */
+    private final class Hold implements LeaseHold {
+        private final Response.LeaseGranted granted;
+        private final long ttlNanos;
+        private long renewedNanos;
+        private boolean isLost;
+        private Timer next = () -> {};
+
+        Hold(Response.LeaseGranted granted, long sentNanos) {
+            this.granted = granted;
+            ttlNanos = Duration.ofSeconds(granted.ttlSeconds()).toNanos();
+            renewedNanos = sentNanos;
+            renewLater();
+        }
+
+        private void renewLater() {
+            next = environment.after(ttlNanos / RENEWALS, "renew", () -> {
+                if (isHeld()) {
+                    long sentNanos = environment.nanoTime();
+                    member.ask(new Ask.KeepAlive(granted.id()), result -> renewed(result, sentNanos));
+                }
+            });
+        }
+
+        private void renewed(Result result, long sentNanos) {
+            if (result instanceof Result.TimeToLive(var seconds)) {
+                isLost |= seconds <= 0;
+                renewedNanos = sentNanos;
+            }
+            renewLater();
+        }
+
+        @Override
+        public long id() {
+            return granted.id();
+        }
+
+        @Override
+        public long fencingToken() {
+            return granted.fencingToken();
+        }
+
+        @Override
+        public boolean isHeld() {
+            return leftNanos() > 0;
+        }
+
+        @Override
+        public long leftNanos() {
+            return isLost ? 0 : Math.max(0, ttlNanos - (environment.nanoTime() - renewedNanos));
+        }
+
+        @Override
+        public void close() {
+            isLost = true;
+            next.cancel();
+            try {
+                answer(new Ask.Submit(new Command.RevokeLease(granted.id())));
+            } catch (Unavailable | RefusedException _) {
+                // It expires by itself, or has already.
+            }
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.headgate.server.drill;
+
+import java.util.List;
+
+/** What a program that looks at real parts has found, told line by line. Any thread. */
+public final class Findings {
+    private volatile boolean isWell = true;
+
+    public void say(boolean isSo, String what) {
+        if (!isSo) {
+            isWell = false;
+        }
+        System.out.println((isSo ? "yes  " : "NO   ") + what);
+    }
+
+    /** Looks at one part; what ends that early does not keep the others from being looked at. */
+    public void of(Part part) {
+        try {
+            part.look();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            say(false, e.toString());
+        } catch (Exception | AssertionError e) {
+            say(false, e + " at " + List.of(e.getStackTrace()));
+        }
+    }
+
+    /** Things to look at that belong together. */
+    public interface Part {
+        void look() throws Exception;
+    }
+
+    /** Whether everything was so. */
+    public boolean areWell() {
+        return isWell;
+    }
+}

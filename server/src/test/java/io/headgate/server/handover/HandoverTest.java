@@ -1,0 +1,102 @@
+package io.headgate.server.handover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.cli.node.StatusText;
+import io.headgate.configuration.yaml.Json;
+import io.headgate.server.testing.FrontClients;
+import io.headgate.server.testing.NodeProcess;
+import io.headgate.server.testing.NotifiedManager;
+import io.headgate.server.testing.Patience;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Processes take over from one another while clients ask. */
+@Tag("system-node")
+class HandoverTest {
+    @AutoClose
+    private final HttpClient client = HttpClient.newHttpClient();
+
+    @AutoClose
+    private final HandoverFront front;
+
+    @AutoClose
+    private final NotifiedManager systemd;
+
+    HandoverTest(@TempDir Path folder) throws Exception {
+        front = HandoverFront.start(folder);
+        systemd = new NotifiedManager(folder);
+    }
+
+    private HttpResponse<String> admin(String path) throws IOException, InterruptedException {
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + front.admin() + path));
+        return client.send(request.build(), BodyHandlers.ofString());
+    }
+
+    @Test
+    void noClientNoticesThatProcessesTakeOverFromOneAnother() throws Exception {
+        try (NodeProcess node = front.run(systemd.environment(), "--workers", "2");
+                var clients = new FrontClients(front.ports())) {
+            clients.awaitMore(5);
+            for (int i = 0; i < 2; i++) {
+                long before = node.now().pid();
+                NodeProcess.Answer answer = node.handOver();
+                assertThat(answer.exitCode()).as(answer.err() + node.said()).isZero();
+                assertThat(answer.out())
+                        .contains("process " + node.now().pid() + " serves; process " + before + " ends");
+                assertThat(node.now().parent().map(ProcessHandle::pid))
+                        .as("systemd supervises only its own children")
+                        .isNotEqualTo(Optional.of(before));
+                byte[] status = admin("/status").body().getBytes(StandardCharsets.UTF_8);
+                assertThat(StatusText.render(Json.read(status, Map.class)))
+                        .contains("took over from process " + before + " at ");
+                clients.awaitMore(5);
+            }
+            node.awaitEndOfThoseBefore();
+            assertThat(clients.lost()).as(node.said()).isEmpty();
+
+            // systemd listens to the main process only, so that the order says who may have spoken.
+            Patience.until(
+                    () -> "a last word in " + systemd.heard(),
+                    () -> systemd.heard().size() == 7);
+            String newest = "MAINPID=" + node.now().pid() + "\nREADY=1\n";
+            assertThat(systemd.heard())
+                    .satisfiesExactly(
+                            first -> assertThat(first).startsWith("READY=1\nSTATUS=4 listeners"),
+                            begun -> assertThat(begun).matches("RELOADING=1\nMONOTONIC_USEC=[0-9]+\nSTATUS=.*"),
+                            named -> assertThat(named).startsWith("MAINPID="),
+                            itself -> assertThat(itself).startsWith("READY=1\n"),
+                            begun -> assertThat(begun).startsWith("RELOADING=1\n"),
+                            named -> assertThat(named).startsWith(newest),
+                            itself -> assertThat(itself).startsWith("READY=1\n"));
+        }
+    }
+
+    @Test
+    void aNewProcessThatDoesNotComeToServeChangesNothing() throws Exception {
+        try (NodeProcess node = front.run(systemd.environment(), "--workers", "1")) {
+            try (var clients = new FrontClients(front.ports())) {
+                front.write("hosts: { nonsense");
+                NodeProcess.Answer answer = node.handOver();
+                assertThat(answer.exitCode()).isEqualTo(1);
+                assertThat(answer.err()).contains("the new process refuses: ", "front.yaml:");
+                assertThat(node.now().descendants()).isEmpty();
+                clients.awaitMore(5);
+                assertThat(clients.lost()).isEmpty();
+            }
+            assertThat(admin("/status").statusCode()).isEqualTo(200);
+        }
+    }
+}

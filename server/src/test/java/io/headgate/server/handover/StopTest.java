@@ -1,0 +1,101 @@
+package io.headgate.server.handover;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.server.testing.NodeProcess;
+import io.headgate.server.testing.Patience;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How a process ends that is told to, by SIGTERM. */
+@Tag("system-node")
+class StopTest {
+    private static final int PATIENCE_MILLIS = 20_000;
+
+    @AutoClose
+    private final HandoverFront front;
+
+    StopTest(@TempDir Path folder) throws Exception {
+        front = HandoverFront.start(folder);
+        // Nobody waits for that long: what ends earlier was told to.
+        front.write("announce: 10m");
+    }
+
+    /** The answer to a request on a connection that stays open, up to the end of its body's first line. */
+    private static String ask(Socket connection, String path) throws IOException {
+        connection.setSoTimeout(PATIENCE_MILLIS);
+        connection
+                .getOutputStream()
+                .write(("GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n").getBytes(ISO_8859_1));
+        byte[] answer = new byte[4096];
+        int length = 0;
+        while (!new String(answer, 0, length, ISO_8859_1).matches("(?s).*\r\n\r\n.+")) {
+            int more = connection.getInputStream().read(answer, length, answer.length - length);
+            if (more < 0) {
+                throw new IOException("ended after: " + new String(answer, 0, length, ISO_8859_1));
+            }
+            length += more;
+        }
+        return new String(answer, 0, length, ISO_8859_1).toLowerCase(Locale.ROOT);
+    }
+
+    private static Socket connect(int port) throws IOException {
+        return new Socket(InetAddress.getLoopbackAddress(), port);
+    }
+
+    private static String askOnce(int port, String path) throws IOException {
+        try (Socket connection = connect(port)) {
+            return ask(connection, path);
+        }
+    }
+
+    private static boolean isRefused(int port) {
+        try {
+            connect(port).close();
+            return false;
+        } catch (IOException _) {
+            return true;
+        }
+    }
+
+    @Test
+    void balancersNoticeFirstAndThenEveryClientGetsOneMoreAnswer() throws Exception {
+        int http = front.ports().http();
+        try (NodeProcess node = front.run(Map.of(), "--workers", "1");
+                Socket idle = connect(http)) {
+            assertThat(ask(idle, "/")).startsWith("http/1.1 200");
+            assertThat(askOnce(front.admin(), "/ready")).startsWith("http/1.1 200");
+
+            node.stop();
+            node.await("/ready says no");
+            assertThat(askOnce(front.admin(), "/ready"))
+                    .startsWith("http/1.1 503")
+                    .contains("told to stop");
+            assertThat(askOnce(http, "/")).startsWith("http/1.1 200").doesNotContain("connection: close");
+
+            node.stop();
+            Patience.until("new connections are refused", () -> isRefused(http));
+            node.await("draining: for up to 10 s");
+            assertThat(ask(idle, "/")).startsWith("http/1.1 200").contains("connection: close");
+            Patience.until(node::said, () -> !node.now().isAlive());
+            assertThat(node.said()).contains("stopped: every connection ended by itself");
+        }
+    }
+
+    @Test
+    void aNodeThatNobodyAsksWhetherItIsReadyDoesNotWait() throws Exception {
+        try (NodeProcess node = front.run(Map.of(), "--workers", "1")) {
+            node.stop();
+            Patience.until(node::said, () -> !node.now().isAlive());
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.headgate.server.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.configuration.objects.ConfigObjects;
+import io.headgate.configuration.yaml.Problem;
+import io.headgate.configuration.yaml.Problems;
+import io.headgate.configuration.yaml.YamlNode.Mapping;
+import io.headgate.configuration.yaml.YamlReader;
+import io.headgate.node.config.NodeFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class NodeFileTest {
+    @TempDir
+    Path folder;
+
+    private Optional<NodeFile.Result> read(String text) throws IOException {
+        return NodeFile.read(Files.writeString(folder.resolve("node.yaml"), text));
+    }
+
+    private List<String> warnings(String text) throws IOException {
+        return ((NodeFile.Result.Valid) read(text).orElseThrow())
+                .warnings().stream().map(Problem::toString).toList();
+    }
+
+    @Test
+    void aConfigurationIsNone() throws IOException {
+        assertThat(NodeFile.read(Path.of("../docs/examples/front.yaml"))).isEmpty();
+        assertThat(read("hosts: { store.example.com: {} }")).isEmpty();
+        assertThat(read("store: [")).isEmpty();
+        assertThat(NodeFile.read(folder.resolve("missing.yaml"))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "store: { endpoints: ['a:1'] } | 1:1 node: missing",
+                "node: { name: a }, store: { endpoints: [] } | store.endpoints: an empty list (expected: at least one endpoint)",
+                "node: { name: a }, store: { endpoints: ['a'] } | store.endpoints[0]: a (expected: HOST:PORT",
+                "node: { name: a }, store: { endpoints: ['a:0'] } | store.endpoints[0]: a:0 (expected: HOST:PORT",
+                "node: { name: a }, store: { endpoints: ['a:1'], ca: no.pem } | no.pem (expected: a PEM file that can be read)",
+                "node: { name: a }, store: { endpoints: ['a:1'], key: node.yaml } | store.key: alone (expected: cert beside it",
+                "node: { name: a }, store: { endpoints: ['a:1'] }, admin: { bind: '127.0.0.1:1', tokens: { a: {} } } | admin.tokens.a.role: missing",
+                "store: {}, member: { watch-progress-notify-interval: 1ms } | interval: 1ms (expected: 100ms",
+                "node: { nam: a }, store: { endpoints: ['a:1'] } | node.nam: unknown key, did you mean name?",
+                "node: { name: a }, store: { endpoints: ['a:1'] }, pools: {} | pools: unknown key (expected: node, member, store,",
+                "node: { name: a }, store: { endpoints: ['a:1'] }, listeners: { web: { protocol: http } } | listeners.web.protocol",
+            })
+    void whatIsWrongIsNamedWithItsPlace(String text, String problem) throws IOException {
+        assertThat(read("{ " + text + " }")).get().isInstanceOfSatisfying(NodeFile.Result.Invalid.class, invalid -> {
+            assertThat(invalid.problems())
+                    .anySatisfy(one -> assertThat(one.toString()).contains(problem));
+        });
+    }
+
+    @Test
+    void theFoldersForSharedFilesAreCheckedAndShown() throws IOException {
+        Path shared = Files.createDirectory(folder.resolve("shared"));
+        String rest = ", files: %s }\nstore: { endpoints: ['127.0.0.1:1'] }";
+        NodeFile node = ((NodeFile.Result.Valid)
+                        read("node: { name: a" + rest.formatted("shared")).orElseThrow())
+                .node();
+        assertThat(node.summary()).endsWith(", its files in " + shared);
+        assertThat(warnings("node: { name: a" + rest.formatted("[shared, " + shared + "]")))
+                .isEmpty();
+        assertThat(warnings("node: { name: a" + rest.formatted("gone")))
+                .singleElement()
+                .asString()
+                .contains("node.files: warning: " + folder.resolve("gone") + " (expected: a folder that is there)");
+        assertThat(warnings("node: { name: a" + rest.formatted("[shared, .]")))
+                .singleElement()
+                .asString()
+                .contains("node.files[1]: warning: " + folder + " has this very file in it");
+        assertThat(read("node: { name: a" + rest.formatted("[]")).orElseThrow())
+                .asString()
+                .contains("node.files: an empty list (expected: at least one folder)");
+    }
+
+    /** The store's answers have the configuration in them, and the nodes' secret. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "endpoints: ['127.0.0.1:1', 'localhost:1', '[::1]:1'] |",
+                "endpoints: ['10.0.0.1:1'], ca: node.yaml |",
+                "endpoints: ['https://10.0.0.1:1', '10.0.0.2:1'] |",
+                "endpoints: ['127.0.0.1:1', '10.0.0.1:1'] | store.endpoints: warning: 10.0.0.1:1 is asked in plain text",
+                "endpoints: ['http://store.example:1'] | store.endpoints: warning: store.example:1 is asked in plain text",
+            })
+    void aStoreOnAnotherMachineIsAskedByTls(String store, @Nullable String warning) throws IOException {
+        assertThat(warnings("node: { name: a }\nstore: { " + store + " }"))
+                .filteredOn(each -> each.contains("plain text"))
+                .hasSize(warning == null ? 0 : 1)
+                .allSatisfy(each -> assertThat(each).contains(warning));
+    }
+
+    @Test
+    void itsOwnAddressesTakeThePlaceOfTheSharedOnes() throws IOException {
+        NodeFile node = ((NodeFile.Result.Valid) read("""
+                        node: { name: edge-1, site: east }
+                        store: { endpoints: ["10.0.0.1:2379", "https://10.0.0.2:2379"] }
+                        admin: { bind: "127.0.0.1:9902" }
+                        dns: { bind: ["192.0.2.1:53"] }
+                        listeners: { web: { bind: "192.0.2.1:80" }, gone: { bind: "192.0.2.1:81" } }
+                        """).orElseThrow()).node();
+        assertThat(Objects.requireNonNull(node.admin()).bind().getPort()).isEqualTo(9902);
+        assertThat(node.summary())
+                .isEqualTo("node edge-1 in east, configuration from the store at 10.0.0.1:2379, 10.0.0.2:2379");
+        var shared = (Mapping) Objects.requireNonNull(YamlReader.read("shared", """
+                        admin: { bind: "127.0.0.1:9901" }
+                        dns: { bind: ["192.0.2.9:53"], rate-limit: 5 }
+                        listeners: { web: { bind: "0.0.0.0:80", protocol: http }, tls: { bind: "0.0.0.0:443" } }
+                        drain: 5s
+                        """, new Problems()));
+        assertThat(ConfigObjects.text(node.over(shared)))
+                .isEqualTo(
+                        "{\"admin\":{\"bind\":\"127.0.0.1:9902\"},\"dns\":{\"bind\":[\"192.0.2.1:53\"],\"rate-limit\":5},"
+                                + "\"listeners\":{\"web\":{\"bind\":\"192.0.2.1:80\",\"protocol\":\"http\"},"
+                                + "\"tls\":{\"bind\":\"0.0.0.0:443\"}},\"drain\":\"5s\"}");
+    }
+}

@@ -1,0 +1,220 @@
+package io.headgate.server.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.node.config.NodeFile;
+import io.headgate.node.status.Status;
+import io.headgate.node.tables.NodeTables;
+import io.headgate.server.testing.RunningNode;
+import io.headgate.sql.SqlAnswer;
+import io.headgate.sql.SqlEngine;
+import io.headgate.sql.SqlSession;
+import io.headgate.sql.SqlStatement;
+import io.headgate.sql.SqlUser;
+import io.headgate.sql.SystemTable;
+import io.headgate.sql.SystemTable.Asked;
+import io.headgate.systables.KnownColumn;
+import io.headgate.systables.KnownTable;
+import io.headgate.telemetry.Column;
+import io.headgate.telemetry.Relation;
+import io.headgate.telemetry.Value;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What SQL shows of a node, and what docs/sql-tables.md says it does. */
+final class NodeTablesTest {
+    private static final Path DOCUMENT = Path.of("../docs/sql-tables.md");
+    private static final String LIST = "## All tables\n\n";
+
+    private static final String FRONT = """
+        sites: { east: { addresses: ["192.0.2.1"] }, west: { drain: true } }
+        listeners: { web: { bind: "127.0.0.1:8080" }, pg: { bind: "127.0.0.1:8081", protocol: tcp, pool: api } }
+        hosts:
+          "*":
+            routes:
+              - { name: hello, match: { path: /hello }, respond: { status: 200, body: hello } }
+              - { name: gone, match: { path: /gone }, respond: { status: 410 } }
+              - { name: all, match: { path: /api }, pool: api, limits: [few] }
+        limits: { few: { rate: 1/d, key: all } }
+        pools: { api: { endpoints: { east: ["127.0.0.1:1", "127.0.0.1:2"] } } }
+        """;
+
+    /** What PostgreSQL keeps for itself: such a name would need quotes. */
+    private static final Set<String> RESERVED = Set.of(
+            ("all analyse analyze and any array as asc asymmetric both case cast check collate column constraint create"
+                            + " default deferrable desc distinct do else end except false fetch for foreign from grant"
+                            + " group having in initially intersect into lateral leading limit localtime"
+                            + " localtimestamp not null offset on only or order placing primary references returning"
+                            + " select session_user some symmetric table then to trailing true union unique user using"
+                            + " variadic when where window with")
+                    .split(" ", -1));
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private final RunningNode node = new RunningNode();
+    private @Nullable NodeTables tables;
+
+    @AfterEach
+    void stop() {
+        if (tables != null) {
+            tables.close();
+        }
+        node.close();
+    }
+
+    /** @param own the node's own file; null: its configuration is a file */
+    private List<SystemTable> tables(@Nullable NodeFile own) throws IOException {
+        Path file = Files.writeString(folder.resolve("front.yaml"), FRONT);
+        tables = new NodeTables(node.context(file, own), () -> node.admin);
+        return tables.all();
+    }
+
+    private List<SystemTable> tablesOfFleet() throws IOException {
+        Path file = Files.writeString(folder.resolve("node.yaml"), """
+            node: { name: edge-1, site: east }
+            store: { endpoints: ["127.0.0.1:1"] }
+            """);
+        return tables(NodeFile.read(file).orElseThrow() instanceof NodeFile.Result.Valid(var own, var _) ? own : null);
+    }
+
+    private static void collect(Relation<?> relation, Set<String> helps) {
+        for (Column<?> column : relation.inJson()) {
+            switch (column.value()) {
+                case Value.Part<?, ?>(var inside, var _) -> collect(inside, helps);
+                case Value.Rows<?, ?>(var inside, var _) -> {
+                    helps.add(column.help());
+                    collect(inside, helps);
+                }
+                default -> helps.add(column.help());
+            }
+        }
+    }
+
+    @Test
+    void whatOperatorsSeeOfANodeIsAllInTablesWhoseNamesNeedNoQuotes() throws IOException {
+        Set<String> told = new HashSet<>();
+        Set<String> names = new HashSet<>();
+        for (SystemTable each : tablesOfFleet()) {
+            var table = (KnownTable) each;
+            assertThat(names.add(table.name())).as(table.name()).isTrue();
+            told.add(table.comment());
+            List<String> columns = table.told().stream().map(KnownColumn::name).toList();
+            assertThat(columns).as(table.name()).doesNotHaveDuplicates().allMatch(name -> name.matches("[a-z0-9_]+"));
+            assertThat(columns).as(table.name()).doesNotContainAnyElementsOf(RESERVED);
+            table.told().forEach(column -> told.add(column.help()));
+        }
+        assertThat(names).doesNotContainAnyElementsOf(RESERVED);
+        Set<String> wanted = new HashSet<>();
+        collect(Status.RELATION, wanted);
+        // The table has more of them than /status.
+        wanted.remove("The newest, oldest first.");
+        assertThat(wanted).allMatch(help -> told.stream().anyMatch(each -> each.endsWith(help)));
+    }
+
+    private List<String> run(SqlSession session, String sql) {
+        SqlStatement statement = session.prepare(sql, List.of());
+        List<String> rows = new ArrayList<>();
+        try (SqlAnswer answer = statement.run(List.of())) {
+            while (answer.next()) {
+                rows.add(IntStream.range(0, statement.columns().size())
+                        .mapToObj(column -> String.valueOf(answer.value(column)))
+                        .collect(Collectors.joining("|")));
+            }
+        }
+        return rows;
+    }
+
+    @Test
+    void aNodeUnderLoadSaysWhoWasRefusedAndWhy() throws Exception {
+        List<SystemTable> all = tables(null);
+        node.apply(FRONT, RunningNode.ANY_PORT);
+        for (int i = 0; i < 20; i++) {
+            node.request("web", "/hello");
+            node.request("web", "/gone");
+            node.request("web", "/api");
+            node.request("web", "/nowhere");
+        }
+        for (SystemTable table : all) {
+            for (List<@Nullable Object> row :
+                    ((KnownTable) table).rows(new Asked("ada", /* mayReadAll= */ true, /* revision= */ 0, Set.of()))) {
+                for (int i = 0; i < row.size(); i++) {
+                    Class<?> type = table.columns().get(i).type().javaType();
+                    assertThat(row.get(i) == null || type.isInstance(row.get(i)))
+                            .as(table.columns().get(i) + " of " + table.name() + ": " + row.get(i))
+                            .isTrue();
+                }
+            }
+        }
+        try (SqlSession client = new SqlEngine(null, () -> all).open(new SqlUser("ada", false, false))) {
+            assertThat(run(
+                            client,
+                            "select client, reason, sum(requests) from refused_requests"
+                                    + " where minute > now() - interval '5 minutes'"
+                                    + " group by client, reason order by 2"))
+                    .containsExactly(
+                            "127.0.0.1|connect-failure|1",
+                            "127.0.0.1|limited|19",
+                            "127.0.0.1|no-route|20",
+                            "127.0.0.1|respond|20");
+            assertThat(run(client, "select route, status, client from sampled_requests where route = 'hello' limit 1"))
+                    .containsExactly("hello|200|127.0.0.1");
+            assertThat(run(
+                            client,
+                            "select r.name, c.count from routes r join routes_by_class c on c.route = r.name"
+                                    + " and c.host = r.host where c.what = '4xx' and c.count > 0 order by 1"))
+                    .containsExactly("all|19", "gone|20");
+            assertThat(run(
+                            client,
+                            "select p.policy, e.site, e.id, e.health from pools p join endpoints e on e.pool = p.name"
+                                    + " and e.node = p.node order by e.id"))
+                    .containsExactly(
+                            "round-robin|east|east/127.0.0.1:1|unchecked",
+                            "round-robin|east|east/127.0.0.1:2|unchecked");
+            assertThat(run(client, "select name, drained from sites order by name"))
+                    .containsExactly("east|false", "west|true");
+            assertThat(run(client, "select state, configuration_revision from nodes"))
+                    .containsExactly("starting|1");
+        }
+    }
+
+    /** With {@code -Dheadgate.rewrite=true} the list is written instead of compared. */
+    @Test
+    void theDocumentListsEveryTableAndColumn() throws IOException {
+        var list = new StringBuilder();
+        for (SystemTable each : tablesOfFleet()) {
+            var table = (KnownTable) each;
+            list.append("### ").append(table.name()).append("\n\n").append(table.comment());
+            list.append("\n\n| column | type | meaning |\n|---|---|---|\n");
+            table.told()
+                    .forEach(column -> list.append("| `")
+                            .append(column.name())
+                            .append("` | ")
+                            .append(column.type().postgresName())
+                            .append(" | ")
+                            .append(column.help())
+                            .append(" |\n"));
+            list.append('\n');
+        }
+        list.setLength(list.length() - 1);
+        String document = Files.readString(DOCUMENT);
+        int start = document.indexOf(LIST) + LIST.length();
+        assertThat(start).as("the head of the list in " + DOCUMENT).isGreaterThan(LIST.length());
+        if (Boolean.getBoolean("headgate.rewrite")) {
+            Files.writeString(DOCUMENT, document.substring(0, start) + list);
+        } else {
+            assertThat(document.substring(start)).isEqualTo(list.toString());
+        }
+    }
+}

@@ -1,0 +1,158 @@
+package io.headgate.server.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.headgate.cli.Contexts;
+import io.headgate.cli.StoreDefaults;
+import io.headgate.cli.StoreDefaults.Said;
+import io.headgate.configuration.error.ConfigRefused;
+import io.headgate.etcd.EtcdClientTls;
+import io.headgate.member.StoreAccess;
+import io.headgate.member.StoreEndpoint;
+import io.headgate.server.testing.NodeProcess;
+import io.headgate.server.testing.RunningStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Who says once where the store is need not say it at each command. */
+@Tag("system-store")
+class StoreDefaultsTest {
+    private static final Said NOTHING = new Said(null, null, null, null);
+
+    @TempDir
+    Path folder;
+
+    private Path file(String name) throws IOException {
+        return Files.writeString(folder.resolve(name), "");
+    }
+
+    private Path contexts(String text) throws IOException {
+        file("ca.pem");
+        file("me.pem");
+        return Files.writeString(folder.resolve("contexts.yaml"), text);
+    }
+
+    private StoreAccess access(Map<String, String> environment, Said given, @Nullable String context) {
+        return new StoreDefaults(
+                        environment,
+                        List.of("HEADGATE_", "ETCDCTL_"),
+                        () -> Contexts.read(folder.resolve("contexts.yaml")))
+                .access(given, context);
+    }
+
+    @Test
+    void withoutAWordTheStoreIsOnThisMachine() {
+        assertThat(access(Map.of(), NOTHING, null))
+                .isEqualTo(new StoreAccess(List.of(new StoreEndpoint("127.0.0.1", 2379, false)), null));
+    }
+
+    @Test
+    void optionsCountMoreThanOurVariablesAndTheseMoreThanThoseOfEtcdctl() {
+        var environment = Map.of(
+                "ETCDCTL_ENDPOINTS", "https://etcd:1,https://etcd:2",
+                "ETCDCTL_CACERT", "etcd-ca.pem",
+                "ETCDCTL_CERT", "etcd.pem",
+                "ETCDCTL_KEY", "etcd.key",
+                "HEADGATE_ENDPOINTS", "https://ours:1",
+                "HEADGATE_CERT", "ours.pem");
+        StoreAccess all = access(environment, NOTHING, null);
+        assertThat(all.endpoints()).containsExactly(new StoreEndpoint("ours", 1, true));
+        assertThat(all.tls())
+                .as("a key belongs to the certificate that it was named with")
+                .isEqualTo(new EtcdClientTls(Path.of("etcd-ca.pem"), Path.of("ours.pem"), null));
+
+        var given =
+                new Said(List.of(new StoreEndpoint("given", 1, false)), null, Path.of("mine.pem"), Path.of("mine.key"));
+        StoreAccess told = access(environment, given, null);
+        assertThat(told.endpoints()).isEqualTo(given.endpoints());
+        assertThat(told.tls())
+                .isEqualTo(new EtcdClientTls(Path.of("etcd-ca.pem"), Path.of("mine.pem"), Path.of("mine.key")));
+
+        assertThatThrownBy(() -> access(Map.of("ETCDCTL_ENDPOINTS", "a b"), NOTHING, null))
+                .hasMessageStartingWith("$ETCDCTL_ENDPOINTS: a b (expected: HOST:PORT");
+    }
+
+    @Test
+    void aContextSaysItAllUnlessTheStoreIsNamedOtherwise() throws IOException {
+        Path file = contexts("""
+                # My stores.
+                contexts:
+                  lab: { endpoints: ["127.0.0.1:1"] }
+                  shop: { endpoints: ["https://shop:1"], ca: ca.pem, cert: me.pem }
+                """);
+        assertThat(access(Map.of(), NOTHING, null).endpoints())
+                .extracting(StoreEndpoint::port)
+                .containsExactly(2379);
+
+        Contexts.read(file).use("shop");
+        assertThat(Files.readString(file)).startsWith("current: shop\n# My stores.\n");
+        var shop = new StoreAccess(
+                List.of(new StoreEndpoint("shop", 1, true)),
+                new EtcdClientTls(folder.resolve("ca.pem"), folder.resolve("me.pem"), null));
+        assertThat(access(Map.of(), NOTHING, null)).isEqualTo(shop);
+        var elsewhere = Map.of("HEADGATE_ENDPOINTS", "elsewhere:1");
+        assertThat(access(elsewhere, NOTHING, null).tls())
+                .as("not this one's files")
+                .isNull();
+        assertThat(access(elsewhere, NOTHING, "shop")).isEqualTo(shop);
+
+        Contexts.read(file).use("lab");
+        assertThat(Files.readString(file)).startsWith("current: lab\n# My stores.\n");
+        assertThat(access(Map.of(), NOTHING, null).toString()).isEqualTo("127.0.0.1:1");
+        assertThatThrownBy(() -> Contexts.read(file).use("shpo"))
+                .isInstanceOf(ConfigRefused.class)
+                .hasMessageContaining("context shpo, did you mean shop?");
+    }
+
+    @Test
+    void aCertificateThatIsNotThereIsAMatterOfItsOwnContext() throws IOException {
+        Path file = contexts("""
+                contexts:
+                  lab: { endpoints: ["127.0.0.1:1"] }
+                  shop: { endpoints: ["https://shop:1"], ca: moved.pem }
+                """);
+        Contexts contexts = Contexts.read(file);
+        assertThat(contexts.store("lab").toString()).isEqualTo("127.0.0.1:1");
+        assertThatThrownBy(() -> contexts.store("shop"))
+                .isInstanceOf(ConfigRefused.class)
+                .hasMessageContaining(":3:")
+                .hasMessageContaining("moved.pem");
+    }
+
+    @Test
+    void whatIsWrongWithAContextIsSaidWithItsPlace() throws IOException {
+        Path file = contexts("contexts:\n  lab: { endpoint: [\"127.0.0.1:1\"] }\n");
+        assertThatThrownBy(() -> Contexts.read(file))
+                .isInstanceOf(ConfigRefused.class)
+                .hasMessageContaining(":2:10 contexts.lab.endpoint: unknown key, did you mean endpoints?");
+    }
+
+    @Test
+    void theFileIsWhereOthersKeepTheirs() {
+        assertThat(Contexts.place(Map.of(), "mine")).hasToString("mine/.config/headgate/contexts.yaml");
+        assertThat(Contexts.place(Map.of("XDG_CONFIG_HOME", "conf"), "mine"))
+                .hasToString("conf/headgate/contexts.yaml");
+        assertThat(Contexts.place(Map.of("HEADGATE_CONTEXTS", "mine.yaml"), "mine"))
+                .hasToString("mine.yaml");
+    }
+
+    /** Of a command in a process of its own: this one's environment cannot be changed. */
+    @Test
+    void commandsGoByTheEnvironment() throws Exception {
+        try (var store = RunningStore.in(folder.resolve("store"))) {
+            store.ok("put", "greeting", "hello");
+            try (var command = new NodeProcess(
+                    folder, Map.of("ETCDCTL_ENDPOINTS", store.endpoint), List.of("store", "get", "greeting"))) {
+                command.await("greeting\nhello\n");
+            }
+        }
+    }
+}

@@ -1,0 +1,206 @@
+package io.headgate.server.testing;
+
+import io.headgate.autoscale.metrics.Login;
+import io.headgate.autoscale.metrics.RemoteApi;
+import io.headgate.autoscale.metrics.RemoteApi.Request;
+import io.headgate.autoscale.metrics.RemoteException;
+import io.headgate.autoscale.metrics.RemoteTls;
+import io.headgate.pki.CertifiedKey;
+import io.headgate.pki.Issuer;
+import io.headgate.server.torture.StoreMemberProcess;
+import io.headgate.testkit.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * A real API server of Kubernetes with an etcd of its own, both on loopback, and an administrator's access to it.
+ * Started and stopped by one thread; any may ask.
+ */
+public final class KubernetesServer implements AutoCloseable {
+    /** It makes a processor work for some seconds. */
+    private static final Duration START = Duration.ofMinutes(3);
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration LIFE = Duration.ofDays(2);
+    private static final String ADMINISTRATOR = "administrator";
+
+    /** Later versions always say of an endpoint that its pod ends. */
+    private static final String ENDING_PODS = "EndpointSliceTerminatingCondition=true";
+
+    private final Path program;
+    private final Path folder;
+    private final int port = FreePorts.next();
+    private final Instant since = Instant.now().minus(LIFE.dividedBy(2));
+    private final Issuer authority = Issuer.create("cluster", since, LIFE);
+    private final ServedEtcd etcd;
+    private final RemoteApi store;
+    private final RemoteApi administrator;
+    private StoreMemberProcess process;
+
+    /**
+     * Starts both.
+     *
+     * @param program kube-apiserver
+     * @param folder for what they keep and what they say
+     */
+    public KubernetesServer(Path program, Path folder) throws Exception {
+        this.program = program;
+        this.folder = folder;
+        Files.writeString(authorityFile(), authority.own().certificatesPem());
+        for (String name : List.of("server", "accounts")) {
+            CertifiedKey key = certified(name);
+            Files.writeString(folder.resolve(name + ".pem"), key.certificatesPem());
+            Files.writeString(folder.resolve(name + ".key"), key.keyPem());
+        }
+        Files.writeString(folder.resolve("tokens"), ADMINISTRATOR + "," + ADMINISTRATOR + ",1,system:masters\n");
+        etcd = ServedEtcd.start(folder);
+        store = RemoteApi.of("http://" + etcd.endpoint(), new Login.Nobody(), RemoteTls.ofMachine());
+        administrator = RemoteApi.of(
+                address(),
+                new Login.Token(ADMINISTRATOR),
+                RemoteTls.ofFiles(authorityFile(), /* certificate= */ null, /* key= */ null));
+        process = started(List.of());
+    }
+
+    public String address() {
+        return "https://127.0.0.1:" + port;
+    }
+
+    /** It has signed the server's certificate, and those of clients. */
+    public Path authorityFile() {
+        return folder.resolve("authority.pem");
+    }
+
+    /** A key by which the cluster knows somebody of this name. */
+    public CertifiedKey certified(String name) throws GeneralSecurityException {
+        return authority.issue(name, List.of("127.0.0.1"), since, LIFE);
+    }
+
+    private StoreMemberProcess started(List<String> more) throws Exception {
+        List<String> command = new ArrayList<>(List.of(
+                program.toString(),
+                "--etcd-servers=http://" + etcd.endpoint(),
+                "--bind-address=127.0.0.1",
+                "--advertise-address=127.0.0.1",
+                "--endpoint-reconciler-type=none",
+                "--secure-port=" + port,
+                "--tls-cert-file=" + folder.resolve("server.pem"),
+                "--tls-private-key-file=" + folder.resolve("server.key"),
+                "--client-ca-file=" + authorityFile(),
+                "--token-auth-file=" + folder.resolve("tokens"),
+                "--service-account-issuer=https://127.0.0.1",
+                "--service-account-key-file=" + folder.resolve("accounts.pem"),
+                "--service-account-signing-key-file=" + folder.resolve("accounts.key"),
+                "--service-cluster-ip-range=10.96.0.0/16",
+                "--authorization-mode=RBAC",
+                "--feature-gates=" + ENDING_PODS,
+                // Nobody makes the accounts that pods have by default.
+                "--disable-admission-plugins=ServiceAccount"));
+        command.addAll(more);
+        var started = new StoreMemberProcess("kube-apiserver", command, folder.resolve("kube-apiserver.log"));
+        started.start();
+        Patience.until(START, () -> "an API server that answers", () -> {
+            String end = started.ownEnd();
+            if (end != null) {
+                throw new IOException(end);
+            }
+            return answers();
+        });
+        return started;
+    }
+
+    private boolean answers() throws InterruptedException {
+        try {
+            return ask("GET", "/api/v1/namespaces/kube-system").has("metadata");
+        } catch (RemoteException _) {
+            return false;
+        }
+    }
+
+    /**
+     * Starts some of Kubernetes' controllers. To be closed.
+     *
+     * @param program kube-controller-manager
+     * @param names of the controllers, with commas between them
+     */
+    public StoreMemberProcess controllers(Path program, String names) throws IOException {
+        Path access = Files.writeString(
+                folder.resolve("controllers.yaml"), """
+                apiVersion: v1
+                kind: Config
+                current-context: it
+                contexts: [{ name: it, context: { cluster: it, user: it } }]
+                clusters: [{ name: it, cluster: { server: "%s", certificate-authority: "%s" } }]
+                users: [{ name: it, user: { token: %s } }]
+                """.formatted(address(), authorityFile(), ADMINISTRATOR));
+        List<String> command = List.of(
+                program.toString(),
+                "--kubeconfig=" + access,
+                "--controllers=" + names,
+                "--leader-elect=false",
+                "--port=0",
+                "--secure-port=0",
+                "--feature-gates=" + ENDING_PODS);
+        var controllers = new StoreMemberProcess(
+                "kube-controller-manager", command, folder.resolve("kube-controller-manager.log"));
+        controllers.start();
+        return controllers;
+    }
+
+    /** Ends the API server as a crash does: asked to end, it waits a minute for who watches it. Etcd goes on. */
+    public void stop() throws InterruptedException {
+        process.kill();
+    }
+
+    /** Starts it again, with more options. */
+    public void start(String... more) throws Exception {
+        process = started(List.of(more));
+    }
+
+    /** Nobody can go on from what was there before now. */
+    public void forgetPast() throws InterruptedException {
+        String revision = "";
+        // Whoever knows all that there is could go on from the newest version, and from the one before.
+        for (int writes = 0; writes < 3; writes++) {
+            revision = post(store, "/v3/kv/put", "{\"key\":\"AA==\"}")
+                    .path("header")
+                    .path("revision")
+                    .asString("");
+        }
+        post(store, "/v3/kv/compaction", "{\"revision\":\"" + revision + "\",\"physical\":true}");
+    }
+
+    private static JsonNode post(RemoteApi api, String path, String json) throws InterruptedException {
+        return api.json(new Request("POST", path, new Request.Body("application/json", json), TIMEOUT));
+    }
+
+    /** What an administrator is answered. */
+    public JsonNode ask(String method, String path) throws InterruptedException {
+        return administrator.json(new Request(method, path, null, TIMEOUT));
+    }
+
+    public JsonNode make(String path, String json) throws InterruptedException {
+        return post(administrator, path, json);
+    }
+
+    /** @param json the fields that are others from now on */
+    public JsonNode change(String path, String json) throws InterruptedException {
+        var body = new Request.Body("application/merge-patch+json", json);
+        return administrator.json(new Request("PATCH", path, body, TIMEOUT));
+    }
+
+    @Override
+    public void close() {
+        administrator.close();
+        store.close();
+        process.close();
+        etcd.close();
+    }
+}

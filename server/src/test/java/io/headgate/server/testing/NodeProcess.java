@@ -1,0 +1,107 @@
+package io.headgate.server.testing;
+
+import io.headgate.server.Main;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A {@code headgate} command that serves in a process of its own, and in those that take over from it. Confined to one
+ * thread, but for {@link #said}.
+ */
+public final class NodeProcess implements AutoCloseable {
+    private final Path log;
+    /** From the first to the one that serves now. */
+    private final List<ProcessHandle> processes = new ArrayList<>();
+
+    /** What a command said, and how it ended. */
+    public record Answer(int exitCode, String out, String err) {}
+
+    /**
+     * Starts the first process.
+     *
+     * @param folder where it writes its log
+     * @param more of the environment
+     * @param arguments of {@code headgate}
+     */
+    public NodeProcess(Path folder, Map<String, String> more, List<String> arguments) throws IOException {
+        log = folder.resolve("log");
+        List<String> command = QuickJava.headgate(List.of("-XX:+UseSerialGC"), arguments.toArray(String[]::new));
+        var builder = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        builder.environment().put("CLASSPATH", PackedClassPath.get());
+        builder.environment().put("XDG_RUNTIME_DIR", folder.toString());
+        builder.environment().remove("RUNTIME_DIRECTORY");
+        builder.environment().putAll(more);
+        processes.add(builder.start().toHandle());
+    }
+
+    /** What all of them said. */
+    public String said() {
+        try {
+            return Files.readString(log);
+        } catch (IOException e) {
+            return e.toString();
+        }
+    }
+
+    public void await(String event) throws Exception {
+        Patience.until(() -> event + " in " + said(), () -> said().contains(event));
+    }
+
+    /** The one that serves. */
+    public ProcessHandle now() {
+        return processes.getLast();
+    }
+
+    /** Asks the one that serves to hand over. */
+    public Answer handOver() {
+        long before = now().pid();
+        var out = new StringWriter();
+        var err = new StringWriter();
+        int exitCode = Main.commandLine()
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err))
+                .execute("handover", Long.toString(before));
+        if (exitCode == 0) {
+            processes.add(successor(out.toString()));
+        }
+        return new Answer(exitCode, out.toString(), err.toString());
+    }
+
+    /** The new process, by what {@code headgate handover} has printed. */
+    public static ProcessHandle successor(String printed) {
+        return printed.lines()
+                .filter(line -> line.endsWith(" sockets over"))
+                .map(line -> Long.parseLong(line.split(" ", 3)[1]))
+                .flatMap(process -> ProcessHandle.of(process).stream())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Waits until none but the one that serves is there. */
+    public void awaitEndOfThoseBefore() throws Exception {
+        for (ProcessHandle before : processes.subList(0, processes.size() - 1)) {
+            Patience.until(() -> "the end of process " + before.pid() + " in " + said(), () -> !before.isAlive());
+        }
+    }
+
+    /** SIGTERM to the one that serves. */
+    public void stop() {
+        now().destroy();
+    }
+
+    @Override
+    public void close() {
+        processes.forEach(ProcessHandle::destroyForcibly);
+        processes.forEach(
+                process -> process.onExit().orTimeout(20, TimeUnit.SECONDS).join());
+    }
+}

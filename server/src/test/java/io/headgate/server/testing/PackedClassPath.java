@@ -1,0 +1,52 @@
+package io.headgate.server.testing;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * This JVM's class path with its folders packed into jars, as an installed program has it: a jar is open from the
+ * start, while a folder needs a file descriptor for each class, also when there is none left.
+ */
+public final class PackedClassPath {
+    private static final String PACKED = pack(System.getProperty("java.class.path"));
+
+    private PackedClassPath() {}
+
+    public static String get() {
+        return PACKED;
+    }
+
+    private static String pack(String classPath) {
+        return Pattern.compile(File.pathSeparator, Pattern.LITERAL)
+                .splitAsStream(classPath)
+                .map(entry -> Files.isDirectory(Path.of(entry)) ? jar(Path.of(entry)) : entry)
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    private static String jar(Path folder) {
+        try {
+            Path jar = Files.createTempFile("classes", ".jar");
+            jar.toFile().deleteOnExit();
+            try (OutputStream file = Files.newOutputStream(jar);
+                    var out = new JarOutputStream(file);
+                    Stream<Path> content = Files.walk(folder)) {
+                for (Path path : content.filter(Files::isRegularFile).toList()) {
+                    out.putNextEntry(new JarEntry(folder.relativize(path).toString()));
+                    Files.copy(path, out);
+                }
+            }
+            return jar.toString();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

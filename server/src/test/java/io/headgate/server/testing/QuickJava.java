@@ -1,0 +1,39 @@
+package io.headgate.server.testing;
+
+import io.headgate.server.Main;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The words that start Headgate for a test, in a process of its own. It has only Java's quick compiler: it ends before
+ * the other one would have paid off. Its class path is in {@code CLASSPATH}, or among the options.
+ */
+public final class QuickJava {
+    private QuickJava() {}
+
+    /** @param arguments of {@code headgate} */
+    public static List<String> headgate(String... arguments) {
+        return headgate(List.of(), arguments);
+    }
+
+    /** @param options of java */
+    public static List<String> headgate(List<String> options, String... arguments) {
+        List<String> words = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-XX:TieredStopAtLevel=1"));
+        words.addAll(options);
+        words.add(Main.class.getName());
+        words.addAll(List.of(arguments));
+        return List.copyOf(words);
+    }
+
+    /** The same behind a program that starts it, such as {@code ip netns exec}. */
+    public static List<String> behind(List<String> starter, String... arguments) {
+        List<String> words = new ArrayList<>(starter);
+        words.addAll(headgate(arguments));
+        return List.copyOf(words);
+    }
+}

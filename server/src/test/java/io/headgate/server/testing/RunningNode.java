@@ -1,0 +1,260 @@
+package io.headgate.server.testing;
+
+import io.headgate.autoscale.Capacity;
+import io.headgate.configuration.ConfigReader;
+import io.headgate.configuration.ConfigResult;
+import io.headgate.configuration.compile.PersistenceSecret;
+import io.headgate.configuration.compile.SnapshotCompiler;
+import io.headgate.configuration.model.AdminConfig;
+import io.headgate.configuration.model.DnsConfig;
+import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.yaml.Json;
+import io.headgate.drill.PracticeLoop;
+import io.headgate.node.ProxyEvents;
+import io.headgate.node.RateLimitComponent;
+import io.headgate.node.ServingNode;
+import io.headgate.node.api.Admin;
+import io.headgate.node.component.NodeComponent;
+import io.headgate.node.component.NodeContext;
+import io.headgate.node.config.NodeFile;
+import io.headgate.node.status.Status;
+import io.headgate.process.ScratchFolder;
+import io.headgate.proxy.Proxy;
+import io.headgate.proxy.io.Transport;
+import io.headgate.telemetry.Cells;
+import io.headgate.telemetry.EventLog;
+import io.headgate.testkit.FreePorts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A node with all its components in this process, on free loopback ports. */
+public final class RunningNode implements AutoCloseable {
+    public static final int WORKERS = 2;
+    /** In a configuration, ports below {@link FreePorts#FIRST} stand for it. */
+    public static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+
+    public final EventLog log = new EventLog(InstantSource.system());
+    public final Proxy proxy = new Proxy(WORKERS, Transport.AUTO, new ProxyEvents(log));
+    public final HttpClient client =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final ScratchFolder data = newDataDirectory();
+    private final Capacity capacity = new Capacity(new Capacity.Surroundings(
+            /* node= */ null,
+            /* store= */ null,
+            InetAddress.getLoopbackAddress(),
+            data.path(),
+            data.path(),
+            /* waits= */ false,
+            log,
+            _ -> Map.of(),
+            () -> {}));
+    private final ServingNode node = new ServingNode(context(Path.of("front.yaml"), /* own= */ null));
+    public final Admin admin = node.admin();
+    private final SnapshotCompiler compiler =
+            new SnapshotCompiler("", PersistenceSecret.lasting(new byte[32]), node.filterProviders());
+    private long revision;
+
+    private static ScratchFolder newDataDirectory() {
+        try {
+            return ScratchFolder.create("headgate-node-");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns a context with this node's proxy and event log, and no store. */
+    public NodeContext context(Path file, @Nullable NodeFile own) {
+        return new NodeContext(
+                file,
+                WORKERS,
+                data.path(),
+                own,
+                /* shared= */ null,
+                /* member= */ null,
+                /* isSuccessor= */ false,
+                proxy,
+                capacity,
+                new PracticeLoop("", data.path(), _ -> {}),
+                log);
+    }
+
+    /** What a text says, which has to be valid. */
+    public static FrontDoor read(String yaml) {
+        return switch (ConfigReader.read("front.yaml", yaml)) {
+            case ConfigResult.Valid(var frontDoor, var _) -> frontDoor;
+            case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems + "\n" + yaml);
+        };
+    }
+
+    /**
+     * Applies {@code yaml} with each listener on a free port, if it does not name one, and the admin endpoint at {@code
+     * adminBind}, as {@code run} does.
+     */
+    public void apply(String yaml, @Nullable InetSocketAddress adminBind) throws IOException {
+        FrontDoor written = read(yaml);
+        FrontDoor frontDoor = new FrontDoor(
+                written.source(),
+                written.objects(),
+                adminBind == null ? null : AdminConfig.onLoopback(written.source(), adminBind),
+                written.sql(),
+                written.accessLog(),
+                written.announce(),
+                written.drain(),
+                written.tunnelDrain(),
+                onAnyPort(written.dns()),
+                written.listeners().stream().map(RunningNode::onAnyPort).toList(),
+                written.hosts(),
+                written.pools());
+        node.apply(frontDoor, compiler.compile(frontDoor, revision + 1));
+        revision++;
+    }
+
+    private static InetSocketAddress anyPort(InetSocketAddress written) {
+        return written.getPort() < FreePorts.FIRST ? ANY_PORT : written;
+    }
+
+    private static @Nullable DnsConfig onAnyPort(@Nullable DnsConfig dns) {
+        return dns == null
+                ? null
+                : new DnsConfig(
+                        dns.source(),
+                        dns.bind().stream().map(RunningNode::anyPort).distinct().toList(),
+                        dns.rise(),
+                        dns.fall(),
+                        dns.responsesPerSecond(),
+                        dns.tcp(),
+                        dns.maps(),
+                        dns.zones());
+    }
+
+    private static ListenerConfig onAnyPort(ListenerConfig listener) {
+        return switch (listener) {
+            case ListenerConfig.Http http ->
+                new ListenerConfig.Http(
+                        http.source(),
+                        http.name(),
+                        anyPort(http.bind()),
+                        http.transport(),
+                        http.http2(),
+                        http.trustedProxies(),
+                        http.proxyProtocol(),
+                        http.timeouts(),
+                        http.limits());
+            case ListenerConfig.Tcp tcp ->
+                new ListenerConfig.Tcp(
+                        tcp.source(),
+                        tcp.name(),
+                        anyPort(tcp.bind()),
+                        tcp.target(),
+                        tcp.proxyProtocolFrom(),
+                        tcp.headTimeout(),
+                        tcp.idleTimeout(),
+                        tcp.connections());
+            case ListenerConfig.Inquiries inquiries ->
+                new ListenerConfig.Inquiries(
+                        inquiries.source(),
+                        inquiries.name(),
+                        anyPort(inquiries.bind()),
+                        inquiries.tls(),
+                        inquiries.trustedProxies(),
+                        inquiries.connections(),
+                        inquiries.descriptors());
+            case ListenerConfig.Kernel kernel -> kernel;
+            case ListenerConfig.Udp udp ->
+                new ListenerConfig.Udp(
+                        udp.source(), udp.name(), anyPort(udp.bind()), udp.pool(), udp.idleTimeout(), udp.sessions());
+        };
+    }
+
+    /** Appends a component to the node's list. */
+    public void add(NodeComponent component) {
+        node.components().add(component);
+    }
+
+    /** Makes the node keep global limits as a member of a fleet does. Call it before the first configuration. */
+    public void shareLimits() {
+        for (NodeComponent component : node.components()) {
+            if (component instanceof RateLimitComponent rateLimits) {
+                var _ = rateLimits.limits().share();
+            }
+        }
+    }
+
+    public InetSocketAddress adminAddress() {
+        return admin.address().orElseThrow();
+    }
+
+    public HttpResponse<String> ask(String path, String... headers) throws IOException, InterruptedException {
+        return send("GET", adminAddress(), path, headers);
+    }
+
+    /** Of the admin endpoint. */
+    public URI uri(String path) {
+        return URI.create("http://127.0.0.1:" + adminAddress().getPort() + path);
+    }
+
+    public HttpResponse<String> request(String listener, String path) throws IOException, InterruptedException {
+        return send("GET", proxy.localAddress(listener), path);
+    }
+
+    public HttpResponse<String> send(String method, InetSocketAddress to, String path, String... headers)
+            throws IOException, InterruptedException {
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + to.getPort() + path))
+                .method(method, HttpRequest.BodyPublishers.noBody());
+        for (int i = 0; i < headers.length; i += 2) {
+            request.header(headers[i], headers[i + 1]);
+        }
+        return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    /** Sends bytes to the admin endpoint; everything that comes back until it closes. */
+    public String raw(String request) throws IOException {
+        InetSocketAddress to = adminAddress();
+        try (Socket socket = new Socket(to.getAddress(), to.getPort())) {
+            socket.setSoTimeout(20_000);
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+        }
+    }
+
+    /** What it answers at {@code /status}. */
+    public Cells status() throws IOException, InterruptedException {
+        return Cells.of(Status.RELATION, Json.read(ask("/status").body().getBytes(StandardCharsets.UTF_8), Map.class));
+    }
+
+    /** The revision that it says is in force. */
+    public long revision() throws IOException, InterruptedException {
+        return Objects.requireNonNull(status().part("configuration")).count("revision");
+    }
+
+    public List<String> eventKinds() {
+        return log.since(0).stream().map(event -> event.kind().code()).toList();
+    }
+
+    @Override
+    public void close() {
+        try (data;
+                capacity;
+                proxy;
+                node) {
+            client.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.headgate.server.traffic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.headgate.server.testing.RunningNode;
+import io.headgate.telemetry.Cells;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** docs/examples/limits.yaml does what its comments say, in front of a service that knows nobody's password. */
+final class LimitsExampleTest {
+    private final RunningNode node = new RunningNode();
+    private final HttpServer service;
+
+    LimitsExampleTest() throws IOException {
+        service = HttpServer.create(RunningNode.ANY_PORT, 0);
+    }
+
+    @BeforeEach
+    void serve() throws IOException {
+        service.createContext("/", exchange -> {
+            int status = exchange.getRequestURI().getPath().equals("/login") ? 401 : 204;
+            exchange.sendResponseHeaders(status, -1);
+            exchange.close();
+        });
+        service.start();
+        String example = Files.readString(Path.of("../docs/examples/limits.yaml"));
+        String endpoint = "127.0.0.1:" + service.getAddress().getPort();
+        assertThat(example).contains("127.0.0.1:9000");
+        node.apply(example.replace("127.0.0.1:9000", endpoint), RunningNode.ANY_PORT);
+    }
+
+    @AfterEach
+    void stop() {
+        node.close();
+        service.stop(0);
+    }
+
+    private int status(String method, String path, String key) throws IOException, InterruptedException {
+        return node.send(method, node.proxy.localAddress("web"), path, "x-api-key", key)
+                .statusCode();
+    }
+
+    private Cells limit(String name) throws IOException, InterruptedException {
+        return node.status().rows("limits").stream()
+                .filter(limit -> limit.text("name").equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void whoHasNoPlanIsRefusedWhenWhoPaysIsNot() throws Exception {
+        for (int i = 0; i < 100; i++) {
+            assertThat(status("GET", "/", "somebody")).as("request " + i).isEqualTo(204);
+            assertThat(status("GET", "/", "hooli-77e310")).isEqualTo(204);
+        }
+        assertThat(status("GET", "/", "somebody")).isEqualTo(429);
+        assertThat(status("GET", "/", "somebody-else")).isEqualTo(204);
+        assertThat(status("GET", "/", "hooli-77e310")).isEqualTo(204);
+        assertThat(limit("capacity").count("admitted")).isEqualTo(202);
+    }
+
+    @Test
+    void theSixthWrongPasswordBans() throws Exception {
+        for (int i = 0; i < 5; i++) {
+            assertThat(status("POST", "/login", "somebody")).isEqualTo(401);
+        }
+        assertThat(status("POST", "/login", "somebody")).isEqualTo(429);
+        assertThat(limit("logins").count("refused")).isEqualTo(1);
+        assertThat(status("GET", "/", "somebody")).as("everything else").isEqualTo(204);
+    }
+}

@@ -1,0 +1,86 @@
+package io.headgate.server.traffic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.fleet.quota.ShareFollower;
+import io.headgate.fleet.quota.ShareLimit;
+import io.headgate.fleet.quota.ShareLimits;
+import io.headgate.limit.Claims;
+import io.headgate.limit.Share;
+import io.headgate.member.StoreAccess;
+import io.headgate.member.StoreEndpoint;
+import io.headgate.server.testing.Patience;
+import io.headgate.server.testing.ServedEtcd;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes that keep a limit together by a real etcd, in real time. */
+@Tag("system-limits")
+class ShareFollowerTest {
+    private static final Share LIMIT = new Share(1_000, 1_000);
+    private static final long CLIENT = 42;
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private static final class Node implements AutoCloseable {
+        private final ShareLimit limit = new ShareLimit(LIMIT, ShareLimit.Away.HOLD, 100, System.nanoTime());
+        private final ShareFollower follower;
+        private final Claims claims = new Claims();
+        private final ShareLimits limits = new ShareLimits();
+
+        Node(String name, StoreAccess store) {
+            limits.set(Map.of("api", limit), System.nanoTime());
+            follower = new ShareFollower(name, () -> store.connect(Duration.ofSeconds(5)), limits, _ -> {});
+        }
+
+        double perSecond(long key) {
+            return limit.buckets(key).allowance().share(System.nanoTime()).perSecond();
+        }
+
+        /** A client that wants more than there is. */
+        void request() {
+            for (int i = 0; i < 100; i++) {
+                claims.clear();
+                claims.add(limit.buckets(CLIENT), CLIENT, 1);
+                limit.count(CLIENT, claims.take(System.nanoTime()) < 0, System.nanoTime());
+            }
+        }
+
+        @Override
+        public void close() {
+            follower.close();
+        }
+    }
+
+    @Test
+    void aShareGoesWhereItIsWantedAndBackWhenItsNodeEnds() throws Exception {
+        try (ServedEtcd etcd = ServedEtcd.in(folder)) {
+            var store =
+                    new StoreAccess(List.of(StoreEndpoint.parse(etcd.endpoint()).orElseThrow()), null);
+            try (Node one = new Node("one", store)) {
+                try (Node other = new Node("other", store)) {
+                    Patience.until(
+                            "both have half of what any client may ask",
+                            () -> Math.abs(one.perSecond(7) - other.perSecond(7)) < 1 && one.perSecond(7) > 450);
+                    Patience.until("one client gets nearly all where it is", () -> {
+                        other.request();
+                        return other.perSecond(CLIENT) > 900;
+                    });
+                    assertThat(one.perSecond(CLIENT) + other.perSecond(CLIENT)).isLessThanOrEqualTo(1_000);
+                }
+                Patience.until("the one that is left has all of any client's", () -> one.perSecond(7) > 900);
+                try (Node draining = new Node("draining", store)) {
+                    Patience.until("a new node has half", () -> draining.perSecond(7) > 450);
+                    draining.limits.freeze();
+                    Patience.until("a node without requests gives its share up", () -> one.perSecond(7) > 900);
+                }
+            }
+        }
+    }
+}

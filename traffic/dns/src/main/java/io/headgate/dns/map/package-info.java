@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.dns.map;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,294 @@
+package io.headgate.dns.server;
+
+import io.headgate.dns.CookieSecrets;
+import io.headgate.dns.DnsSnapshot;
+import io.headgate.dns.RateLimit;
+import io.headgate.dns.RateLimiter;
+import io.headgate.dns.ResponderSettings;
+import io.headgate.dns.steering.SiteStates;
+import io.headgate.dns.wire.Octets;
+import io.headgate.dns.zone.ZoneSet;
+import io.headgate.handover.BoundSockets;
+import io.netty.channel.EventLoop;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * DNS on real sockets: event loops, a socket for each loop and address, and the snapshot that all answer from.
+ *
+ * <p>Each worker answers datagrams from sockets of its own, among which the kernel divides clients (SO_REUSEPORT);
+ * where that does not exist, one worker has them all. One more loop has every TCP connection. Loops share nothing but
+ * the snapshot.
+ *
+ * <p>Methods that change something are for one control thread at a time ({@code synchronized}); those that only look
+ * are for any thread. None may be called from an event loop.
+ */
+public final class DnsServer implements AutoCloseable {
+    private final DnsTransport transport;
+    private final MultiThreadIoEventLoopGroup udpGroup;
+
+    /**
+     * One loop, and NIO everywhere: Netty 4.2.20's epoll cannot send to a client that has ended its side more than the
+     * socket's buffer takes (it takes the descriptor out of the epoll set and does not put it back).
+     */
+    private final MultiThreadIoEventLoopGroup tcpGroup;
+
+    private final List<UdpWorker> udpWorkers = new ArrayList<>();
+    private final TcpWorker tcpWorker;
+    private final Octets secret;
+
+    /** Written under this object's lock, read by any thread. */
+    private volatile DnsSnapshot snapshot = DnsSnapshot.of(ZoneSet.of(List.of()), SiteStates.ALL_UP);
+
+    /** Guarded by this object's lock. */
+    private final DnsSockets sockets;
+
+    /** Guarded by this object's lock; in the order of the service. */
+    private Map<InetSocketAddress, DnsSockets.Listening> listening = new LinkedHashMap<>();
+
+    /**
+     * Serves nothing yet.
+     *
+     * @param workers event loops for datagrams, {@code 1..}; each is one thread
+     * @throws IllegalStateException if the transport cannot be used on this machine
+     */
+    public DnsServer(int workers, DnsTransport transport) {
+        if (workers < 1) {
+            throw new IllegalArgumentException("workers: " + workers + " (expected: 1..)");
+        }
+        String unavailability = transport.unavailability();
+        if (!unavailability.isEmpty()) {
+            throw new IllegalStateException("transport " + transport + ": " + unavailability);
+        }
+        this.transport = transport.resolve();
+        udpGroup = new MultiThreadIoEventLoopGroup(
+                workers, new DefaultThreadFactory("headgate-dns-udp"), this.transport.ioHandlerFactory());
+        tcpGroup = new MultiThreadIoEventLoopGroup(
+                1, new DefaultThreadFactory("headgate-dns-tcp"), NioIoHandler.newFactory());
+        var random = new SecureRandom();
+        var key = new byte[CookieSecrets.OCTETS];
+        random.nextBytes(key);
+        secret = Octets.of(key);
+        for (int i = 0; i < workers; i++) {
+            udpWorkers.add(new UdpWorker(udpGroup.next(), this::snapshot, secret, random.nextLong()));
+        }
+        tcpWorker = new TcpWorker(tcpGroup.next(), this::snapshot, secret, random.nextLong());
+        tcpWorker.start();
+        sockets = new DnsSockets(udpWorkers, tcpWorker, sharesPorts());
+    }
+
+    /** What is answered from. */
+    public DnsSnapshot snapshot() {
+        return snapshot;
+    }
+
+    /** Answers by other states of the sites, from the next batch of queries on. */
+    public synchronized void publish(SiteStates states) {
+        snapshot = snapshot.with(states);
+    }
+
+    /**
+     * Goes on where another process has been until now: addresses that are among its {@code sockets} take these. Needs
+     * epoll.
+     *
+     * @param sockets stay the caller's, who closes those that nobody has taken
+     */
+    public synchronized void succeed(BoundSockets sockets) {
+        this.sockets.succeed(sockets);
+    }
+
+    /**
+     * Makes ready to serve {@code next}: binds the addresses that are new. Nothing is read from them, and nothing
+     * changes, before {@link Change#commit}; closing the change without it undoes all.
+     *
+     * @throws IOException if an address cannot be bound; then nothing has changed
+     */
+    public synchronized Change prepare(DnsService next) throws IOException {
+        var fresh = new LinkedHashMap<InetSocketAddress, DnsSockets.Listening>();
+        try {
+            for (InetSocketAddress address : next.addresses()) {
+                if (!listening.containsKey(address)) {
+                    fresh.put(address, sockets.open(address));
+                }
+            }
+        } catch (IOException e) {
+            fresh.values().forEach(DnsSockets.Listening::close);
+            throw e;
+        }
+        return new Change(next, fresh);
+    }
+
+    /** A service whose sockets are bound. Confined to the control thread. */
+    public final class Change implements AutoCloseable {
+        private final DnsService next;
+        private final Map<InetSocketAddress, DnsSockets.Listening> fresh;
+        private boolean committed;
+
+        private Change(DnsService next, Map<InetSocketAddress, DnsSockets.Listening> fresh) {
+            this.next = next;
+            this.fresh = fresh;
+        }
+
+        /**
+         * Serves it. Sockets of addresses that stay are kept; each worker changes between two batches, so that no query
+         * is lost.
+         */
+        public void commit() {
+            commit(next.snapshot().states());
+        }
+
+        /** As {@link #commit()}, by the states that the sites have now. */
+        public void commit(SiteStates states) {
+            committed = true;
+            serve(next, next.snapshot().with(states), fresh);
+        }
+
+        /** Gives the new sockets back unless the change has been committed. */
+        @Override
+        public void close() {
+            if (!committed) {
+                fresh.values().forEach(DnsSockets.Listening::close);
+            }
+        }
+    }
+
+    private synchronized void serve(
+            DnsService next, DnsSnapshot answers, Map<InetSocketAddress, DnsSockets.Listening> fresh) {
+        snapshot = answers;
+        ResponderSettings each = share(next.responder(), sharesPorts() ? udpWorkers.size() : 1);
+        for (UdpWorker worker : udpWorkers) {
+            run(worker.loop(), () -> worker.adopt(each, secret));
+        }
+        // Who asks over TCP has shown its address: no rate limit.
+        var unlimited = new ResponderSettings(
+                next.responder().maxUdpOctets(), next.responder().cookies(), /* rateLimit= */ null);
+        run(tcpWorker.loop(), () -> tcpWorker.adopt(unlimited, next.tcp()));
+        Map<InetSocketAddress, DnsSockets.Listening> before = listening;
+        listening = new LinkedHashMap<>();
+        for (InetSocketAddress address : next.addresses()) {
+            DnsSockets.Listening stays = before.remove(address);
+            DnsSockets.Listening opened = fresh.get(address);
+            if (stays != null) {
+                listening.put(address, stays);
+            } else if (opened != null) {
+                opened.sockets().forEach(bound -> bound.socket().read());
+                listening.put(address, opened);
+            }
+        }
+        before.values().forEach(DnsSockets.Listening::close);
+    }
+
+    /** One worker's part of a rate that holds for all. */
+    private static ResponderSettings share(ResponderSettings all, int workers) {
+        RateLimit limit = all.rateLimit();
+        if (limit == null || workers == 1) {
+            return all;
+        }
+        return new ResponderSettings(
+                all.maxUdpOctets(),
+                all.cookies(),
+                new RateLimit(
+                        Math.ceilDiv(limit.responsesPerSecond(), workers),
+                        Math.ceilDiv(limit.burst(), workers),
+                        limit.slip(),
+                        limit.v4PrefixLength(),
+                        limit.v6PrefixLength(),
+                        Math.max(RateLimiter.WAYS, limit.buckets() / workers)));
+    }
+
+    private boolean sharesPorts() {
+        return transport == DnsTransport.EPOLL;
+    }
+
+    /** The addresses that are served, with their real ports, in the order of the service. */
+    public synchronized List<InetSocketAddress> localAddresses() {
+        return listening.values().stream().map(DnsSockets.Listening::local).toList();
+    }
+
+    /** Counters as of now, of all workers added up, by address in the order of the service. */
+    public synchronized Map<InetSocketAddress, DnsListenerStats> stats() {
+        var totals = new LinkedHashMap<InetSocketAddress, DnsListenerStats>();
+        for (DnsSockets.Listening address : listening.values()) {
+            var total = new DnsListenerStats();
+            for (DnsSockets.Bound socket : address.sockets()) {
+                run(socket.loop(), () -> socket.stats().addTo(total));
+            }
+            totals.put(address.local(), total);
+        }
+        return totals;
+    }
+
+    /**
+     * Leaves every address to the process that has taken its sockets over, and answers no more datagrams. Connections
+     * go on; {@link #drain} is due next.
+     */
+    public synchronized void leave() {
+        listening.values().forEach(DnsSockets.Listening::close);
+    }
+
+    /**
+     * Accepts no more connections and waits until those that are open have been answered. Datagrams are answered until
+     * {@link #close}.
+     *
+     * @param patience connections that are still open after this are closed
+     * @return whether all ended by themselves
+     */
+    public synchronized boolean drain(Duration patience) throws InterruptedException {
+        for (DnsSockets.Listening address : listening.values()) {
+            address.sockets().getLast().socket().close();
+        }
+        var busy = new CountDownLatch(1);
+        run(tcpWorker.loop(), () -> tcpWorker.drain(busy::countDown));
+        if (busy.await(patience.toNanos(), TimeUnit.NANOSECONDS)) {
+            return true;
+        }
+        run(tcpWorker.loop(), tcpWorker::closeConnections);
+        return false;
+    }
+
+    /** Closes everything at once. */
+    @Override
+    public synchronized void close() {
+        listening.values().forEach(DnsSockets.Listening::close);
+        listening = new LinkedHashMap<>();
+        run(tcpWorker.loop(), tcpWorker::closeConnections);
+        var _ = udpGroup.shutdownGracefully(0, 5, TimeUnit.SECONDS);
+        tcpGroup.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly(10, TimeUnit.SECONDS);
+        udpGroup.terminationFuture().awaitUninterruptibly(10, TimeUnit.SECONDS);
+    }
+
+    /** Runs on a loop and waits: what a task sees and leaves is so for both sides. */
+    static void run(EventLoop loop, Runnable task) {
+        boolean interrupted = false;
+        Future<?> done = loop.submit(task);
+        try {
+            while (true) {
+                try {
+                    done.get();
+                    return;
+                } catch (InterruptedException _) {
+                    interrupted = true;
+                } catch (ExecutionException e) {
+                    throw new IllegalStateException(e.getCause());
+                }
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

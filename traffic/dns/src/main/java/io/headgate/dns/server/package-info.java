@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.dns.server;
+
+import org.jspecify.annotations.NullMarked;

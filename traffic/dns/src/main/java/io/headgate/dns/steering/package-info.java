@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.dns.steering;
+
+import org.jspecify.annotations.NullMarked;

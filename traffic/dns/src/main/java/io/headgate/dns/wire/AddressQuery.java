@@ -1,0 +1,184 @@
+package io.headgate.dns.wire;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A stub resolver's query for the A or AAAA records of a name: encodes the query, and validates and decodes its
+ * response (RFC 1035, section 4). Sans-I/O; immutable.
+ *
+ * <p>A recursive server returns aliases and their addresses in one response. Every address in it is accepted, whatever
+ * its owner name: a server that lies about those could as well lie about the name itself.
+ *
+ * @param id random for each query, so that a forger has to guess it
+ * @param name one that {@link #isValidName} accepts
+ */
+public record AddressQuery(short id, String name, Family family) {
+    private static final int IS_TRUNCATED = 0x0200;
+    private static final int RECURSION_DESIRED = 0x0100;
+    private static final int CODE = 0x000f;
+    private static final int NO_ERROR = 0;
+    private static final int NO_SUCH_NAME = 3;
+    private static final short INTERNET = 1;
+    /** The two highest bits of a label's length mark a compression pointer. */
+    private static final int POINTER = 0xc0;
+
+    /** An address family, with its record type. */
+    public enum Family {
+        IPV4(1, 4),
+        IPV6(28, 16);
+
+        private final short type;
+        private final int octets;
+
+        Family(int type, int octets) {
+            this.type = (short) type;
+            this.octets = octets;
+        }
+    }
+
+    /** The content of a response. */
+    public sealed interface Answer {
+        /**
+         * The name exists.
+         *
+         * @param addresses empty if it has none of the family
+         * @param ttlSeconds the lowest of all records, {@code 0..}; meaningful only with addresses
+         */
+        record Addresses(List<InetAddress> addresses, int ttlSeconds) implements Answer {}
+
+        /** NXDOMAIN. */
+        record NoName() implements Answer {}
+
+        /** The response is too long for a datagram. */
+        record Truncated() implements Answer {}
+
+        /** Any other response code than NOERROR and NXDOMAIN. */
+        record Failed(int code) implements Answer {}
+    }
+
+    /** Whether {@code name} is a domain name without a trailing dot. A hosts file may contain other names. */
+    public static boolean isValidName(String name) {
+        try {
+            return DnsName.parse(name).length() == name.length() + 2;
+        } catch (IllegalArgumentException _) {
+            return false;
+        }
+    }
+
+    /** Encodes the query, without EDNS. */
+    public byte[] octets() {
+        return question(/* additional= */ 0).toByteArray();
+    }
+
+    /** Encodes the query with an EDNS Client Subnet option (RFC 7871, section 6) for the /24 of {@code client}. */
+    public byte[] octets(IpAddress.V4 client) {
+        ByteSink out = question(/* additional= */ 1);
+        DnsName.ROOT.appendTo(out);
+        out.u16(Query.TYPE_OPT);
+        out.u16(Query.PLAIN_UDP_OCTETS);
+        out.u32(0); // version and flags
+        out.u16(4 + 7); // length of all options
+        out.u16(Query.OPTION_CLIENT_SUBNET);
+        out.u16(7); // length of this one
+        out.u16(1); // IPv4
+        out.u8(24); // source prefix length
+        out.u32(client.bits() >>> 8); // scope 0, and three octets of the address
+        return out.toByteArray();
+    }
+
+    private ByteSink question(int additional) {
+        var out = new ByteSink(Query.PLAIN_UDP_OCTETS);
+        out.u16(id);
+        out.u16(RECURSION_DESIRED);
+        out.u16(1); // questions
+        out.u32(0); // answer and authority records
+        out.u16(additional);
+        DnsName.parse(name).appendTo(out);
+        out.u16(family.type);
+        out.u16(INTERNET);
+        return out;
+    }
+
+    /** Whether a message is the response to this query: it has the same ID and repeats the question. */
+    public boolean isAnsweredBy(byte[] message, int length) {
+        byte[] question = octets();
+        if (length < question.length || ByteBuffer.wrap(message).getShort() != id || (message[2] & 0x80) == 0) {
+            return false;
+        }
+        for (int i = Query.HEADER_OCTETS; i < question.length; i++) {
+            // Servers may change the case of letters. Label lengths and types are below the letters.
+            if (Ascii.lowerCase(message[i]) != Ascii.lowerCase(question[i])) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Decodes the response.
+     *
+     * @throws IOException if the message is malformed, or is not the response to this query
+     */
+    public Answer read(byte[] message, int length) throws IOException {
+        if (!isAnsweredBy(message, length)) {
+            throw new IOException("an answer to another question");
+        }
+        ByteBuffer in = ByteBuffer.wrap(message, 0, length);
+        int flags = in.getShort(2) & 0xffff;
+        int code = flags & CODE;
+        if (code == NO_SUCH_NAME) {
+            return new Answer.NoName();
+        }
+        if (code != NO_ERROR) {
+            return new Answer.Failed(code);
+        }
+        if ((flags & IS_TRUNCATED) != 0) {
+            return new Answer.Truncated();
+        }
+        try {
+            return addresses(in);
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
+            throw new IOException("an answer that breaks off after " + length + " octets", e);
+        }
+    }
+
+    private Answer addresses(ByteBuffer in) throws IOException {
+        int records = in.getShort(6) & 0xffff;
+        in.position(octets().length);
+        List<InetAddress> addresses = new ArrayList<>();
+        int ttlSeconds = Integer.MAX_VALUE;
+        for (int i = 0; i < records; i++) {
+            skipName(in);
+            short type = in.getShort();
+            short kind = in.getShort();
+            // One with the highest bit counts as 0 (RFC 2181, section 8).
+            ttlSeconds = Math.min(ttlSeconds, Math.max(0, in.getInt()));
+            int length = in.getShort() & 0xffff;
+            if (type == family.type && kind == INTERNET && length == family.octets) {
+                byte[] address = new byte[length];
+                in.get(address);
+                addresses.add(InetAddress.getByAddress(address));
+            } else {
+                in.position(in.position() + length);
+            }
+        }
+        return new Answer.Addresses(List.copyOf(addresses), ttlSeconds);
+    }
+
+    private static void skipName(ByteBuffer in) {
+        int length = in.get() & 0xff;
+        while (length != 0) {
+            if ((length & POINTER) == POINTER) {
+                in.get();
+                return;
+            }
+            in.position(in.position() + length);
+            length = in.get() & 0xff;
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.dns.wire;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.dns.zone;
+
+import org.jspecify.annotations.NullMarked;

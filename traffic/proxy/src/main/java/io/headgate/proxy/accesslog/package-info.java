@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.proxy.accesslog;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,238 @@
+package io.headgate.proxy.exchange;
+
+import static io.headgate.proxy.message.ByteSink.ascii;
+
+import io.headgate.http.FieldNames;
+import io.headgate.http.Framing;
+import io.headgate.http.HeaderId;
+import io.headgate.http.RequestHead;
+import io.headgate.http.RequestPath;
+import io.headgate.proxy.message.ByteSink;
+import io.headgate.proxy.message.Client;
+import io.headgate.proxy.message.HeaderEdits;
+import io.headgate.proxy.route.Route;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the head an endpoint gets from the head a client sent: hop-by-hop lines and the client's own forwarding claims
+ * are left out, ours are added, and every run of lines between two such places is copied in one piece.
+ *
+ * <p>There is no Via, which RFC 9110 section 7.6.3 asks of proxies: endpoints such as nginx do not compress for whoever
+ * sends one.
+ */
+final class RequestHeadWriter {
+    private static final byte[] VERSION = ascii(" HTTP/1.1\r\n");
+    private static final byte[] HOST = ascii("host: ");
+    private static final byte[] FORWARDED_FOR = ascii("x-forwarded-for: ");
+    private static final byte[] FORWARDED_PROTO = ascii("x-forwarded-proto: ");
+    private static final byte[] FORWARDED_HOST = ascii("x-forwarded-host: ");
+    private static final byte[] FORWARDED = ascii("forwarded: ");
+    private static final byte[] REQUEST_ID = ascii("x-request-id: ");
+    private static final byte[] CHUNKED = ascii("transfer-encoding: chunked\r\n");
+    /**
+     * Whoever sends TE names it in Connection (RFC 9110 section 10.1.4), so that the next hop does not pass it on as
+     * its own.
+     */
+    private static final byte[] TE_TRAILERS = ascii("connection: te\r\nte: trailers\r\n");
+
+    private static final byte[] CONNECTION_UPGRADE = ascii("connection: upgrade\r\nupgrade: ");
+
+    private RequestHeadWriter() {}
+
+    /**
+     * Writes the whole head, the empty line included.
+     *
+     * @param path of the request, as the route was found by it
+     * @param client who it is from
+     * @param requestIdHigh with {@code requestIdLow} a random number of 128 bits
+     */
+    static void write(
+            ByteSink out,
+            RequestHead head,
+            RequestPath path,
+            Route route,
+            Client client,
+            long requestIdHigh,
+            long requestIdLow) {
+        byte[] in = head.bytes();
+        out.put(in, head.methodStart(), head.methodEnd());
+        out.put(' ');
+        writeTarget(out, head, path, route);
+        out.put(VERSION);
+
+        Route.@Nullable Rewrite rewrite = route.rewrite();
+        byte[] newHost = rewrite == null ? null : rewrite.host();
+        boolean trusted = client.isPeerTrusted();
+        boolean absolute = head.find(HeaderId.HOST) < 0;
+        if (newHost != null) {
+            out.put(HOST);
+            out.put(newHost);
+            out.putCrlf();
+        } else if (absolute) {
+            // Empty when an HTTP/1.0 client named none: HTTP/1.1 demands the field all the same (RFC 9112 section 3.2).
+            out.put(HOST);
+            out.put(in, head.authorityStart(), head.authorityEnd());
+            out.putCrlf();
+        }
+        writeFields(out, head, route.requestEdits(), trusted, newHost != null);
+        HeaderEdits edits = route.requestEdits();
+        writeForwarding(out, head, edits, client, newHost != null);
+        if (!(trusted && head.find(HeaderId.X_REQUEST_ID) >= 0) && keeps(edits, REQUEST_ID)) {
+            out.put(REQUEST_ID);
+            out.putHex(requestIdHigh);
+            out.putHex(requestIdLow);
+            out.putCrlf();
+        }
+        if (head.framing() == Framing.CHUNKED) {
+            out.put(CHUNKED);
+        }
+        if (head.upgradeRequested()) {
+            int upgrade = head.upgradeHeader();
+            out.put(CONNECTION_UPGRADE);
+            out.put(in, head.valueStart(upgrade), head.valueEnd(upgrade));
+            out.putCrlf();
+        } else if (head.teTrailers()) {
+            out.put(TE_TRAILERS);
+        }
+        out.put(route.requestEdits().appended());
+        out.putCrlf();
+    }
+
+    private static void writeTarget(ByteSink out, RequestHead head, RequestPath path, Route route) {
+        Route.@Nullable Rewrite rewrite = route.rewrite();
+        byte[] newPath = rewrite == null ? null : rewrite.path();
+        byte[] newPrefix = rewrite == null ? null : rewrite.prefix();
+        if (newPath != null) {
+            out.put(newPath);
+        } else if (newPrefix != null) {
+            putWithPrefix(out, newPrefix, path.octets(), path.behindPrefix(route.matchedPrefixLength()), path.to());
+        } else {
+            out.put(path.octets(), path.from(), path.to());
+        }
+        if (head.queryStart() >= 0) {
+            out.put('?');
+            out.put(head.bytes(), head.queryStart(), head.queryEnd());
+        }
+    }
+
+    /**
+     * The new prefix, and what the old one left of the path, which begins with a slash, encoded or not, if there is
+     * anything.
+     */
+    static void putWithPrefix(ByteSink out, byte[] prefix, byte[] pathBytes, int restFrom, int restTo) {
+        int end = prefix.length;
+        while (end > 0 && prefix[end - 1] == '/') {
+            end--;
+        }
+        out.put(prefix, 0, end);
+        int from = restFrom;
+        if (end == 0) {
+            // What follows two slashes is a host to URL parsers.
+            out.put('/');
+            while (from < restTo && pathBytes[from] == '/') {
+                from++;
+            }
+        }
+        out.put(pathBytes, from, restTo);
+    }
+
+    private static void writeFields(
+            ByteSink out, RequestHead head, HeaderEdits edits, boolean trusted, boolean hostReplaced) {
+        byte[] in = head.bytes();
+        int runStart = -1;
+        int count = head.headerCount();
+        for (int i = 0; i < count; i++) {
+            boolean passes = passes(head, i, trusted, hostReplaced)
+                    && !(edits.dropsAny() && edits.drops(in, head.nameStart(i), head.nameEnd(i)));
+            if (passes && runStart < 0) {
+                runStart = head.lineStart(i);
+            } else if (!passes && runStart >= 0) {
+                out.put(in, runStart, head.lineStart(i));
+                runStart = -1;
+            }
+        }
+        if (runStart >= 0) {
+            out.put(in, runStart, head.lineEnd(count - 1));
+        }
+    }
+
+    private static boolean passes(RequestHead head, int i, boolean trusted, boolean hostReplaced) {
+        return switch (head.headerId(i)) {
+            case HeaderId.OTHER ->
+                !head.hopByHop(i) && !FieldNames.isForged(head.bytes(), head.nameStart(i), head.nameEnd(i), trusted);
+            case HeaderId.HOST -> !hostReplaced;
+            // Rewritten below: ours are appended to what a trusted proxy said.
+            case HeaderId.X_FORWARDED_FOR, HeaderId.FORWARDED -> false;
+            case HeaderId.X_FORWARDED_PROTO,
+                    HeaderId.X_FORWARDED_HOST,
+                    HeaderId.X_FORWARDED_PORT,
+                    HeaderId.X_REAL_IP,
+                    HeaderId.X_REQUEST_ID -> trusted;
+            default -> !head.hopByHop(i);
+        };
+    }
+
+    /** Whether the route leaves a line of ours alone, rather than to remove it or to set its own. */
+    private static boolean keeps(HeaderEdits edits, byte[] nameAndColon) {
+        return !edits.dropsAny() || !edits.drops(nameAndColon, 0, nameAndColon.length - ": ".length());
+    }
+
+    /**
+     * What endpoints are told of the client, by {@code X-Forwarded-*} always and by {@code Forwarded} where the peer
+     * uses it: both say the same.
+     */
+    private static void writeForwarding(
+            ByteSink out, RequestHead head, HeaderEdits edits, Client client, boolean hostReplaced) {
+        boolean byForwarded = client.words() == Client.Words.FORWARDED;
+        if (keeps(edits, FORWARDED_FOR)) {
+            out.put(FORWARDED_FOR);
+            if (byForwarded) {
+                client.putForwardedFor(out, head);
+            } else {
+                if (client.isPeerTrusted()) {
+                    putJoined(out, head, HeaderId.X_FORWARDED_FOR);
+                }
+                out.put(client.peerText());
+            }
+            out.putCrlf();
+        }
+        if (!(client.isPeerTrusted() && head.find(HeaderId.X_FORWARDED_PROTO) >= 0) && keeps(edits, FORWARDED_PROTO)) {
+            out.put(FORWARDED_PROTO);
+            out.put(client.scheme());
+            out.putCrlf();
+        }
+        if (!(client.isPeerTrusted() && head.find(HeaderId.X_FORWARDED_HOST) >= 0) && keeps(edits, FORWARDED_HOST)) {
+            String asked = client.host();
+            if (asked != null) {
+                out.put(FORWARDED_HOST);
+                out.put(asked);
+                out.putCrlf();
+            } else if (hostReplaced) {
+                out.put(FORWARDED_HOST);
+                out.put(head.bytes(), head.authorityStart(), head.authorityEnd());
+                out.putCrlf();
+            }
+        }
+        if (client.isPeerTrusted() && head.find(HeaderId.FORWARDED) >= 0 && keeps(edits, FORWARDED)) {
+            out.put(FORWARDED);
+            if (byForwarded) {
+                putJoined(out, head, HeaderId.FORWARDED);
+                client.putPeer(out);
+            } else {
+                client.putForwarded(out, head);
+            }
+            out.putCrlf();
+        }
+    }
+
+    /** Every value of that header, each followed by a comma and a space. */
+    private static void putJoined(ByteSink out, RequestHead head, int headerId) {
+        for (int i = 0; i < head.headerCount(); i++) {
+            if (head.headerId(i) == headerId && head.valueEnd(i) > head.valueStart(i)) {
+                out.put(head.bytes(), head.valueStart(i), head.valueEnd(i));
+                out.put(',');
+                out.put(' ');
+            }
+        }
+    }
+}

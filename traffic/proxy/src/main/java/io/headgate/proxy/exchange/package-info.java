@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.proxy.exchange;
+
+import org.jspecify.annotations.NullMarked;

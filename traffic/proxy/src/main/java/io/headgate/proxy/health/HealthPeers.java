@@ -1,0 +1,45 @@
+package io.headgate.proxy.health;
+
+import io.headgate.balance.Health;
+import java.util.Set;
+
+/**
+ * Others who check the same endpoints. Called on the prober's thread, which waits.
+ */
+public interface HealthPeers {
+    /** An endpoint of a pool, by the id that the pool's plan gives it. */
+    record Endpoint(String pool, String id) {}
+
+    /** Whether this node is to check an endpoint itself. */
+    boolean checks(Endpoint endpoint);
+
+    /** Which endpoints this node checks from now on. */
+    void checking(Set<Endpoint> endpoints);
+
+    /** This node has found an endpoint so. Gives the verdict of all. */
+    Health found(Endpoint endpoint, Health found);
+
+    /** The verdict on an endpoint that this node does not check; {@link Health#PENDING} if there is none yet. */
+    Health verdict(Endpoint endpoint);
+
+    /** There is nobody else. */
+    HealthPeers NONE = new HealthPeers() {
+        @Override
+        public boolean checks(Endpoint endpoint) {
+            return true;
+        }
+
+        @Override
+        public void checking(Set<Endpoint> endpoints) {}
+
+        @Override
+        public Health found(Endpoint endpoint, Health found) {
+            return found;
+        }
+
+        @Override
+        public Health verdict(Endpoint endpoint) {
+            return Health.PENDING;
+        }
+    };
+}

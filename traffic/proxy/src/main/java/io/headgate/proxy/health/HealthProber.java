@@ -1,0 +1,402 @@
+package io.headgate.proxy.health;
+
+import io.headgate.balance.Ejection;
+import io.headgate.balance.Health;
+import io.headgate.balance.HealthMachine;
+import io.headgate.balance.HealthMachine.Effect;
+import io.headgate.balance.HealthMachine.Input;
+import io.headgate.proxy.io.Transport;
+import io.headgate.proxy.route.Snapshot;
+import io.headgate.proxy.upstream.Pool;
+import io.netty.channel.EventLoop;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the health checks of all pools on an event loop of its own, so that a busy worker does not make endpoints look
+ * slow. One {@link HealthMachine} per endpoint decides; this class sends what it asks for and tells it what came back.
+ */
+public final class HealthProber implements AutoCloseable {
+    /** Endpoints that start together are asked within this. */
+    private static final long SPREAD_NANOS_PER_ENDPOINT = 200_000;
+
+    /** Whoever has ejected endpoints. Called on the prober's thread. */
+    @FunctionalInterface
+    public interface Ejectors {
+        /** A check has passed of an endpoint that was ejected when it began. */
+        void acquitted(HealthPeers.Endpoint endpoint, long begunNanos);
+    }
+
+    private final HealthFeed feed;
+    private final Ejectors ejectors;
+    private final MultiThreadIoEventLoopGroup group;
+    private final EventLoop loop;
+    private final Transport transport;
+
+    /** Confined to the loop, as is what follows. */
+    private final Map<HealthPeers.Endpoint, Check> checks = new LinkedHashMap<>();
+
+    private final Suspects suspects = new Suspects();
+    private final EndpointNames names;
+
+    /** Where checks begin that are made for the first time. */
+    private Map<HealthPeers.Endpoint, Health> known = Map.of();
+
+    private HealthPeers peers = HealthPeers.NONE;
+    private @Nullable Snapshot adoptedSnapshot;
+
+    /** Checks whose first probe has not come back. */
+    private final Set<Check> unanswered = new HashSet<>();
+
+    /** Told when there is none. */
+    private final List<CountDownLatch> awaiting = new ArrayList<>();
+
+    /** @param feed is told what is found */
+    public HealthProber(HealthFeed feed, Ejectors ejectors, Transport transport) {
+        this.feed = feed;
+        this.ejectors = ejectors;
+        this.transport = transport;
+        group = new MultiThreadIoEventLoopGroup(
+                1, new DefaultThreadFactory("headgate-health", /* daemon= */ true), transport.ioHandlerFactory());
+        loop = group.next();
+        names = new EndpointNames(loop, feed);
+    }
+
+    /** Shares the checks with others from the next snapshot on. */
+    public void share(HealthPeers others) {
+        run(() -> peers = others);
+    }
+
+    /** Begins with what another process has found, from the next snapshot on. */
+    public void begin(Map<HealthPeers.Endpoint, Health> found) {
+        run(() -> known = Map.copyOf(found));
+    }
+
+    /** The verdicts as of now. Not for an event loop. */
+    public Map<HealthPeers.Endpoint, Health> found() {
+        Map<HealthPeers.Endpoint, Health> found = new HashMap<>();
+        loop.submit(() -> checks.forEach((key, check) -> found.put(key, check.health())))
+                .syncUninterruptibly();
+        return found;
+    }
+
+    /** What comes after the end has no effect. */
+    private void run(Runnable task) {
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException _) {
+            // The prober has closed, before the workers that are still ending requests.
+        }
+    }
+
+    /** A worker has ejected an endpoint: the next check that passes is to be told. */
+    public void ejected(HealthPeers.Endpoint endpoint, Duration length) {
+        run(() -> {
+            Check check = checks.get(endpoint);
+            if (check != null) {
+                check.suspect(length);
+            }
+        });
+    }
+
+    /** Others have other verdicts on these, or none any more; what this thread does not check is left alone. */
+    public void hear(Set<HealthPeers.Endpoint> endpoints) {
+        run(() -> endpoints.forEach(endpoint -> {
+            Check check = checks.get(endpoint);
+            if (check != null) {
+                check.decide(peers.verdict(endpoint), "as most nodes have found");
+            }
+        }));
+    }
+
+    /** Asks the others anew who checks what. */
+    public void divide() {
+        run(() -> {
+            Snapshot snapshot = adoptedSnapshot;
+            if (snapshot != null) {
+                check(snapshot);
+            }
+        });
+    }
+
+    /** Checks what {@code snapshot} asks for, keeping the verdicts on endpoints that stay. Does not wait. */
+    public void adopt(Snapshot snapshot) {
+        run(() -> {
+            adoptedSnapshot = snapshot;
+            names.follow(snapshot.pools());
+            check(snapshot);
+        });
+    }
+
+    private void check(Snapshot snapshot) {
+        Map<HealthPeers.Endpoint, Check> old = new HashMap<>(checks);
+        checks.clear();
+        long nowNanos = System.nanoTime();
+        int fresh = 0;
+        for (Pool pool : snapshot.pools()) {
+            Pool.HealthCheck health = pool.health();
+            if (health == null) {
+                continue;
+            }
+            for (Pool.Endpoint endpoint : pool.endpoints()) {
+                HealthPeers.Endpoint key = new HealthPeers.Endpoint(pool.name(), endpoint.id());
+                Check check = old.remove(key);
+                boolean isOwn = peers.checks(key);
+                if (check == null || check.isOwn != isOwn || !check.sameAs(pool, endpoint)) {
+                    Health before = check == null
+                            ? known.getOrDefault(key, Health.PENDING)
+                            : check.sameTarget(endpoint) ? check.health() : Health.PENDING;
+                    if (check != null) {
+                        check.stop();
+                    }
+                    check = new Check(key, pool, endpoint, health, before, isOwn);
+                    fresh++;
+                }
+                checks.put(key, check);
+            }
+        }
+        known = Map.of();
+        old.values().forEach(Check::stop);
+        suspects.retain(checks.keySet());
+        peers.checking(checks.entrySet().stream()
+                .filter(check -> check.getValue().isOwn)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet()));
+        long spreadNanos = fresh * SPREAD_NANOS_PER_ENDPOINT;
+        for (Check check : checks.values()) {
+            check.startOnce(spreadNanos, nowNanos);
+        }
+        answered();
+    }
+
+    /**
+     * Waits until every endpoint that this node checks has had its first probe answered or refused, at most {@code
+     * patience}. Not for an event loop.
+     *
+     * @return whether they all have
+     */
+    public boolean awaitFirstAnswers(Duration patience) throws InterruptedException {
+        var all = new CountDownLatch(1);
+        // Behind whatever was adopted before.
+        run(() -> {
+            awaiting.add(all);
+            answered();
+        });
+        return all.await(patience.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Some check may have had its answer, or may not be waited for any more. */
+    private void answered() {
+        if (unanswered.isEmpty()) {
+            awaiting.forEach(CountDownLatch::countDown);
+            awaiting.clear();
+        }
+    }
+
+    @Override
+    public void close() {
+        loop.execute(() -> {
+            checks.values().forEach(Check::stop);
+            names.follow(List.of());
+            answered();
+        });
+        group.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly(10, TimeUnit.SECONDS);
+    }
+
+    /** The check of one endpoint. Confined to the loop. */
+    private final class Check {
+        private final HealthPeers.Endpoint key;
+        private final Pool pool;
+        private final Pool.Endpoint endpoint;
+        private final Pool.HealthCheck config;
+        private final HealthMachine machine;
+        /** Whether this node asks the endpoint, or only hears of it. */
+        private final boolean isOwn;
+        /**
+         * Whether the others know what this check has found: one that was taken over begins with a verdict that it has
+         * not found itself.
+         */
+        private boolean isTold;
+        /** What the workers are told: of this node alone the machine's, otherwise that of all. */
+        private Health verdict;
+
+        private @Nullable ScheduledFuture<?> wakeUp;
+        private boolean started;
+        private boolean stopped;
+
+        Check(
+                HealthPeers.Endpoint key,
+                Pool pool,
+                Pool.Endpoint endpoint,
+                Pool.HealthCheck config,
+                Health known,
+                boolean isOwn) {
+            this.key = key;
+            this.pool = pool;
+            this.endpoint = endpoint;
+            this.config = config;
+            machine = new HealthMachine(config.policy(), known);
+            verdict = known;
+            this.isOwn = isOwn;
+        }
+
+        boolean sameTarget(Pool.Endpoint other) {
+            return endpoint.address().equals(other.address());
+        }
+
+        boolean sameAs(Pool otherPool, Pool.Endpoint other) {
+            return sameTarget(other)
+                    && config.equals(otherPool.health())
+                    && pool.protocol() == otherPool.protocol()
+                    && Objects.equals(pool.tls(), otherPool.tls());
+        }
+
+        Health health() {
+            return verdict;
+        }
+
+        void startOnce(long spreadNanos, long nowNanos) {
+            if (started) {
+                return;
+            }
+            started = true;
+            if (verdict != Health.PENDING) {
+                // It goes on from what was found before, by this process or by the one before it.
+                feed.checked(key, verdict, verdict, "as it was found before");
+            } else if (isOwn) {
+                unanswered.add(this);
+            }
+            if (isOwn) {
+                step(new Input.Start(spreadNanos), nowNanos);
+            } else {
+                decide(peers.verdict(key), "as most nodes have found");
+                askIfSuspected();
+            }
+        }
+
+        /**
+         * Only the first ejection in a row ends early. This node asks for itself whoever else does: it is on the way
+         * from here that requests have failed, and there were more of them than there will be checks.
+         */
+        void suspect(Duration length) {
+            Ejection ejection = pool.plan().config().ejection();
+            if (ejection != null && length.compareTo(ejection.base()) <= 0) {
+                suspects.add(key, length, System.nanoTime());
+                if (!isOwn) {
+                    askIfSuspected();
+                }
+            }
+        }
+
+        /** An endpoint that others check, once in each interval until it passes or its ejection is over. */
+        private void askIfSuspected() {
+            if (wakeUp == null && suspects.include(key, System.nanoTime())) {
+                wakeUp = loop.schedule(
+                        () -> probe(config.policy().timeout(), _ -> {
+                            wakeUp = null;
+                            if (!stopped) {
+                                askIfSuspected();
+                            }
+                        }),
+                        config.policy().interval().toNanos(),
+                        TimeUnit.NANOSECONDS);
+            }
+        }
+
+        private void tell(Health found, String why) {
+            isTold = true;
+            decide(peers.found(key, found), why);
+        }
+
+        /** Nobody's verdict any more changes nothing. */
+        void decide(Health next, String why) {
+            Health before = verdict;
+            if (next != before && next != Health.PENDING) {
+                verdict = next;
+                feed.checked(key, before, next, why);
+            }
+        }
+
+        void stop() {
+            stopped = true;
+            unanswered.remove(this);
+            ScheduledFuture<?> scheduled = wakeUp;
+            if (scheduled != null) {
+                scheduled.cancel(false);
+            }
+        }
+
+        private void step(Input input, long nowNanos) {
+            if (stopped) {
+                return;
+            }
+            for (Effect effect :
+                    machine.step(input, nowNanos, ThreadLocalRandom.current().nextLong())) {
+                switch (effect) {
+                    case Effect.SendProbe(var id, var deadlineNanos) -> send(id, deadlineNanos - nowNanos);
+                    case Effect.WakeAt(var nanos) -> wakeAt(nanos - nowNanos);
+                    case Effect.Changed(var _, var to, var why) -> tell(to, why);
+                }
+            }
+            boolean isConfirmed = machine.health()
+                    == switch (input) {
+                        case Input.ProbePassed _ -> Health.HEALTHY;
+                        case Input.ProbeFailed _ -> Health.UNHEALTHY;
+                        case Input.Start _, Input.Tick _ -> null;
+                    };
+            if (isConfirmed && !isTold) {
+                tell(machine.health(), "as this node finds, too");
+            }
+            // A tick is not an answer: the first one only sends the probe.
+            if ((input instanceof Input.ProbePassed || input instanceof Input.ProbeFailed) && unanswered.remove(this)) {
+                answered();
+            }
+        }
+
+        private void wakeAt(long delayNanos) {
+            ScheduledFuture<?> before = wakeUp;
+            if (before != null) {
+                before.cancel(false);
+            }
+            wakeUp = loop.schedule(this::tick, Math.max(0, delayNanos), TimeUnit.NANOSECONDS);
+        }
+
+        private void tick() {
+            step(new Input.Tick(), System.nanoTime());
+        }
+
+        private void send(long id, long timeoutNanos) {
+            probe(Duration.ofNanos(timeoutNanos), failure -> {
+                Input input = failure == null ? new Input.ProbePassed(id) : new Input.ProbeFailed(id, failure);
+                step(input, System.nanoTime());
+            });
+        }
+
+        private void probe(Duration timeout, Consumer<@Nullable String> result) {
+            long begunNanos = System.nanoTime();
+            EndpointProbe.send(loop, transport, pool, endpoint, config, timeout, failure -> {
+                if (failure == null && suspects.acquit(key, begunNanos)) {
+                    ejectors.acquitted(key, begunNanos);
+                }
+                result.accept(failure);
+            });
+        }
+    }
+}

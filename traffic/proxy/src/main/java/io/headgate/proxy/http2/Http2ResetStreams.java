@@ -1,0 +1,38 @@
+package io.headgate.proxy.http2;
+
+/**
+ * Streams of a client that this side has reset or passed over: the client may not know yet, and what still comes for
+ * them is thrown away (RFC 9113, section 5.4.2). What comes for any other stream that is closed breaks the protocol.
+ * Confined to one event loop.
+ */
+final class Http2ResetStreams {
+    /** More than are under way between a reset and the moment a client reads of it. */
+    private static final int REMEMBERED = 64;
+
+    private int[] ids = {};
+    private int next;
+    /** The highest that was remembered and is not: nobody knows about those below. */
+    private int forgotten;
+
+    void add(int streamId) {
+        if (ids.length == 0) {
+            ids = new int[REMEMBERED];
+        }
+        forgotten = Math.max(forgotten, ids[next]);
+        ids[next] = streamId;
+        next = (next + 1) % REMEMBERED;
+    }
+
+    /** Whether this side may have reset the stream. */
+    boolean mayHold(int streamId) {
+        if (streamId <= forgotten) {
+            return true;
+        }
+        for (int id : ids) {
+            if (id == streamId) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.proxy.http2;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.proxy.io;
+
+import org.jspecify.annotations.NullMarked;

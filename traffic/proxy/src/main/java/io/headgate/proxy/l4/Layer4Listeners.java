@@ -1,0 +1,91 @@
+package io.headgate.proxy.l4;
+
+import io.headgate.proxy.route.HttpListener;
+import io.headgate.proxy.route.Listener;
+import io.headgate.proxy.route.Snapshot;
+import io.headgate.proxy.route.TcpListener;
+import io.headgate.proxy.route.UdpListener;
+import io.headgate.proxy.worker.Worker;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The TCP and UDP listeners of one worker. Confined to that worker's event loop. */
+public final class Layer4Listeners {
+    private final Worker worker;
+    private Map<String, TcpWorkerListener> tcp = Map.of();
+    private Map<String, UdpWorkerListener> udp = Map.of();
+
+    public Layer4Listeners(Worker worker) {
+        this.worker = worker;
+    }
+
+    Worker worker() {
+        return worker;
+    }
+
+    /** Switches to a new configuration. A listener that was removed or moved ends when its socket is closed. */
+    public void adopt(Snapshot next) {
+        Map<String, TcpWorkerListener> nextTcp = new HashMap<>();
+        Map<String, UdpWorkerListener> nextUdp = new HashMap<>();
+        for (Listener listener : next.listeners()) {
+            switch (listener) {
+                case TcpListener configured -> nextTcp.put(listener.name(), adopt(configured));
+                case UdpListener configured -> nextUdp.put(listener.name(), adopt(configured));
+                case HttpListener _ -> {}
+            }
+        }
+        tcp = nextTcp;
+        udp = nextUdp;
+    }
+
+    private TcpWorkerListener adopt(TcpListener next) {
+        TcpWorkerListener running = tcp.get(next.name());
+        if (running == null || !running.listener().sharesSocketsWith(next)) {
+            return new TcpWorkerListener(worker, next, worker.listenerStats(next.name()));
+        }
+        running.adopt(next);
+        return running;
+    }
+
+    private UdpWorkerListener adopt(UdpListener next) {
+        UdpWorkerListener running = udp.get(next.name());
+        if (running == null || !running.listener().sharesSocketsWith(next)) {
+            return new UdpWorkerListener(worker, next, worker.listenerStats(next.name()));
+        }
+        running.adopt(next);
+        return running;
+    }
+
+    @Nullable
+    TcpWorkerListener tcp(String name) {
+        return tcp.get(name);
+    }
+
+    @Nullable
+    UdpWorkerListener udp(String name) {
+        return udp.get(name);
+    }
+
+    /** Stops reading datagrams from clients and endpoints, and adds the sessions to {@code all}. */
+    public void pauseDatagrams(List<UdpClient> all) {
+        for (UdpWorkerListener listener : udp.values()) {
+            listener.listen(false);
+            listener.addClientsTo(all);
+        }
+    }
+
+    /** Takes this worker's sessions out of {@code all}, and starts reading datagrams. */
+    public void resumeDatagrams(List<UdpClient> all) {
+        for (UdpWorkerListener listener : udp.values()) {
+            listener.takeClients(all);
+            listener.listen(true);
+        }
+    }
+
+    /** Closes this process's copies of the UDP sessions, which another process has taken over. */
+    public void releaseSessions() {
+        udp.values().forEach(UdpWorkerListener::disconnect);
+    }
+}

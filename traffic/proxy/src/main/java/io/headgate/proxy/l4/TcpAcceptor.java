@@ -1,0 +1,165 @@
+package io.headgate.proxy.l4;
+
+import io.headgate.proxy.io.Libc;
+import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.route.TcpListener;
+import io.headgate.proxy.worker.Entrance;
+import io.headgate.proxy.worker.Worker;
+import io.netty.channel.IoEvent;
+import io.netty.channel.IoRegistration;
+import io.netty.channel.epoll.EpollIoHandle;
+import io.netty.channel.epoll.EpollIoOps;
+import io.netty.channel.epoll.LinuxSocket;
+import io.netty.channel.unix.FileDescriptor;
+import io.netty.channel.unix.NativeInetAddress;
+import io.netty.channel.unix.Socket;
+import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Accepts the connections of one {@link TcpListener} for one worker. Bound when it is made; then confined to that
+ * worker's event loop.
+ */
+public final class TcpAcceptor extends TimerWheel.Timer implements Entrance, EpollIoHandle {
+    /** When the process has no descriptor left, asking again at once would only keep the loop busy. */
+    private static final long PAUSE_NANOS = 100_000_000L;
+
+    /** Length, address and port as {@link LinuxSocket#accept} writes them. */
+    private static final int PEER_BYTES = 26;
+
+    private final Layer4Listeners listeners;
+    private final Worker worker;
+    private final String listener;
+    private final Socket socket;
+    private final InetSocketAddress local;
+    private final byte[] peer = new byte[PEER_BYTES];
+    /** Made here because that takes tens of milliseconds the first time, which no event loop has. */
+    private final Libc libc = new Libc();
+
+    private @Nullable IoRegistration registration;
+    /** From {@link #open} on, whatever is configured later. */
+    private @Nullable TcpWorkerListener to;
+
+    private final Burst burst = new Burst();
+
+    private TcpAcceptor(Layer4Listeners listeners, String listener, Socket socket) {
+        this.listeners = listeners;
+        worker = listeners.worker();
+        this.listener = listener;
+        this.socket = socket;
+        local = socket.localAddress();
+    }
+
+    /** Binds and listens; connections wait until {@link #open}. For any thread. */
+    public static TcpAcceptor bind(Layer4Listeners listeners, String listener, InetSocketAddress address, int backlog)
+            throws IOException {
+        LinuxSocket socket = LinuxSocket.newSocketStream(address.getAddress() instanceof Inet6Address);
+        try {
+            socket.setReuseAddress(true);
+            socket.setReusePort(true);
+            // Accepted connections have these from the beginning, without another system call each.
+            socket.setTcpNoDelay(true);
+            socket.setKeepAlive(true);
+            socket.bind(address);
+            socket.listen(backlog);
+            return new TcpAcceptor(listeners, listener, socket);
+        } catch (IOException | RuntimeException e) {
+            socket.close();
+            throw e;
+        }
+    }
+
+    /** Takes over a socket that listens; connections wait until {@link #open}. For any thread. */
+    public static TcpAcceptor adopt(Layer4Listeners listeners, String listener, int descriptor) {
+        return new TcpAcceptor(listeners, listener, new Socket(descriptor));
+    }
+
+    @Override
+    public InetSocketAddress localAddress() {
+        return local;
+    }
+
+    @Override
+    public void open() {
+        to = listeners.tcp(listener);
+        IoRegistration registered = worker.ioLoop().register(this).getNow();
+        registration = registered;
+        registered.submit(EpollIoOps.EPOLLIN);
+    }
+
+    @Override
+    public FileDescriptor fd() {
+        return socket;
+    }
+
+    @Override
+    public void handle(IoRegistration from, IoEvent event) {
+        for (int i = 0; i < burst.size() && socket.isOpen(); i++) {
+            int descriptor;
+            try {
+                descriptor = socket.accept(peer);
+            } catch (IOException e) {
+                worker.connectionError(e);
+                worker.descriptors().tell();
+                listen(EpollIoOps.NONE);
+                worker.wheel().arm(this, System.nanoTime() + PAUSE_NANOS);
+                return;
+            }
+            if (descriptor < 0) {
+                burst.foundLess();
+                return;
+            }
+            accepted(descriptor);
+        }
+        burst.foundAll();
+    }
+
+    private void accepted(int descriptor) {
+        if (to != null && to.admits(descriptor)) {
+            to.accepted(descriptor, NativeInetAddress.address(peer, 1, peer[0]), libc);
+            return;
+        }
+        try {
+            new FileDescriptor(descriptor).close();
+        } catch (IOException e) {
+            worker.connectionError(e);
+        }
+    }
+
+    @Override
+    public void expired(long nowNanos) {
+        listen(EpollIoOps.EPOLLIN);
+    }
+
+    /**
+     * By the registration that {@code LastingEpoll} gave, not the one that events come with: that could not be taken up
+     * again.
+     */
+    private void listen(EpollIoOps events) {
+        if (registration != null) {
+            registration.submit(events);
+        }
+    }
+
+    /** The connections that have been accepted may go on for a while. */
+    @Override
+    public void close() {
+        if (to != null) {
+            to.retire(System.nanoTime());
+        }
+        worker.wheel().remove(this);
+        // First: another process may have the socket too, and then it would be in the epoll set for ever.
+        IoRegistration registered = registration;
+        if (registered != null) {
+            registration = null;
+            registered.cancel();
+        }
+        try {
+            socket.close();
+        } catch (IOException e) {
+            worker.connectionError(e);
+        }
+    }
+}

@@ -1,0 +1,567 @@
+package io.headgate.proxy.l4;
+
+import io.headgate.balance.Balancer;
+import io.headgate.balance.EndpointState;
+import io.headgate.balance.Outcome;
+import io.headgate.balance.Policy;
+import io.headgate.balance.Tried;
+import io.headgate.preamble.ProxyHeader;
+import io.headgate.proxy.io.KeepAlive;
+import io.headgate.proxy.io.Libc;
+import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.resolve.AddressChoice;
+import io.headgate.proxy.resolve.AddressChoice.Place;
+import io.headgate.proxy.stats.Cut;
+import io.headgate.proxy.stats.EndpointStats;
+import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.upstream.Upstream;
+import io.headgate.proxy.upstream.WorkerPool;
+import io.headgate.proxy.worker.ClientConnection;
+import io.headgate.proxy.worker.Worker;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client's connection and its endpoint's: passes on what either says, as it comes. Confined to one event loop.
+ *
+ * <pre>
+ *   GREETING ───► CONNECTING ───► PASSING ───► both have ended ───► CLOSED
+ *     │ bad,        │   ▲ another     │                               ▲
+ *     │ too slow    │   └─endpoint    │ one is gone: ENDING, until    │
+ *     └─────────────┴─────────────────┴ the other has everything ─────┘
+ * </pre>
+ *
+ * <p>GREETING is for listeners that have to read something before they know who the client is or where it wants to go.
+ * Otherwise the client is not read before its endpoint has accepted: until then another one can be tried, and nothing
+ * is lost.
+ *
+ * <p>A direction stops being read while the other side does not take what was read before, so that each direction holds
+ * one buffer or pipe at most. Ends pass singly, as on one connection; a reset passes as a reset, after everything that
+ * came before it.
+ */
+public final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable {
+    /** After so many bytes in a row the others have their turn. */
+    private static final int BYTES_PER_TURN = 1 << 20;
+
+    /** Endpoints that are tried for one client, as long as the pool's retry budget allows it. */
+    private static final int MAX_TRIES = 5;
+
+    /** How long the side that is left may take to confirm what was sent to it before the other was gone. */
+    private static final long ENDING_NANOS = 60_000_000_000L;
+
+    /** When it is first looked whether it has; later less and less often. */
+    private static final long FIRST_CHECK_NANOS = 20_000_000L;
+
+    private enum State {
+        GREETING,
+        CONNECTING,
+        PASSING,
+        ENDING,
+        CLOSED
+    }
+
+    private final Worker worker;
+    private final TcpWorkerListener listener;
+    private final Libc libc;
+    private final TcpSocket client;
+    private State state = State.CONNECTING;
+    /** Who the client is: the peer, or whom a trusted peer names. */
+    private InetSocketAddress source;
+    /** What the client connected to, when a trusted peer says it. */
+    private @Nullable InetSocketAddress destination;
+
+    /** What has been read before there was an endpoint; null where nothing has to be. */
+    private @Nullable TcpGreeting greeting;
+
+    private @Nullable WorkerPool pool;
+    private long keyHash;
+    private int tries;
+    /** Endpoints that did not accept; null as long as every one did. */
+    private @Nullable Tried tried;
+
+    // The endpoint; from CONNECTING on.
+    private @Nullable Upstream upstream;
+    /** Its addresses, in the order in which they are tried for this client. */
+    private List<Place> addresses = List.of();
+    /** Of {@link #addresses}, those that have been tried. */
+    private int triedAddresses;
+    /** Where {@link #endpoint} leads. */
+    private @Nullable Place place;
+
+    private @Nullable TcpSocket endpoint;
+    private @Nullable EndpointStats endpointStats;
+    /** Counts as a request in flight; null when the pool no longer lists the endpoint. */
+    private @Nullable EndpointState inFlight;
+
+    private long connectStartNanos;
+
+    // PASSING.
+    /** When either side last did anything. */
+    private long heardNanos;
+    /** Whether that was the client. */
+    private boolean isEndpointAsked;
+    /** Whether the kernel looks after the endpoint's silence. */
+    private boolean keepsAlive;
+
+    // ENDING.
+    private boolean passesReset;
+    private long endingSinceNanos;
+
+    TcpRelay(Worker worker, TcpWorkerListener listener, Libc libc, int descriptor, InetSocketAddress peer) {
+        this.worker = worker;
+        this.listener = listener;
+        this.libc = libc;
+        source = peer;
+        client = TcpSocket.accepted(descriptor, libc, this);
+    }
+
+    TcpWorkerListener listener() {
+        return listener;
+    }
+
+    void start(long nowNanos) {
+        worker.opened(this);
+        client.register(worker);
+        greeting = listener.greeting(source.getAddress());
+        if (greeting == null) {
+            connectTo(listener.pool(""), nowNanos);
+        } else {
+            state = State.GREETING;
+            listener.greets(this);
+            worker.wheel().arm(this, nowNanos + listener.headNanos());
+        }
+    }
+
+    /** Something has happened to {@code socket}. */
+    void ready(TcpSocket socket, boolean writable, boolean broken) {
+        switch (state) {
+            case GREETING -> greet();
+            case CONNECTING -> {
+                if (socket == client) {
+                    if (broken) {
+                        close();
+                    }
+                } else if (broken) {
+                    addressFailed(System.nanoTime());
+                } else if (writable) {
+                    connected(System.nanoTime());
+                }
+            }
+            case PASSING -> {
+                heardNanos = worker.recentNanos();
+                isEndpointAsked = socket == client;
+                pass(socket, socket == client ? requireEndpoint() : client, writable);
+            }
+            case ENDING -> {
+                if (broken) {
+                    close();
+                } else {
+                    endIfDelivered(System.nanoTime());
+                }
+            }
+            case CLOSED -> {}
+        }
+    }
+
+    @Override
+    public void expired(long nowNanos) {
+        switch (state) {
+            case GREETING -> greetingTimedOut();
+            case CONNECTING -> addressFailed(nowNanos);
+            case PASSING -> look(nowNanos);
+            case ENDING -> endIfDelivered(nowNanos);
+            case CLOSED -> {}
+        }
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Before the endpoint.
+
+    private void greet() {
+        TcpGreeting heard = greeting;
+        ByteBuf buffer = worker.relayBuffer();
+        while (heard != null && client.readable()) {
+            int length = client.read(buffer.memoryAddress(), Math.min(buffer.capacity(), heard.room()));
+            if (length < 0) {
+                close();
+                return;
+            }
+            if (length == 0) {
+                return;
+            }
+            listener.stats().received += length;
+            switch (heard.add(buffer, length)) {
+                case TcpGreeting.Step.Incomplete() -> {}
+                case TcpGreeting.Step.Refused(var why) -> {
+                    cut(why);
+                    return;
+                }
+                case TcpGreeting.Step.Complete() -> {
+                    greeted(heard);
+                    return;
+                }
+            }
+        }
+    }
+
+    /** A silent client goes to the default pool: in protocols such as SMTP and MySQL the server sends first. */
+    private void greetingTimedOut() {
+        TcpGreeting heard = greeting;
+        if (heard != null && heard.isSilent() && listener.pool("") != null) {
+            greeted(heard);
+        } else {
+            cut(Cut.HEAD_TIMEOUT);
+        }
+    }
+
+    private void greeted(TcpGreeting heard) {
+        listener.greeted(this);
+        destination = heard.destination();
+        InetSocketAddress named = heard.source();
+        source = named == null ? source : named;
+        connectTo(listener.pool(heard.serverName()), System.nanoTime());
+    }
+
+    private void connectTo(@Nullable Pool chosen, long nowNanos) {
+        WorkerPool found = chosen == null ? null : worker.findPool(chosen.name());
+        if (chosen == null || found == null) {
+            cut(Cut.SERVER_NAME);
+            return;
+        }
+        pool = found;
+        keyHash = found.pool().plan().config().policy() instanceof Policy.Maglev
+                ? ClientConnection.hashOf(
+                        source.getAddress().getAddress(), found.pool().sourceKey())
+                : 0;
+        found.retryBudget().requestStarted(nowNanos);
+        connect(found, nowNanos);
+    }
+
+    /** Tries the next endpoint. */
+    private void connect(WorkerPool to, long nowNanos) {
+        state = State.CONNECTING;
+        tries++;
+        int index = to.pick(keyHash, tried == null ? worker.nothingTried() : tried, nowNanos);
+        if (index < 0) {
+            to.publishEvents();
+            cut(index == Balancer.FULL ? Cut.OVERLOADED : tries > 1 ? Cut.CONNECT_FAILURE : Cut.NO_ENDPOINT);
+            return;
+        }
+        Upstream chosen = to.upstream(index);
+        upstream = chosen;
+        addresses = chosen.addresses().order(nowNanos);
+        triedAddresses = 0;
+        inFlight = to.balancer().begin(index);
+        EndpointStats stats = chosen.stats();
+        endpointStats = stats;
+        stats.openConnections++;
+        connectStartNanos = nowNanos;
+        connectToNextAddress(chosen, nowNanos);
+    }
+
+    private void connectToNextAddress(Upstream to, long nowNanos) {
+        long leftNanos = connectStartNanos + to.pool().timeouts().connect().toNanos() - nowNanos;
+        if (triedAddresses == addresses.size() || leftNanos <= 0) {
+            connectFailed(nowNanos);
+            return;
+        }
+        Place next = addresses.get(triedAddresses++);
+        place = next;
+        to.addresses().opened(next);
+        boolean isLast = triedAddresses == addresses.size();
+        worker.wheel().arm(this, nowNanos + AddressChoice.patienceNanos(leftNanos, isLast));
+        try {
+            TcpSocket connecting = TcpSocket.connecting(next.address(), libc, this);
+            endpoint = connecting;
+            connecting.register(worker);
+        } catch (IOException _) {
+            connectFailed(nowNanos);
+        }
+    }
+
+    /** Another address of the same endpoint is no other try. */
+    private void addressFailed(long nowNanos) {
+        Upstream at = upstream;
+        Place refusing = place;
+        if (at == null || refusing == null) {
+            throw new IllegalStateException(state + " without an address");
+        }
+        at.addresses().refused(refusing, nowNanos);
+        leaveAddress();
+        connectToNextAddress(at, nowNanos);
+    }
+
+    private void connectFailed(long nowNanos) {
+        WorkerPool from = requirePool();
+        EndpointState failed = inFlight;
+        if (upstream != null) {
+            upstream.couldNotConnect();
+        }
+        leaveEndpoint(Outcome.CONNECT_FAILURE, nowNanos);
+        from.publishEvents();
+        if (failed != null) {
+            Tried avoided = tried == null ? new Tried() : tried;
+            avoided.add(failed);
+            tried = avoided;
+        }
+        if (tries < MAX_TRIES && from.retryBudget().tryRetry(nowNanos)) {
+            connect(from, nowNanos);
+        } else {
+            cut(Cut.CONNECT_FAILURE);
+        }
+    }
+
+    private void connected(long nowNanos) {
+        WorkerPool to = requirePool();
+        TcpSocket accepted = requireEndpoint();
+        state = State.PASSING;
+        if (endpointStats != null) {
+            endpointStats.connects++;
+        }
+        if (place != null && upstream != null) {
+            upstream.addresses().accepted(place);
+        }
+        EndpointState accepting = inFlight;
+        if (accepting != null) {
+            // That it accepts is known now; how long the connection lasts says nothing about it.
+            to.balancer().end(accepting, Outcome.SUCCESS, nowNanos - connectStartNanos, nowNanos);
+            inFlight = accepting.index() < 0 ? null : to.balancer().begin(accepting.index());
+        }
+        heardNanos = nowNanos;
+        worker.wheel().arm(this, nowNanos + Math.min(listener.idleNanos(), KeepAlive.LOOK_NANOS));
+        tried = null;
+        if (sendsFirst(to.pool().proxyHeader(), accepted)) {
+            // Both may have spoken already, and no other edge will say so.
+            pass(client, accepted, /* writable= */ false);
+            if (state == State.PASSING) {
+                accepted.endHandshake();
+                pass(accepted, client, /* writable= */ false);
+            }
+        }
+    }
+
+    /** Sends what the endpoint is to get before anything else. False when that was the end of it. */
+    private boolean sendsFirst(ProxyHeader.@Nullable Version version, TcpSocket to) {
+        ByteBuf buffer = worker.relayBuffer().clear();
+        if (version != null) {
+            InetSocketAddress reached = destination == null ? client.localAddress() : destination;
+            buffer.writeBytes(ProxyHeader.write(version, source, reached));
+        }
+        TcpGreeting heard = greeting;
+        if (heard != null) {
+            buffer.writeBytes(heard.rest());
+            greeting = null;
+        }
+        if (buffer.isReadable() && !to.write(buffer, buffer.readableBytes(), /* isLast= */ false, worker.allocator())) {
+            end(client, /* reset= */ true, System.nanoTime());
+            return false;
+        }
+        return true;
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Passing on.
+
+    /**
+     * Ends what was silent for too long, and what has lost its endpoint. Most connections end before the first look, so
+     * they do not pay for the options that this takes.
+     */
+    private void look(long nowNanos) {
+        long leftNanos = listener.idleNanos() - (nowNanos - heardNanos);
+        TcpSocket server = requireEndpoint();
+        if (leftNanos <= 0) {
+            cut(Cut.IDLE);
+        } else if (isEndpointAsked && server.isLost()) {
+            end(client, /* reset= */ true, nowNanos);
+        } else {
+            if (!keepsAlive) {
+                keepsAlive = true;
+                server.keepAlive();
+            }
+            worker.wheel().arm(this, nowNanos + Math.min(leftNanos, KeepAlive.LOOK_NANOS));
+        }
+    }
+
+    /** Does what {@code ready} is ready for. */
+    private void pass(TcpSocket ready, TcpSocket other, boolean writable) {
+        if (writable && ready.blocked()) {
+            if (!ready.writeUnsent()) {
+                ready.turnsDeaf();
+            }
+            move(other, ready);
+        }
+        if (state == State.PASSING) {
+            move(ready, other);
+        }
+        if (state == State.PASSING) {
+            settle();
+        }
+    }
+
+    /** Passes on what {@code from} says, until it has no more to say or {@code to} takes no more. */
+    private void move(TcpSocket from, TcpSocket to) {
+        ByteBuf buffer = worker.relayBuffer();
+        int moved = 0;
+        while (from.readable() && !to.blocked() && !to.outputEnded()) {
+            if (moved >= BYTES_PER_TURN) {
+                // There is no other edge for what is already there.
+                worker.loop().execute(() -> {
+                    if (state == State.PASSING) {
+                        pass(from, to, /* writable= */ false);
+                    }
+                });
+                return;
+            }
+            int length = from.pours() ? from.pour(to, worker.splicePipes()) : 0;
+            boolean taken = length != TcpSocket.BROKEN;
+            if (length > 0) {
+                listener.stats().spliced += length;
+            } else if (length == 0) {
+                length = from.read(buffer.memoryAddress(), buffer.capacity());
+                if (length == TcpSocket.BROKEN) {
+                    end(to, /* reset= */ true, System.nanoTime());
+                    return;
+                }
+                if (length <= 0) {
+                    return;
+                }
+                taken = to.write(buffer, length, /* isLast= */ from.inputEnded(), worker.allocator());
+            }
+            if (!taken) {
+                to.turnsDeaf();
+                move(to, from);
+                return;
+            }
+            moved += length;
+            count(from, length);
+        }
+    }
+
+    private void count(TcpSocket from, int length) {
+        if (from == client) {
+            listener.stats().received += length;
+        } else {
+            listener.stats().sent += length;
+        }
+    }
+
+    /** Passes ends on: each direction by itself, and both by closing. */
+    private void settle() {
+        TcpSocket server = requireEndpoint();
+        boolean asked = client.inputEnded() && !server.blocked();
+        boolean answered = server.inputEnded() && !client.blocked();
+        if (asked && answered) {
+            close();
+        } else if (answered && server.deaf()) {
+            end(client, /* reset= */ false, System.nanoTime());
+        } else if (asked && client.deaf()) {
+            end(server, /* reset= */ false, System.nanoTime());
+        } else if (asked && !server.outputEnded()) {
+            server.endOutput();
+        } else if (answered && !client.outputEnded()) {
+            client.endOutput();
+        }
+    }
+
+    /** One side is gone; {@code left} is told when it has everything that came before. */
+    private void end(TcpSocket left, boolean reset, long nowNanos) {
+        state = State.ENDING;
+        (left == client ? requireEndpoint() : client).close();
+        passesReset = reset;
+        endingSinceNanos = nowNanos;
+        endIfDelivered(nowNanos);
+    }
+
+    private void endIfDelivered(long nowNanos) {
+        TcpSocket server = requireEndpoint();
+        TcpSocket left = server.isOpen() ? server : client;
+        boolean gone = !left.writeUnsent();
+        long waitedNanos = nowNanos - endingSinceNanos;
+        if (gone || left.delivered() || waitedNanos >= ENDING_NANOS) {
+            if (passesReset) {
+                left.reset();
+            }
+            close();
+            return;
+        }
+        if (!passesReset && !left.blocked() && !left.outputEnded()) {
+            left.endOutput();
+        }
+        worker.wheel().arm(this, nowNanos + Math.max(FIRST_CHECK_NANOS, waitedNanos));
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // The end.
+
+    /** A connection that has an endpoint may end by itself; one that is still to say what it wants goes now. */
+    @Override
+    public void drain() {
+        if (state == State.GREETING) {
+            close();
+        }
+    }
+
+    @Override
+    public void disconnect() {
+        close();
+    }
+
+    /** Sends the client away. */
+    void cut(Cut why) {
+        listener.stats().cut(why);
+        close();
+    }
+
+    private void close() {
+        if (state == State.CLOSED) {
+            return;
+        }
+        state = State.CLOSED;
+        client.close();
+        leaveEndpoint(Outcome.CANCELLED, System.nanoTime());
+        worker.wheel().remove(this);
+        listener.closed(this);
+        worker.closed(this);
+    }
+
+    private void leaveAddress() {
+        if (endpoint != null) {
+            endpoint.close();
+            endpoint = null;
+        }
+        if (place != null && upstream != null) {
+            upstream.addresses().closed(place);
+            place = null;
+        }
+    }
+
+    private void leaveEndpoint(Outcome outcome, long nowNanos) {
+        leaveAddress();
+        if (endpointStats != null) {
+            endpointStats.openConnections--;
+            endpointStats = null;
+        }
+        EndpointState counted = inFlight;
+        if (counted != null) {
+            inFlight = null;
+            requirePool().balancer().end(counted, outcome, nowNanos - connectStartNanos, nowNanos);
+        }
+    }
+
+    private WorkerPool requirePool() {
+        if (pool == null) {
+            throw new IllegalStateException(state + " without a pool");
+        }
+        return pool;
+    }
+
+    private TcpSocket requireEndpoint() {
+        if (endpoint == null) {
+            throw new IllegalStateException(state + " without an endpoint");
+        }
+        return endpoint;
+    }
+}

@@ -1,0 +1,131 @@
+package io.headgate.proxy.l4;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.headgate.proxy.io.Libc;
+import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.route.TcpListener;
+import io.headgate.proxy.stats.Cut;
+import io.headgate.proxy.stats.ListenerStats;
+import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.worker.Worker;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.LinkedHashSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One worker's part of a {@link TcpListener}. Confined to that worker's event loop; lives as long as the listener's
+ * name and address, and then until its last connection has ended.
+ */
+public final class TcpWorkerListener extends TimerWheel.Timer {
+    /**
+     * Of the connections, at most one in so many may still be greeting: they hold memory, and have shown nothing for
+     * it.
+     */
+    private static final int GREETING_SHARE = 4;
+
+    private final Worker worker;
+    private final ListenerStats stats;
+    private TcpListener listener;
+    private int maxConnections;
+    private long headNanos;
+    private long idleNanos;
+    /** Connections that have not said yet what they want, the oldest first. */
+    private final LinkedHashSet<TcpRelay> greeting = new LinkedHashSet<>();
+
+    TcpWorkerListener(Worker worker, TcpListener listener, ListenerStats stats) {
+        this.worker = worker;
+        this.stats = stats;
+        this.listener = listener;
+        adopt(listener);
+    }
+
+    /** Moves to a changed configuration: connections that have an endpoint keep it. */
+    void adopt(TcpListener next) {
+        listener = next;
+        maxConnections = Math.max(1, -Math.floorDiv(-next.maxConnections(), worker.count()));
+        headNanos = next.head().toNanos();
+        idleNanos = next.idle().toNanos();
+    }
+
+    /** Whether one more connection may be open, which has this descriptor; counts those that may not. */
+    boolean admits(int descriptor) {
+        boolean admitted = stats.open < maxConnections && worker.descriptors().admits(descriptor);
+        stats.refused += admitted ? 0 : 1;
+        return admitted;
+    }
+
+    /** A connection has been accepted and admitted; {@code descriptor} is owned from now on. */
+    void accepted(int descriptor, InetSocketAddress peer, Libc libc) {
+        stats.accepted++;
+        stats.open++;
+        new TcpRelay(worker, this, libc, descriptor, peer).start(System.nanoTime());
+    }
+
+    /** What has to be heard of this peer before an endpoint can be chosen, or null if nothing has. */
+    @Nullable
+    TcpGreeting greeting(InetAddress peer) {
+        boolean header = listener.proxyProtocolFrom().contains(peer);
+        boolean hello = listener.target() instanceof TcpListener.Target.ByServerName;
+        return header || hello ? new TcpGreeting(header, hello) : null;
+    }
+
+    void greets(TcpRelay relay) {
+        greeting.add(relay);
+        if (greeting.size() > Math.max(1, maxConnections / GREETING_SHARE)) {
+            greeting.getFirst().cut(Cut.HEAD_TIMEOUT);
+        }
+    }
+
+    void greeted(TcpRelay relay) {
+        greeting.remove(relay);
+    }
+
+    /** The pool for who asks for {@code serverName}, empty for none; null if there is none. */
+    @Nullable
+    Pool pool(String serverName) {
+        return switch (listener.target()) {
+            case TcpListener.Target.ToPool(var pool) -> pool;
+            case TcpListener.Target.ByServerName(var pools) -> {
+                byte[] name = serverName.getBytes(ISO_8859_1);
+                yield pools.find(name, 0, name.length);
+            }
+        };
+    }
+
+    void closed(TcpRelay relay) {
+        greeting.remove(relay);
+        stats.open--;
+    }
+
+    /** The listener is no longer configured: its connections may go on for a while. */
+    void retire(long nowNanos) {
+        worker.wheel().arm(this, nowNanos + listener.drain().toNanos());
+    }
+
+    @Override
+    public void expired(long nowNanos) {
+        for (Worker.Drainable connection : worker.connections()) {
+            if (connection instanceof TcpRelay relay && relay.listener() == this) {
+                relay.cut(Cut.DRAIN);
+            }
+        }
+    }
+
+    TcpListener listener() {
+        return listener;
+    }
+
+    ListenerStats stats() {
+        return stats;
+    }
+
+    long headNanos() {
+        return headNanos;
+    }
+
+    long idleNanos() {
+        return idleNanos;
+    }
+}

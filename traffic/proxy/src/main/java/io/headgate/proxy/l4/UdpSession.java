@@ -1,0 +1,460 @@
+package io.headgate.proxy.l4;
+
+import io.headgate.balance.EndpointState;
+import io.headgate.balance.Health;
+import io.headgate.balance.Outcome;
+import io.headgate.libc.Errno;
+import io.headgate.proxy.io.Transport;
+import io.headgate.proxy.resolve.AddressChoice.Place;
+import io.headgate.proxy.route.UdpListener;
+import io.headgate.proxy.stats.DropReason;
+import io.headgate.proxy.stats.EndpointStats;
+import io.headgate.proxy.upstream.EvictionQueue;
+import io.headgate.proxy.upstream.Upstream;
+import io.headgate.proxy.upstream.WorkerPool;
+import io.headgate.proxy.worker.Worker;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.IoEvent;
+import io.netty.channel.IoRegistration;
+import io.netty.channel.epoll.EpollIoHandle;
+import io.netty.channel.epoll.EpollIoOps;
+import io.netty.channel.epoll.LinuxSocket;
+import io.netty.channel.unix.Errors;
+import io.netty.channel.unix.FileDescriptor;
+import io.netty.channel.unix.Socket;
+import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client of a {@link UdpListener} and its endpoint, to which it has a socket of its own: so the kernel tells whose
+ * an answer is. Confined to one event loop.
+ */
+final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
+    /**
+     * The key of a session.
+     *
+     * @param local the address that the client sent to, if {@code socket} is bound to a wildcard address
+     */
+    record Client(
+            UdpListenSocket socket,
+            InetSocketAddress address,
+            @Nullable InetAddress local) {}
+
+    /** Exceeds what a listener's socket receives per iteration, so that replies do not pile up behind requests. */
+    private static final int MAX_REPLIES_PER_ITERATION = 128;
+
+    private final Worker worker;
+    private final UdpWorkerListener listener;
+    private final Client client;
+    private final WorkerPool pool;
+    private final Upstream upstream;
+    private final EndpointStats endpointStats;
+
+    // These change together when the session moves to another address of its endpoint.
+    private Place place;
+    private Socket socket;
+    private KernelDrops kernelDrops;
+    private @Nullable IoRegistration registration;
+
+    /** Null unless the endpoint has several addresses and the session is new and has had no reply. */
+    private @Nullable UdpFallback fallback;
+    /** Counts as a request in flight; null once the session has ended. */
+    private @Nullable EndpointState endpoint;
+
+    private final Burst burst = new Burst();
+    /** Whether the last word was the client's. */
+    private boolean asked;
+
+    private long requests;
+    private long replies;
+    private final long startNanos = System.nanoTime();
+    private long lastRequestNanos = startNanos;
+
+    private UdpSession(
+            Worker worker,
+            UdpWorkerListener listener,
+            Client client,
+            WorkerPool pool,
+            int index,
+            Place place,
+            Socket socket) {
+        this.worker = worker;
+        this.listener = listener;
+        this.client = client;
+        this.pool = pool;
+        this.socket = socket;
+        endpoint = pool.balancer().begin(index);
+        pool.udpSessionOpened();
+        upstream = pool.upstream(index);
+        this.place = place;
+        upstream.addresses().opened(place);
+        endpointStats = upstream.stats();
+        endpointStats.openConnections++;
+        endpointStats.connects++;
+        kernelDrops = new KernelDrops(socket, worker.wheel(), this::overflowed);
+    }
+
+    private void overflowed(long datagrams) {
+        listener.dropped(DropReason.RECEIVE_BUFFER, datagrams);
+    }
+
+    /**
+     * Begins a session with the endpoint {@code index} of {@code pool}.
+     *
+     * @throws IOException if the endpoint has no address, or the process no descriptor
+     */
+    static UdpSession open(Worker worker, UdpWorkerListener listener, Client client, WorkerPool pool, int index)
+            throws IOException {
+        List<Place> addresses = pool.upstream(index).addresses().order(worker.recentNanos());
+        if (addresses.isEmpty()) {
+            throw new IOException(
+                    "no address for " + pool.upstream(index).endpoint().label());
+        }
+        Place place = addresses.getFirst();
+        UdpSession session = new UdpSession(worker, listener, client, pool, index, place, connect(worker, place));
+        if (addresses.size() > 1) {
+            session.fallback = new UdpFallback(addresses.subList(1, addresses.size()));
+        }
+        session.listen();
+        return session;
+    }
+
+    private static Socket connect(Worker worker, Place place) throws IOException {
+        InetSocketAddress address = place.address();
+        LinuxSocket socket = LinuxSocket.newSocketDgram(address.getAddress() instanceof Inet6Address);
+        if (!worker.descriptors().admits(socket.intValue())) {
+            socket.close();
+            throw new IOException("no descriptor left for a client");
+        }
+        try {
+            socket.connect(address);
+        } catch (IOException e) {
+            // There is no route. The first send fails too, and is handled like any other failure of the endpoint.
+            worker.connectionError(e);
+        }
+        return socket;
+    }
+
+    /**
+     * Goes on with a session of another process.
+     *
+     * @param socket connected to {@code place}; owned from now on
+     * @param asked whether an answer is awaited
+     */
+    static UdpSession adopt(
+            Worker worker,
+            UdpWorkerListener listener,
+            Client client,
+            WorkerPool pool,
+            int index,
+            Place place,
+            Socket socket,
+            boolean asked) {
+        UdpSession session = new UdpSession(worker, listener, client, pool, index, place, socket);
+        session.asked = asked;
+        session.requests = 1;
+        session.replies = asked ? 0 : 1;
+        session.kernelDrops.skipPast();
+        session.upstream.evictionQueue().update(session);
+        session.listen();
+        return session;
+    }
+
+    private void listen() {
+        IoRegistration registered = worker.ioLoop().register(this).getNow();
+        registration = registered;
+        registered.submit(EpollIoOps.EPOLLIN);
+    }
+
+    /** Leaves what the endpoint says unread, or reads it again. */
+    void listen(boolean listens) {
+        if (registration != null) {
+            registration.submit(listens ? EpollIoOps.EPOLLIN : EpollIoOps.NONE);
+        }
+    }
+
+    Client client() {
+        return client;
+    }
+
+    WorkerPool pool() {
+        return pool;
+    }
+
+    /** Empty once the session has ended. */
+    Optional<EndpointState> endpoint() {
+        return Optional.ofNullable(endpoint);
+    }
+
+    boolean isOpen() {
+        return endpoint != null;
+    }
+
+    /** Whether a reply is awaited. A stub resolver sends its A and AAAA queries together and awaits both. */
+    boolean asked() {
+        return asked || (requests > replies && requests <= EvictionQueue.SHORT_SESSION_DATAGRAMS);
+    }
+
+    long startNanos() {
+        return startNanos;
+    }
+
+    @Override
+    public long requests() {
+        return requests;
+    }
+
+    @Override
+    public long replies() {
+        return replies;
+    }
+
+    @Override
+    public long lastRequestNanos() {
+        return lastRequestNanos;
+    }
+
+    @Override
+    public boolean isOneWay() {
+        return listener.isOneWay();
+    }
+
+    @Override
+    public void evict() {
+        listener.evict(this);
+    }
+
+    /**
+     * Whether another endpoint would be better: this one is down, and there is another. Removed and draining ones keep
+     * their sessions. One whose name has moved is another, too.
+     */
+    boolean shouldMove(long keyHash, long nowNanos) {
+        EndpointState at = endpoint;
+        if (at == null || at.index() < 0 || (at.health() != Health.UNHEALTHY && !at.ejected() && !place.isGone())) {
+            return false;
+        }
+        if (!place.isGone() && pool.balancer().accepts(at.index(), /* persisted= */ false)) {
+            return false; // It is in use all the same, as when all are down.
+        }
+        int better = pool.pick(keyHash, worker.nothingTried(), nowNanos);
+        return better >= 0 && (better != at.index() || place.isGone());
+    }
+
+    /**
+     * Sends a datagram to the endpoint, or counts it as dropped.
+     *
+     * @param buffer holds the datagram at {@code index}, and has a memory address
+     * @return false if the endpoint is unreachable; the datagram is then neither sent nor counted
+     */
+    boolean send(ByteBuf buffer, int index, int length) {
+        while (!transmit(buffer.memoryAddress() + index, length)) {
+            if (!recoverFromUnreachable()) {
+                return false;
+            }
+        }
+        if (fallback != null && !fallback.keep(buffer, index, length, worker.recentNanos())) {
+            fallback = null;
+        }
+        asked = true;
+        lastRequestNanos = worker.recentNanos();
+        if (++requests == EvictionQueue.SHORT_SESSION_DATAGRAMS + 1) {
+            enlargeBuffers();
+        }
+        upstream.evictionQueue().update(this);
+        return true;
+    }
+
+    /** Returns false if the present address is unreachable. Counts a datagram that is lost for another reason. */
+    private boolean transmit(long memoryAddress, int length) {
+        try {
+            if (socket.sendAddress(memoryAddress, 0, length) == 0 && length > 0) {
+                listener.dropped(DropReason.SEND_BUFFER, 1);
+            }
+        } catch (IOException e) {
+            DropReason reason = reasonOf(e);
+            if (reason == DropReason.UNREACHABLE) {
+                return false;
+            }
+            listener.dropped(reason, 1);
+        }
+        return true;
+    }
+
+    /** Repeats the datagrams sent so far at another address of the endpoint, or counts their loss and returns false. */
+    private boolean recoverFromUnreachable() {
+        UdpFallback kept = fallback;
+        if (kept != null) {
+            for (Place next = kept.nextAddress(); next != null; next = kept.nextAddress()) {
+                if (moveTo(next) && resend(kept.datagrams())) {
+                    return true;
+                }
+            }
+        }
+        if (requests > 0) {
+            // The ICMP error concerns at least one earlier datagram.
+            listener.dropped(DropReason.UNREACHABLE, kept == null ? 1 : requests);
+        }
+        return false;
+    }
+
+    /** Returns false if no socket can be opened. */
+    private boolean moveTo(Place next) {
+        Socket opened;
+        try {
+            opened = connect(worker, next);
+        } catch (IOException e) {
+            worker.connectionError(e);
+            return false;
+        }
+        upstream.addresses().refused(place, worker.recentNanos());
+        closeSocket();
+        place = next;
+        socket = opened;
+        kernelDrops = new KernelDrops(opened, worker.wheel(), this::overflowed);
+        upstream.addresses().opened(next);
+        listen();
+        return true;
+    }
+
+    private boolean resend(List<byte[]> datagrams) {
+        ByteBuf buffer = worker.relayBuffer();
+        for (byte[] datagram : datagrams) {
+            if (!transmit(buffer.setBytes(0, datagram).memoryAddress(), datagram.length)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Separates errors that a single datagram causes from failures of the endpoint, which count towards ejection. */
+    private static DropReason reasonOf(IOException error) {
+        int errno = error instanceof Errors.NativeIoException known ? -known.expectedErr() : 0;
+        return switch (errno) {
+            case Errno.EMSGSIZE -> DropReason.TOO_LARGE;
+            case Errno.ENOBUFS -> DropReason.SEND_BUFFER;
+            default -> DropReason.UNREACHABLE;
+        };
+    }
+
+    /** The default buffers hold about 250 datagrams, fewer than a forwarding resolver may have in flight. */
+    private void enlargeBuffers() {
+        try {
+            socket.setReceiveBufferSize(UdpListenSocket.RECEIVE_BUFFER_BYTES);
+            socket.setSendBufferSize(UdpListenSocket.RECEIVE_BUFFER_BYTES);
+        } catch (IOException e) {
+            worker.connectionError(e);
+        }
+    }
+
+    @Override
+    public FileDescriptor fd() {
+        return socket;
+    }
+
+    @Override
+    public void handle(IoRegistration from, IoEvent event) {
+        if (receive(Math.clamp(requests - replies, burst.size(), MAX_REPLIES_PER_ITERATION))) {
+            burst.foundAll();
+        } else {
+            burst.foundLess();
+        }
+    }
+
+    /** Relays the replies that have already arrived. Ends the session if an error has arrived instead. */
+    void receiveBacklog() {
+        receive(MAX_REPLIES_PER_ITERATION);
+    }
+
+    /** Relays up to {@code max} replies, and returns whether there were that many. */
+    private boolean receive(int max) {
+        ByteBuf buffer = worker.relayBuffer();
+        for (int i = 0; i < max; i++) {
+            int length;
+            try {
+                length = isOpen() ? socket.recvAddress(buffer.memoryAddress(), 0, Transport.MAX_DATAGRAM_BYTES) : 0;
+            } catch (IOException e) {
+                DropReason reason = reasonOf(e);
+                if (reason != DropReason.UNREACHABLE) {
+                    listener.dropped(reason, 1);
+                } else if (!recoverFromUnreachable()) {
+                    listener.failed(this);
+                }
+                return false;
+            }
+            if (length == 0) {
+                return false;
+            }
+            replied();
+            // Netty returns -1 for an empty datagram, and an empty buffer may have no memory address.
+            ByteBuf reply = worker.allocator().directBuffer(Math.max(1, length));
+            listener.answer(client, reply.writeBytes(buffer, 0, Math.max(0, length)));
+        }
+        return true;
+    }
+
+    private void replied() {
+        asked = false;
+        if (++replies == 1) {
+            fallback = null;
+            reportSuccess();
+        } else {
+            // A buffer that has held only one datagram cannot have overflowed.
+            kernelDrops.pollSoon(worker.recentNanos());
+        }
+        upstream.evictionQueue().update(this);
+    }
+
+    /** Resets the endpoint's consecutive failures and records its latency. The session stays in flight. */
+    private void reportSuccess() {
+        upstream.addresses().accepted(place);
+        EndpointState at = endpoint;
+        if (at != null && at.index() >= 0) {
+            long nowNanos = System.nanoTime();
+            pool.balancer().end(at, Outcome.SUCCESS, nowNanos - startNanos, nowNanos);
+            endpoint = pool.balancer().begin(at.index());
+        }
+    }
+
+    /** Ends it. */
+    void end(Outcome outcome, long nowNanos) {
+        EndpointState counted = endpoint;
+        if (counted == null) {
+            return;
+        }
+        endpoint = null;
+        pool.balancer().end(counted, outcome, 0, nowNanos);
+        endpointStats.openConnections--;
+        upstream.evictionQueue().remove(this);
+        closeSocket();
+        if (outcome == Outcome.CONNECT_FAILURE) {
+            upstream.addresses().refused(place, nowNanos);
+            upstream.couldNotConnect();
+            pool.publishEvents();
+        }
+    }
+
+    private void closeSocket() {
+        kernelDrops.finish();
+        upstream.addresses().closed(place);
+        // First: another process may have the socket too, and then it would be in the epoll set for ever.
+        if (registration != null) {
+            registration.cancel();
+        }
+        try {
+            socket.close();
+        } catch (IOException e) {
+            worker.connectionError(e);
+        }
+    }
+
+    /** The loop ends. */
+    @Override
+    public void close() {
+        end(Outcome.CANCELLED, System.nanoTime());
+    }
+}

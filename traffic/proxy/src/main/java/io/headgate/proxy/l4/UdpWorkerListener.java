@@ -1,0 +1,336 @@
+package io.headgate.proxy.l4;
+
+import io.headgate.balance.Balancer;
+import io.headgate.balance.Outcome;
+import io.headgate.balance.Policy;
+import io.headgate.balance.Tried;
+import io.headgate.handover.BoundSockets;
+import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.resolve.AddressChoice.Place;
+import io.headgate.proxy.route.UdpListener;
+import io.headgate.proxy.stats.Cut;
+import io.headgate.proxy.stats.DropReason;
+import io.headgate.proxy.stats.ListenerStats;
+import io.headgate.proxy.stats.ProxyEvent;
+import io.headgate.proxy.upstream.EvictionQueue;
+import io.headgate.proxy.upstream.WorkerPool;
+import io.headgate.proxy.worker.ClientConnection;
+import io.headgate.proxy.worker.Worker;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.unix.Socket;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One worker's part of a {@link UdpListener}: its sockets and the sessions of its clients. Confined to that worker's
+ * event loop. When it is no longer configured it passes on what its sessions still say, and ends with the last of them.
+ */
+public final class UdpWorkerListener extends TimerWheel.Timer implements Worker.Drainable {
+    /** While ending, how often it is looked which sessions have been answered. */
+    private static final long ENDING_CHECK_NANOS = 100_000_000L;
+
+    /** The age at which a session of a one-way listener no longer delays its end. */
+    private static final long ONE_WAY_DRAIN_NANOS = 1_000_000_000L;
+
+    /** Keeps a flood of drops away from the event sink, which all workers share and which limits the rate further. */
+    private static final long DROP_EVENT_INTERVAL_NANOS = 1_000_000_000L;
+
+    private final Worker worker;
+    private final ListenerStats stats;
+    private final SessionTable<UdpSession.Client, UdpSession> sessions = new SessionTable<>();
+    private UdpListener listener;
+    private int maxSessions;
+    /** The listener's sockets; set once, when they open. */
+    private List<UdpListenSocket> sockets = List.of();
+
+    private final Map<DropReason, Long> lastDropEventNanos = new EnumMap<>(DropReason.class);
+    /** True until an endpoint first replies. */
+    private boolean isOneWay = true;
+
+    private boolean ending;
+    /** Meaningful while {@link #ending}. */
+    private long endNanos;
+
+    UdpWorkerListener(Worker worker, UdpListener listener, ListenerStats stats) {
+        this.worker = worker;
+        this.stats = stats;
+        this.listener = listener;
+        adopt(listener);
+    }
+
+    /** Moves to a changed configuration: sessions keep their endpoints. */
+    void adopt(UdpListener next) {
+        listener = next;
+        maxSessions = Math.max(1, -Math.floorDiv(-next.maxSessions(), worker.count()));
+    }
+
+    UdpListener listener() {
+        return listener;
+    }
+
+    /** Returns whether no endpoint has ever replied, as with syslog. */
+    boolean isOneWay() {
+        return isOneWay;
+    }
+
+    /** Has its sockets from now on. Datagrams are read when it is told to {@link #listen}. */
+    void open(List<UdpListenSocket> opened) {
+        sockets = opened;
+        sockets.forEach(socket -> socket.open(this));
+        worker.opened(this);
+    }
+
+    /** Reads what clients and endpoints say, or leaves it where it is. */
+    void listen(boolean listens) {
+        sockets.forEach(socket -> socket.read(listens));
+        sessions.all().forEach(session -> session.listen(listens));
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // From one process to the next.
+
+    private static String name(UdpListenSocket socket) {
+        try {
+            return BoundSockets.name(socket.fd().intValue());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Its clients, the one longest silent first, for another process. */
+    void addClientsTo(List<UdpClient> all) {
+        long nowNanos = System.nanoTime();
+        Map<UdpListenSocket, String> names = new HashMap<>();
+        sockets.forEach(socket -> names.put(socket, name(socket)));
+        sessions.forEach((session, heardNanos) -> session.endpoint()
+                .filter(endpoint -> endpoint.index() >= 0)
+                .ifPresent(endpoint -> all.add(new UdpClient(
+                        listener.name(),
+                        names.getOrDefault(session.client().socket(), ""),
+                        session.client().local(),
+                        session.client().address(),
+                        endpoint.id(),
+                        TimeUnit.NANOSECONDS.toMillis(Math.max(0, nowNanos - heardNanos)),
+                        session.asked(),
+                        session.fd().intValue()))));
+    }
+
+    /**
+     * Goes on with those clients of another process that have asked a socket of this listener, and whose endpoint is
+     * still there. They are removed from {@code all}.
+     */
+    void takeClients(List<UdpClient> all) {
+        WorkerPool pool = worker.findPool(listener.pool().name());
+        long nowNanos = System.nanoTime();
+        for (UdpListenSocket socket : sockets) {
+            String name = name(socket);
+            all.removeIf(client -> client.listener().equals(listener.name())
+                    && client.door().equals(name)
+                    && pool != null
+                    && take(client, socket, pool, nowNanos));
+        }
+    }
+
+    private boolean take(UdpClient its, UdpListenSocket listenSocket, WorkerPool pool, long nowNanos) {
+        int index = pool.balancer().indexOf(its.endpoint());
+        Socket socket = new Socket(its.descriptor());
+        Place place = index < 0
+                ? null
+                : pool.upstream(index).addresses().find(socket.remoteAddress()).orElse(null);
+        if (place == null || !worker.descriptors().admits(its.descriptor())) {
+            return false;
+        }
+        var client = new UdpSession.Client(listenSocket, its.address(), its.local());
+        isOneWay &= its.asked();
+        add(
+                client,
+                UdpSession.adopt(worker, this, client, pool, index, place, socket, its.asked()),
+                nowNanos - TimeUnit.MILLISECONDS.toNanos(its.idleMillis()));
+        return true;
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Datagrams.
+
+    /** Relays a client's datagram, which is at {@code index} of {@code buffer}. */
+    void received(UdpSession.Client client, ByteBuf buffer, int index, int length) {
+        long nowNanos = worker.recentNanos();
+        stats.received += length;
+        UdpSession session = sessions.heard(client, nowNanos);
+        if (session != null && session.shouldMove(keyHash(client, session.pool()), nowNanos)) {
+            forget(session, Outcome.CANCELLED);
+        }
+        if (session == null || !session.isOpen()) {
+            session = begin(client, worker.nothingTried(), nowNanos);
+        }
+        if (session != null && !session.send(buffer, index, length)) {
+            // This datagram has not been sent, so another endpoint can have it.
+            Tried tried = new Tried();
+            session.endpoint().ifPresent(tried::add);
+            failed(session);
+            session = begin(client, tried, nowNanos);
+            if (session != null && !session.send(buffer, index, length)) {
+                failed(session);
+                dropped(DropReason.UNREACHABLE, 1);
+            }
+        }
+    }
+
+    /** Opens a session for a datagram, or counts the datagram as dropped and returns null. */
+    private @Nullable UdpSession begin(UdpSession.Client client, Tried tried, long nowNanos) {
+        WorkerPool pool = worker.findPool(listener.pool().name());
+        if (ending || pool == null) {
+            dropped(DropReason.DRAIN, 1);
+            return null;
+        }
+        int index = pool.pick(keyHash(client, pool), tried, nowNanos);
+        if (index < 0) {
+            pool.publishEvents();
+            stats.cut(index == Balancer.FULL ? Cut.OVERLOADED : Cut.NO_ENDPOINT);
+            dropped(index == Balancer.FULL ? DropReason.OVERLOADED : DropReason.NO_ENDPOINT, 1);
+            return null;
+        }
+        UdpSession session;
+        try {
+            session = UdpSession.open(worker, this, client, pool, index);
+        } catch (IOException e) {
+            worker.connectionError(e);
+            dropped(pool.upstream(index).addresses().isEmpty() ? DropReason.NO_ENDPOINT : DropReason.NO_SOCKET, 1);
+            return null;
+        }
+        add(client, session, nowNanos);
+        return session;
+    }
+
+    private void add(UdpSession.Client client, UdpSession session, long heardNanos) {
+        stats.accepted++;
+        stats.open++;
+        if (sessions.size() == 0) {
+            worker.wheel().arm(this, heardNanos + listener.idle().toNanos());
+        }
+        sessions.add(client, session, heardNanos, maxSessions, this::evict);
+    }
+
+    private static long keyHash(UdpSession.Client client, WorkerPool pool) {
+        return pool.pool().plan().config().policy() instanceof Policy.Maglev
+                ? ClientConnection.hashOf(
+                        client.address().getAddress().getAddress(), pool.pool().sourceKey())
+                : 0;
+    }
+
+    /** Gives a client the answer of its endpoint. Owns {@code datagram}. */
+    void answer(UdpSession.Client client, ByteBuf datagram) {
+        sessions.heard(client, worker.recentNanos());
+        isOneWay = false;
+        stats.sent += datagram.readableBytes();
+        client.socket().send(client, datagram);
+    }
+
+    /** Counts lost datagrams and reports them to the log. */
+    void dropped(DropReason reason, long count) {
+        stats.dropped(reason, count);
+        long nowNanos = worker.recentNanos();
+        Long lastNanos = lastDropEventNanos.get(reason);
+        if (lastNanos == null || nowNanos - lastNanos >= DROP_EVENT_INTERVAL_NANOS) {
+            lastDropEventNanos.put(reason, nowNanos);
+            worker.publish(new ProxyEvent.DatagramsDropped(listener.name(), reason));
+        }
+    }
+
+    /** Ends a session to make room for a new one. */
+    void evict(UdpSession session) {
+        if (session.requests() > session.replies()) {
+            session.receiveBacklog();
+        }
+        if (session.isOpen()) {
+            stats.cut(Cut.EVICTED);
+            countLostReply(session, DropReason.EVICTED);
+            forget(session, Outcome.CANCELLED);
+        }
+    }
+
+    /** Counts the reply that a closing session still expects: it will arrive at a closed port. */
+    private void countLostReply(UdpSession session, DropReason reason) {
+        long waitedNanos = worker.recentNanos() - session.lastRequestNanos();
+        if (!isOneWay && session.asked() && waitedNanos < EvictionQueue.REPLY_TIMEOUT_NANOS) {
+            dropped(reason, 1);
+        }
+    }
+
+    /** The endpoint of a session has told that nobody listens there. */
+    void failed(UdpSession session) {
+        forget(session, Outcome.CONNECT_FAILURE);
+    }
+
+    private void forget(UdpSession session, Outcome outcome) {
+        if (session.isOpen()) {
+            sessions.remove(session.client());
+            session.end(outcome, System.nanoTime());
+            stats.open--;
+        }
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // The end of sessions, and of the listener.
+
+    @Override
+    public void expired(long nowNanos) {
+        if (ending) {
+            endSessions(nowNanos);
+            return;
+        }
+        long idleNanos = listener.idle().toNanos();
+        sessions.expire(nowNanos, idleNanos, session -> forget(session, Outcome.CANCELLED));
+        if (sessions.size() > 0) {
+            worker.wheel().arm(this, sessions.eldestNanos() + idleNanos);
+        }
+    }
+
+    /** No longer configured: sessions may go on for a while, no new ones begin. */
+    void retire(long nowNanos) {
+        sockets.forEach(UdpListenSocket::receiveBacklog);
+        ending = true;
+        endNanos = nowNanos + listener.drain().toNanos();
+        endSessions(nowNanos);
+    }
+
+    private void endSessions(long nowNanos) {
+        boolean over = endNanos - nowNanos <= 0;
+        for (UdpSession session : sessions.all()) {
+            boolean awaitsReply =
+                    session.asked() && !(isOneWay && nowNanos - session.startNanos() >= ONE_WAY_DRAIN_NANOS);
+            if (over) {
+                stats.cut(Cut.DRAIN);
+                countLostReply(session, DropReason.DRAIN);
+            }
+            if (over || !awaitsReply) {
+                forget(session, Outcome.CANCELLED);
+            }
+        }
+        if (sessions.size() == 0) {
+            disconnect();
+        } else {
+            worker.wheel().arm(this, nowNanos + ENDING_CHECK_NANOS);
+        }
+    }
+
+    /** Ending is the matter of {@link #retire}. */
+    @Override
+    public void drain() {}
+
+    @Override
+    public void disconnect() {
+        for (UdpSession session : sessions.all()) {
+            forget(session, Outcome.CANCELLED);
+        }
+        sockets.forEach(UdpListenSocket::close);
+        worker.wheel().remove(this);
+        worker.closed(this);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.proxy.l4;
+
+import org.jspecify.annotations.NullMarked;

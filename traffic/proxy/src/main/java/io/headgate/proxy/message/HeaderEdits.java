@@ -1,0 +1,185 @@
+package io.headgate.proxy.message;
+
+import io.headgate.http.FieldNames;
+import io.headgate.http.Trailers;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * Header lines that a route or a filter adds, sets and removes, compiled to bytes. Immutable.
+ *
+ * <p>{@code set} replaces every line of that name by one, {@code add} adds a line beside those that are there, {@code
+ * remove} takes every line of that name away, behind the body too. Removal comes first, so that setting and removing
+ * one name sets it.
+ *
+ * <p>A line goes if an endpoint may take its name for the one that is meant ({@link FieldNames}): who removes {@code
+ * X-Role} is rid of {@code X_Role}. Who removes {@code X_Role} means that spelling alone, perhaps because {@code
+ * X-Role} is his own. What is set has to be the only one, however it is written.
+ */
+public final class HeaderEdits {
+    private static final Pattern TOKEN = Pattern.compile("[!#$%&'*+.^_`|~0-9A-Za-z-]+");
+
+    public static final HeaderEdits NONE = new HeaderEdits(Map.of(), List.of(), List.of());
+
+    /** Names whose lines do not pass, removed or replaced, as {@link FieldNames#isTakenFor} has them. */
+    private final byte[][] dropped;
+    /** Complete lines {@code name: value CRLF} to append. */
+    private final byte[] appended;
+
+    private final List<Field> fields;
+    private final List<Field> connectionCredentials;
+
+    /** A name (lower case) and value to append: what {@link #appended} holds as bytes. */
+    public record Field(String name, String value) {}
+
+    /**
+     * @param set names and values that replace
+     * @param add names and values that are added, in order
+     * @param remove names
+     * @throws IllegalArgumentException if a name is not a token or a value holds control characters
+     */
+    public HeaderEdits(Map<String, String> set, List<Map.Entry<String, String>> add, List<String> remove) {
+        List<byte[]> drops = new ArrayList<>();
+        for (String name : set.keySet()) {
+            drops.add(lowerCase(name.replaceAll("[^0-9A-Za-z]", "-")));
+        }
+        for (String name : remove) {
+            drops.add(lowerCase(name));
+        }
+        List<Field> appends = new ArrayList<>();
+        set.forEach((name, value) -> appends.add(field(name, value)));
+        add.forEach(entry -> appends.add(field(entry.getKey(), entry.getValue())));
+        this(drops.toArray(byte[][]::new), appends);
+    }
+
+    private HeaderEdits(byte[][] dropped, List<Field> appends) {
+        this.dropped = dropped;
+        fields = List.copyOf(appends);
+        StringBuilder lines = new StringBuilder();
+        List<Field> credentials = new ArrayList<>(0);
+        for (Field field : fields) {
+            lines.append(line(field));
+            if (ConnectionAuth.isCredentials(field)) {
+                credentials.add(field);
+            }
+        }
+        connectionCredentials = List.copyOf(credentials);
+        appended = lines.toString().getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    /** Returns these edits followed by one that replaces all lines of a header. Throws like the constructor. */
+    public HeaderEdits set(String name, String value) {
+        return then(new HeaderEdits(Map.of(name, value), List.of(), List.of()));
+    }
+
+    /** Returns these edits followed by one that adds a line. Throws like the constructor. */
+    public HeaderEdits add(String name, String value) {
+        List<Field> all = new ArrayList<>(fields);
+        all.add(field(name, value));
+        return new HeaderEdits(dropped, all);
+    }
+
+    /** Returns these edits followed by {@code later}, which also replaces and removes the lines that these add. */
+    public HeaderEdits then(HeaderEdits later) {
+        if (!dropsAny() && fields.isEmpty()) {
+            return later;
+        }
+        byte[][] drops = Arrays.copyOf(dropped, dropped.length + later.dropped.length);
+        System.arraycopy(later.dropped, 0, drops, dropped.length, later.dropped.length);
+        List<Field> all = new ArrayList<>(fields);
+        all.removeIf(later::drops);
+        all.addAll(later.fields);
+        return new HeaderEdits(drops, all);
+    }
+
+    private static String line(Field field) {
+        return field.name() + ": " + field.value() + "\r\n";
+    }
+
+    /**
+     * A field as it is written.
+     *
+     * @throws IllegalArgumentException if the name is not a token or the value holds control characters
+     */
+    static byte[] line(String name, String value) {
+        return line(field(name, value)).getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    private static Field field(String name, String value) {
+        for (int i = 0; i < value.length(); i++) {
+            char c = value.charAt(i);
+            if ((c < ' ' && c != '\t') || c == 0x7f || c > 0xff) {
+                throw new IllegalArgumentException("header " + name + ": control or non-Latin character at " + i);
+            }
+        }
+        return new Field(new String(lowerCase(name), StandardCharsets.ISO_8859_1), value);
+    }
+
+    private static byte[] lowerCase(String name) {
+        if (!TOKEN.matcher(name).matches()) {
+            throw new IllegalArgumentException("header name: \"" + name + "\" (expected: a token of RFC 9110)");
+        }
+        return name.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    public boolean dropsAny() {
+        return dropped.length > 0;
+    }
+
+    /** Whether lines of this name do not pass. */
+    public boolean drops(byte[] bytes, int from, int to) {
+        for (byte[] name : dropped) {
+            if (FieldNames.isTakenFor(name, bytes, from, to)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    boolean drops(Field field) {
+        byte[] name = field.name().getBytes(StandardCharsets.ISO_8859_1);
+        return drops(name, 0, name.length);
+    }
+
+    /** Takes away what {@link #drops} names: some recipients merge trailers into the head. */
+    public void dropFrom(Trailers trailers) {
+        if (dropsAny()) {
+            trailers.removeIf(i -> drops(trailers.bytes(), trailers.nameStart(i), trailers.nameEnd(i)));
+        }
+    }
+
+    public byte[] appended() {
+        return appended;
+    }
+
+    public List<Field> fields() {
+        return fields;
+    }
+
+    /** Returns those of the {@link #fields} that authenticate the connection they are sent on. */
+    public List<Field> connectionCredentials() {
+        return connectionCredentials;
+    }
+
+    /** Compares with a name that is lower case already; {@code bytes} are token characters. */
+    public static boolean equalsIgnoreCase(byte[] lowerCase, byte[] bytes, int from, int to) {
+        if (to - from != lowerCase.length) {
+            return false;
+        }
+        for (int i = 0; i < lowerCase.length; i++) {
+            int b = bytes[from + i];
+            if (b >= 'A' && b <= 'Z') {
+                b |= 0x20;
+            }
+            if (b != lowerCase[i]) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,38 @@
+package io.headgate.proxy.message;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+
+/** The value of Date (RFC 9110, section 6.6.1), formatted once a second. Immutable; any thread. */
+public final class HttpDate {
+    /** IMF-fixdate: {@code Sun, 06 Nov 1994 08:49:37 GMT}. */
+    private static final DateTimeFormatter FORMAT = DateTimeFormatter.ofPattern(
+                    "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ENGLISH)
+            .withZone(ZoneOffset.UTC);
+
+    /** Written by whichever loop is the first in a second, read by all; that two format the same does no harm. */
+    private static volatile HttpDate latest = new HttpDate(0);
+
+    private final long epochSecond;
+    private final byte[] value;
+
+    private HttpDate(long epochSecond) {
+        this.epochSecond = epochSecond;
+        value = FORMAT.format(Instant.ofEpochSecond(epochSecond)).getBytes(US_ASCII);
+    }
+
+    /** What time it is, in 29 octets; not to be changed. */
+    public static byte[] now() {
+        long now = System.currentTimeMillis() / 1000;
+        HttpDate date = latest;
+        if (date.epochSecond != now) {
+            date = new HttpDate(now);
+            latest = date;
+        }
+        return date.value;
+    }
+}

@@ -1,0 +1,123 @@
+package io.headgate.proxy.message;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * A response that Headgate gives itself. Immutable.
+ *
+ * @param reason a short word for logs and metrics: {@code no-route}, {@code connect-failure}
+ * @param contentType of {@code body}; not sent when that is empty
+ * @param fields complete lines {@code name: value CRLF} beside those that every response has
+ * @param close whether the connection must not be used again
+ */
+@SuppressWarnings("ArrayRecordComponent") // bytes as they go out; never changed
+public record LocalResponse(int status, String reason, String contentType, byte[] body, byte[] fields, boolean close) {
+    private static final byte[] NOTHING = {};
+
+    private static final String REDIRECT = "redirect";
+
+    /** The reason of a response that the configuration asks for, and that is no rejection or failure. */
+    public static final String RESPOND = "respond";
+
+    /** A response whose text says what it is: {@code 404 Not Found: no-route}. */
+    public static LocalResponse error(int status, String reason) {
+        return error(status, reason, /* close= */ false);
+    }
+
+    public static LocalResponse error(int status, String reason, boolean close) {
+        byte[] body = (status + " " + phrase(status) + ": " + reason + "\n").getBytes(StandardCharsets.US_ASCII);
+        return new LocalResponse(status, reason, "text/plain", body, NOTHING, close);
+    }
+
+    /** Whether a response with this reason is what a route's author wrote down. */
+    public static boolean isConfigured(String reason) {
+        return reason.equals(RESPOND) || reason.equals(REDIRECT);
+    }
+
+    /** A response without content. */
+    public static LocalResponse empty(int status, String reason) {
+        return new LocalResponse(status, reason, "text/plain", NOTHING, NOTHING, /* close= */ false);
+    }
+
+    public static LocalResponse redirect(int status, String location) {
+        byte[] field = ("location: " + location + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
+        return new LocalResponse(status, REDIRECT, "text/plain", NOTHING, field, /* close= */ false);
+    }
+
+    public static LocalResponse fixed(int status, String contentType, byte[] body) {
+        return new LocalResponse(status, RESPOND, contentType, body, NOTHING, /* close= */ false);
+    }
+
+    /**
+     * The same response with one more field, such as {@code Retry-After}.
+     *
+     * @throws IllegalArgumentException if the name is not a token or the value holds control characters
+     */
+    public LocalResponse with(String name, String value) {
+        byte[] line = HeaderEdits.line(name, value);
+        byte[] more = Arrays.copyOf(fields, fields.length + line.length);
+        System.arraycopy(line, 0, more, fields.length, line.length);
+        return new LocalResponse(status, reason, contentType, body, more, close);
+    }
+
+    /** Returns the lines of {@link #fields}, with names in lower case. */
+    public List<HeaderEdits.Field> headers() {
+        return new String(fields, StandardCharsets.ISO_8859_1)
+                .lines()
+                .map(line -> line.split(": ", 2))
+                .map(parts -> new HeaderEdits.Field(parts[0], parts[1]))
+                .toList();
+    }
+
+    /** Returns the same response without the {@link #fields} that {@code edits} replace or remove. */
+    public LocalResponse without(HeaderEdits edits) {
+        if (fields.length == 0 || !edits.dropsAny()) {
+            return this;
+        }
+        var kept = new ByteArrayOutputStream(fields.length);
+        for (HeaderEdits.Field header : headers()) {
+            if (!edits.drops(header)) {
+                kept.writeBytes((header.name() + ": " + header.value() + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
+            }
+        }
+        return new LocalResponse(status, reason, contentType, body, kept.toByteArray(), close);
+    }
+
+    /** The reason phrase of RFC 9110, or {@code "Status"}. */
+    public static String phrase(int status) {
+        return switch (status) {
+            case 200 -> "OK";
+            case 201 -> "Created";
+            case 202 -> "Accepted";
+            case 204 -> "No Content";
+            case 301 -> "Moved Permanently";
+            case 302 -> "Found";
+            case 303 -> "See Other";
+            case 304 -> "Not Modified";
+            case 307 -> "Temporary Redirect";
+            case 308 -> "Permanent Redirect";
+            case 400 -> "Bad Request";
+            case 401 -> "Unauthorized";
+            case 403 -> "Forbidden";
+            case 404 -> "Not Found";
+            case 405 -> "Method Not Allowed";
+            case 408 -> "Request Timeout";
+            case 413 -> "Content Too Large";
+            case 414 -> "URI Too Long";
+            case 417 -> "Expectation Failed";
+            case 421 -> "Misdirected Request";
+            case 429 -> "Too Many Requests";
+            case 431 -> "Request Header Fields Too Large";
+            case 500 -> "Internal Server Error";
+            case 501 -> "Not Implemented";
+            case 502 -> "Bad Gateway";
+            case 503 -> "Service Unavailable";
+            case 504 -> "Gateway Timeout";
+            case 505 -> "HTTP Version Not Supported";
+            default -> "Status";
+        };
+    }
+}

@@ -1,0 +1,43 @@
+package io.headgate.proxy.message;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.headgate.http.HeaderId;
+import io.headgate.http.ResponseHead;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+
+/** What {@code Retry-After} says (RFC 9110, section 10.2.3): seconds or a date. Stateless. */
+public final class RetryAfter {
+    private static final long NANOS_PER_SECOND = 1_000_000_000L;
+    /** A day. An endpoint that asks for more means that it does not know. */
+    private static final long MOST_SECONDS = 86_400;
+
+    private static final int MOST_DIGITS = 18;
+
+    private RetryAfter() {}
+
+    /** For how long clients should stay away; 0 if the head does not say it in words that can be read. */
+    public static long nanos(ResponseHead head) {
+        int field = head.find(HeaderId.RETRY_AFTER);
+        if (field < 0) {
+            return 0;
+        }
+        int from = head.valueStart(field);
+        String value = new String(head.bytes(), from, head.valueEnd(field) - from, ISO_8859_1);
+        return Math.clamp(seconds(value), 0, MOST_SECONDS) * NANOS_PER_SECOND;
+    }
+
+    private static long seconds(String value) {
+        if (!value.isEmpty() && value.chars().allMatch(c -> c >= '0' && c <= '9')) {
+            return value.length() > MOST_DIGITS ? MOST_SECONDS : Long.parseLong(value);
+        }
+        try {
+            Instant until = Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(value));
+            return until.getEpochSecond() - Instant.now().getEpochSecond();
+        } catch (DateTimeException _) {
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.proxy.message;
+
+import org.jspecify.annotations.NullMarked;

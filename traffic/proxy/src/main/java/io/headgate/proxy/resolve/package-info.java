@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.proxy.resolve;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,24 @@
+package io.headgate.proxy.route;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+
+/** One address that clients reach, compiled. Immutable; shared by all workers. */
+public sealed interface Listener permits HttpListener, TcpListener, UdpListener {
+    /** The operator's name for it, unique in a {@link Snapshot}. */
+    String name();
+
+    /** Identity together with name and kind: a listener of which one changes is closed and opened anew. */
+    InetSocketAddress bind();
+
+    /** Whether {@code other} is served by the same sockets. */
+    default boolean sharesSocketsWith(Listener other) {
+        return getClass() == other.getClass() && name().equals(other.name()) && bind().equals(other.bind());
+    }
+
+    static void requirePositive(String name, Duration duration) {
+        if (duration.isNegative() || duration.isZero()) {
+            throw new IllegalArgumentException(name + ": " + duration + " (expected: more than 0)");
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.headgate.proxy.route;
+
+import io.headgate.proxy.upstream.Pool;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Objects;
+
+/**
+ * A listener whose datagrams are passed on as they come. The datagrams of one client, and what is answered to them, are
+ * a session: they go to one endpoint.
+ *
+ * @param idle silence after which a session ends
+ * @param maxSessions at one time over all workers, {@code 1..}; the one longest silent makes room for a new one
+ * @param drain how long sessions may go on when the listener is no longer configured
+ */
+public record UdpListener(
+        String name, InetSocketAddress bind, Pool pool, Duration idle, int maxSessions, Duration drain)
+        implements Listener {
+
+    public UdpListener {
+        Objects.requireNonNull(name);
+        Objects.requireNonNull(bind);
+        Objects.requireNonNull(pool);
+        Listener.requirePositive("idle", idle);
+        if (maxSessions < 1) {
+            throw new IllegalArgumentException("maxSessions: " + maxSessions + " (expected: 1..)");
+        }
+    }
+}

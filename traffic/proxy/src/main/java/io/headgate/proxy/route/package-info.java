@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.proxy.route;
+
+import org.jspecify.annotations.NullMarked;

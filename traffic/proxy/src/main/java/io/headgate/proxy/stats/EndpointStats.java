@@ -1,0 +1,74 @@
+package io.headgate.proxy.stats;
+
+/** What one worker counted for one endpoint. Confined to that worker's event loop; totals are added up on it. */
+public final class EndpointStats {
+    public long connects;
+    public long connectFailures;
+    public long requests;
+    public long failures;
+    public int openConnections;
+    public int idleConnections;
+    public int boundClients;
+    public int inFlight;
+    public int pending;
+    /** Whether the snapshot in force names the endpoint; written by {@code Worker.adopt}. */
+    public boolean configured = true;
+
+    /** Nothing will be counted here any more. */
+    public boolean gone() {
+        return !configured && openConnections == 0 && inFlight == 0 && pending == 0;
+    }
+
+    public void addTo(EndpointStats total) {
+        total.connects += connects;
+        total.connectFailures += connectFailures;
+        total.requests += requests;
+        total.failures += failures;
+        total.openConnections += openConnections;
+        total.idleConnections += idleConnections;
+        total.boundClients += boundClients;
+        total.inFlight += inFlight;
+        total.pending += pending;
+    }
+
+    /** Connections made. */
+    public long connects() {
+        return connects;
+    }
+
+    public long connectFailures() {
+        return connectFailures;
+    }
+
+    /** Tries sent to it. */
+    public long requests() {
+        return requests;
+    }
+
+    /** Tries that ended in a reset, a timeout or a 5xx. */
+    public long failures() {
+        return failures;
+    }
+
+    public int openConnections() {
+        return openConnections;
+    }
+
+    public int idleConnections() {
+        return idleConnections;
+    }
+
+    /** Clients that have connections of their own, because they authenticate with NTLM or Negotiate. */
+    public int boundClients() {
+        return boundClients;
+    }
+
+    public int inFlight() {
+        return inFlight;
+    }
+
+    /** Exchanges waiting for a connection. */
+    public int pending() {
+        return pending;
+    }
+}

@@ -1,0 +1,148 @@
+package io.headgate.proxy.stats;
+
+import io.headgate.http.HeadError;
+import java.util.EnumMap;
+import java.util.Map;
+
+/** What one worker counted for one listener. Confined to that worker's event loop; totals are added up on it. */
+public final class ListenerStats {
+    public long accepted;
+    public long refused;
+    public long tlsFailures;
+    public long requests;
+    public long headTimeouts;
+    public long bodyTimeouts;
+    public long malformedStreams;
+    public long undecided;
+    public long http2Failures;
+    public long received;
+    public long sent;
+    public long spliced;
+    public int open;
+    /** Whether the snapshot in force names the listener; written by {@code Worker.adopt}. */
+    public boolean configured = true;
+
+    private final Map<HeadError, Long> refusedHeads = new EnumMap<>(HeadError.class);
+    private final Map<Cut, Long> cuts = new EnumMap<>(Cut.class);
+    private final Map<DropReason, Long> drops = new EnumMap<>(DropReason.class);
+
+    public void refusedHead(HeadError error) {
+        refusedHeads.merge(error, 1L, Long::sum);
+    }
+
+    public void cut(Cut why) {
+        cuts.merge(why, 1L, Long::sum);
+    }
+
+    public void dropped(DropReason reason, long count) {
+        drops.merge(reason, count, Long::sum);
+    }
+
+    /** Nothing will be counted here any more. */
+    public boolean gone() {
+        return !configured && open == 0;
+    }
+
+    public void addTo(ListenerStats total) {
+        total.accepted += accepted;
+        total.refused += refused;
+        total.tlsFailures += tlsFailures;
+        total.requests += requests;
+        total.headTimeouts += headTimeouts;
+        total.bodyTimeouts += bodyTimeouts;
+        total.malformedStreams += malformedStreams;
+        total.undecided += undecided;
+        total.http2Failures += http2Failures;
+        total.received += received;
+        total.sent += sent;
+        total.spliced += spliced;
+        drops.forEach(total::dropped);
+        total.open += open;
+        cuts.forEach((why, count) -> total.cuts.merge(why, count, Long::sum));
+        refusedHeads.forEach((error, count) -> total.refusedHeads.merge(error, count, Long::sum));
+    }
+
+    /** Connections accepted. */
+    public long accepted() {
+        return accepted;
+    }
+
+    /** Connections closed at once because too many were open. */
+    public long refused() {
+        return refused;
+    }
+
+    public long tlsFailures() {
+        return tlsFailures;
+    }
+
+    /** Request heads that parsed. */
+    public long requests() {
+        return requests;
+    }
+
+    /** Heads and TLS handshakes that took too long. */
+    public long headTimeouts() {
+        return headTimeouts;
+    }
+
+    /** Bodies that stalled for too long, in either direction. */
+    public long bodyTimeouts() {
+        return bodyTimeouts;
+    }
+
+    /** HTTP/2 requests reset because their fields are malformed. */
+    public long malformedStreams() {
+        return malformedStreams;
+    }
+
+    /** Requests refused because a regular expression gave up on them. */
+    public long undecided() {
+        return undecided;
+    }
+
+    /** HTTP/2 connections closed because the client broke the protocol or flooded us. */
+    public long http2Failures() {
+        return http2Failures;
+    }
+
+    /** Bytes that tcp and udp clients sent. */
+    public long received() {
+        return received;
+    }
+
+    /** Bytes that were sent to tcp and udp clients. */
+    public long sent() {
+        return sent;
+    }
+
+    /** How many of the {@link #received} and {@link #sent} bytes the kernel passed on without copying them. */
+    public long spliced() {
+        return spliced;
+    }
+
+    /** Datagrams that could not be passed on, in either direction. */
+    public long dropped() {
+        return drops.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** The {@link #dropped()} datagrams by reason. */
+    public Map<DropReason, Long> drops() {
+        return Map.copyOf(drops);
+    }
+
+    /** Clients that were sent away, by reason. */
+    public Map<Cut, Long> cuts() {
+        return Map.copyOf(cuts);
+    }
+
+    /** Connections open now; sessions, for a udp listener. */
+    public int open() {
+        return open;
+    }
+
+    /** Requests refused for their form, by reason. */
+    public Map<HeadError, Long> refusedHeads() {
+        return Map.copyOf(refusedHeads);
+    }
+}

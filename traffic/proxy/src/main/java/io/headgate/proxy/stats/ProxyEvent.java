@@ -1,0 +1,31 @@
+package io.headgate.proxy.stats;
+
+import io.headgate.balance.BalanceEvent;
+
+/** Something an operator wants to read about later. */
+public sealed interface ProxyEvent {
+    /**
+     * TLS with an endpoint does not come about, so that requests fail there. Once a minute for each endpoint at most.
+     */
+    record TlsFailed(String pool, String endpoint, String why) implements ProxyEvent {}
+
+    /** One worker's balancer ejected, took back, or went into or out of panic. */
+    record Balance(String pool, int worker, BalanceEvent event) implements ProxyEvent {}
+
+    /** All workers have swapped to a snapshot. */
+    record Swapped(long revision) implements ProxyEvent {}
+
+    /**
+     * Clients are refused, as the process has nearly all of the descriptors that it may have. Once a minute at most.
+     */
+    record Crowded(int descriptors) implements ProxyEvent {}
+
+    /** A UDP listener has lost datagrams. At most once a minute for each listener and reason. */
+    record DatagramsDropped(String listener, DropReason reason) implements ProxyEvent {}
+
+    /** Receives events, on any thread; must not block. */
+    @FunctionalInterface
+    interface Sink {
+        void accept(ProxyEvent event);
+    }
+}

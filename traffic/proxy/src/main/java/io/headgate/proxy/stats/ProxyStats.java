@@ -1,0 +1,73 @@
+package io.headgate.proxy.stats;
+
+import io.headgate.balance.EndpointView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Counters of all workers added up, as of one moment per worker. Filled by one worker after another; read by whoever
+ * asked for it.
+ */
+public final class ProxyStats {
+    private final Map<String, ListenerStats> listeners = new TreeMap<>();
+    private final Map<String, Map<String, RouteStats>> routes = new TreeMap<>();
+    private final Map<String, Map<String, EndpointStats>> endpoints = new TreeMap<>();
+    private final Map<String, List<PoolView>> pools = new TreeMap<>();
+    private long connectionErrors;
+
+    /**
+     * What one worker's balancer thinks of a pool.
+     *
+     * @param endpoints one view per endpoint, in the pool's order
+     */
+    public record PoolView(int worker, boolean inPanic, int available, List<EndpointView> endpoints) {}
+
+    public ListenerStats listener(String name) {
+        return listeners.computeIfAbsent(name, _ -> new ListenerStats());
+    }
+
+    public RouteStats route(String host, String route) {
+        return routes.computeIfAbsent(host, _ -> new TreeMap<>()).computeIfAbsent(route, _ -> new RouteStats());
+    }
+
+    public EndpointStats endpoint(String pool, String endpoint) {
+        return endpoints
+                .computeIfAbsent(pool, _ -> new TreeMap<>())
+                .computeIfAbsent(endpoint, _ -> new EndpointStats());
+    }
+
+    public void addPool(String name, PoolView view) {
+        pools.computeIfAbsent(name, _ -> new ArrayList<>()).add(view);
+    }
+
+    public void addConnectionErrors(long count) {
+        connectionErrors += count;
+    }
+
+    /** By listener name; those that are no longer configured too, as long as they have something open. */
+    public Map<String, ListenerStats> listeners() {
+        return listeners;
+    }
+
+    /** By host pattern, then route name; only routes that were asked for, and are configured. */
+    public Map<String, Map<String, RouteStats>> routes() {
+        return routes;
+    }
+
+    /** By pool name, then endpoint id; those that are no longer configured too, as long as they have something open. */
+    public Map<String, Map<String, EndpointStats>> endpoints() {
+        return endpoints;
+    }
+
+    /** By pool name, one view per worker. */
+    public Map<String, List<PoolView>> pools() {
+        return pools;
+    }
+
+    /** Unexpected errors on connections. */
+    public long connectionErrors() {
+        return connectionErrors;
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.proxy.stats;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.proxy.tls;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,88 @@
+package io.headgate.proxy.upstream;
+
+import io.headgate.proxy.resolve.AddressChoice;
+import io.headgate.proxy.resolve.AddressChoice.Place;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import java.util.List;
+
+/**
+ * Makes one connection to an endpoint: at the first of its addresses that accepts, then TLS where the pool asks for it.
+ * All of it is one try, within the pool's time to connect. Confined to one event loop.
+ */
+final class Dialer {
+    /** Told once how it ended. */
+    interface Outcome {
+        /** Bytes can be sent. The place counts a connection, which whoever is told gives back when it ends. */
+        void connected(Channel channel, Place place);
+
+        /** No address has accepted, or the one that did refused TLS. */
+        void failed();
+    }
+
+    private final WorkerPools pools;
+    private final Pool pool;
+    private final AddressChoice addresses;
+    private final ChannelHandler handler;
+    private final Outcome outcome;
+    private final List<Place> order;
+    private final long deadlineNanos;
+    /** Places of {@link #order} that have been tried. */
+    private int tried;
+
+    private Dialer(WorkerPools pools, Pool pool, AddressChoice addresses, ChannelHandler handler, Outcome outcome) {
+        this.pools = pools;
+        this.pool = pool;
+        this.addresses = addresses;
+        this.handler = handler;
+        this.outcome = outcome;
+        long nowNanos = System.nanoTime();
+        order = addresses.order(nowNanos);
+        deadlineNanos = nowNanos + pool.timeouts().connect().toNanos();
+    }
+
+    /** @param handler gets the connection; added when there is one */
+    static void connect(
+            WorkerPools pools, Pool pool, AddressChoice addresses, ChannelHandler handler, Outcome outcome) {
+        new Dialer(pools, pool, addresses, handler, outcome).next();
+    }
+
+    private void next() {
+        long leftNanos = deadlineNanos - System.nanoTime();
+        if (tried == order.size() || leftNanos <= 0) {
+            outcome.failed();
+            return;
+        }
+        Place place = order.get(tried++);
+        addresses.opened(place);
+        ChannelFuture connected =
+                pools.connect(place.address(), AddressChoice.patienceNanos(leftNanos, tried == order.size()));
+        connected.addListener(_ -> {
+            if (connected.isSuccess()) {
+                addresses.accepted(place);
+                accepted(connected, place);
+            } else {
+                addresses.refused(place, System.nanoTime());
+                addresses.closed(place);
+                next();
+            }
+        });
+    }
+
+    private void accepted(ChannelFuture connected, Place place) {
+        Channel channel = connected.channel();
+        pools.lostHosts().watch(channel);
+        channel.pipeline().addLast(new BackInitializer(handler, pool, place.address()));
+        ChannelFuture ready = pool.tls() == null ? connected : BackInitializer.afterHandshake(connected);
+        ready.addListener(_ -> {
+            if (ready.isSuccess()) {
+                outcome.connected(channel, place);
+            } else {
+                channel.close();
+                addresses.closed(place);
+                outcome.failed();
+            }
+        });
+    }
+}

@@ -1,0 +1,27 @@
+package io.headgate.proxy.upstream;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+
+/**
+ * An upstream connection that carries one request at a time, as in HTTP/1. It reports to its {@link Upstream} when it
+ * is free again and when it has closed. Confined to one event loop.
+ */
+public interface ExclusiveConnection extends Back, ChannelHandler {
+    /** Sets the request that the connection is being opened for. */
+    void reserve(Caller caller);
+
+    /** Called when the connection is established, TLS included. */
+    void connected(Channel channel);
+
+    /** Called when the connection could not be established. */
+    void connectFailed();
+
+    /** Starts the next request. */
+    void begin(Caller caller);
+
+    /** Called when the connection is kept for reuse; starts its idle timeout. */
+    void becameIdle();
+
+    void close();
+}

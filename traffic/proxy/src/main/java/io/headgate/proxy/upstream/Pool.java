@@ -1,0 +1,214 @@
+package io.headgate.proxy.upstream;
+
+import io.headgate.balance.BalancerPlan;
+import io.headgate.balance.CookieSecret;
+import io.headgate.balance.HealthPolicy;
+import io.headgate.pki.AddressText;
+import io.headgate.preamble.ProxyHeader;
+import io.headgate.proxy.resolve.Destination;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A set of endpoints that can serve the same requests, and how one is chosen and spoken to. Immutable; shared by all
+ * workers.
+ *
+ * @param name unique in a {@code Snapshot}; state carries over from one snapshot to the next by name
+ * @param plan how an endpoint is chosen; its endpoints are those of {@code endpoints}, in the same order
+ * @param hashKey what a consistent hash and header persistence are computed from
+ * @param protocol what endpoints speak
+ * @param tls null for clear text
+ * @param proxyHeader what endpoints are told about a client that has a connection to them of its own; null for nothing
+ * @param persistence null for none
+ * @param health null: endpoints are taken as healthy from the start
+ */
+public record Pool(
+        String name,
+        BalancerPlan plan,
+        List<Endpoint> endpoints,
+        HashKey hashKey,
+        Protocol protocol,
+        @Nullable ClientTls tls,
+        ProxyHeader.@Nullable Version proxyHeader,
+        @Nullable Persistence persistence,
+        @Nullable HealthCheck health,
+        Timeouts timeouts,
+        RetryBudgetPolicy retryBudget) {
+
+    public Pool {
+        Objects.requireNonNull(name);
+        Objects.requireNonNull(plan);
+        endpoints = List.copyOf(endpoints);
+    }
+
+    /** What is hashed of a client of which only the address is known. */
+    public HashKey.Source sourceKey() {
+        return hashKey instanceof HashKey.Source source ? source : HashKey.Source.WHOLE;
+    }
+
+    /**
+     * One server, or as many as a name stands for: chosen, limited and counted as one.
+     *
+     * @param id the same as in the plan: {@code site/address:port}
+     * @param label the id as logs show it, with an IPv6 address in canonical form
+     */
+    public record Endpoint(String id, String label, String site, Destination destination) {
+        public Endpoint(String id, String site, Destination destination) {
+            this(id, AddressText.canonical(id), site, destination);
+        }
+
+        public Endpoint(String id, String site, InetSocketAddress address) {
+            this(id, site, new Destination.Fixed(address));
+        }
+
+        /** For people: what the name stands for, or why for nothing. */
+        public String whereabouts() {
+            return destination instanceof Destination.Named(var name, var _) ? name.whereabouts() : label;
+        }
+
+        /** The address to use now, the first one of several; where a name has none, one that takes no connections. */
+        public InetSocketAddress address() {
+            return switch (destination) {
+                case Destination.Fixed(var address) -> address;
+                case Destination.Named named -> {
+                    List<InetSocketAddress> addresses = named.addresses();
+                    yield addresses.isEmpty() ? named.nobody() : addresses.getFirst();
+                }
+            };
+        }
+    }
+
+    /** What endpoints are spoken to in. */
+    public enum Protocol {
+        HTTP1,
+        /** With TLS by ALPN, without by prior knowledge. */
+        HTTP2
+    }
+
+    /** What a request's hash is computed from. */
+    public sealed interface HashKey {
+        /** The client's address, masked to a prefix. */
+        record Source(int prefix4, int prefix6) implements HashKey {
+            public static final Source WHOLE = new Source(32, 128);
+        }
+
+        /** A request header's value; the source when it is absent. */
+        record Header(String name) implements HashKey {}
+
+        /** A request cookie's value; the source when it is absent. */
+        record Cookie(String name) implements HashKey {}
+
+        /** The normalised path. */
+        record Path() implements HashKey {}
+    }
+
+    /** How later requests of a client find the endpoint of the first one. */
+    public sealed interface Persistence {
+        /**
+         * A signed cookie names the endpoint.
+         *
+         * @param ttl how long the browser keeps it; null for the session
+         * @param secrets gives those that are good now, the one that signs first; the same list as long as that is so.
+         *     Asked at each request, by any thread
+         */
+        record SignedCookie(String name, @Nullable Duration ttl, Supplier<List<CookieSecret>> secrets)
+                implements Persistence {
+            /** How long a cookie without a ttl is honoured: the browser forgets it earlier. */
+            public static final Duration SESSION = Duration.ofDays(1);
+        }
+    }
+
+    /**
+     * An active health check.
+     *
+     * @param policy when probes go out and how many change the verdict
+     * @param probe what a probe is
+     * @param port the port to probe; null for the endpoint's own
+     * @param proxyHeader the PROXY header that starts each probe's connection; null for none
+     */
+    public record HealthCheck(
+            HealthPolicy policy, Probe probe, @Nullable Integer port, ProxyHeader.@Nullable Version proxyHeader) {
+        /** Creates a check of the endpoint's own port, without a PROXY header. */
+        public HealthCheck(HealthPolicy policy, Probe probe) {
+            this(policy, probe, null, null);
+        }
+
+        /** Statuses {@code first..last}. */
+        public record StatusRange(int first, int last) {}
+
+        /** What is sent and what passes. */
+        public sealed interface Probe {
+            /** A probe over a TCP connection. */
+            sealed interface Stream extends Probe {}
+
+            /** A connection is accepted. */
+            record Tcp() implements Stream {}
+
+            /**
+             * A GET in the pool's protocol.
+             *
+             * @param status which statuses pass
+             * @param body text that the first 64 KiB of the body must contain, or null
+             * @param host the Host header, or null for the endpoint's address
+             */
+            record Http(
+                    String path,
+                    List<StatusRange> status,
+                    @Nullable String body,
+                    @Nullable String host) implements Stream {}
+
+            /** The gRPC health protocol, {@code grpc.health.v1.Health/Check}. */
+            record Grpc(String service) implements Stream {}
+
+            /**
+             * A UDP datagram.
+             *
+             * @param sendHex its payload, at least one byte
+             * @param expectHex bytes that a reply must contain; empty if any reply passes
+             * @param needsReply false if silence passes too, and only an ICMP error fails
+             */
+            record Udp(String sendHex, String expectHex, boolean needsReply) implements Probe {}
+
+            /** A DNS query over UDP for the A records of {@code name}. The response code NOERROR passes. */
+            record Dns(String name) implements Probe {}
+        }
+    }
+
+    /**
+     * How long an endpoint may take.
+     *
+     * @param connect for a connection, TLS included
+     * @param idle how long an unused connection is kept
+     * @param response from the request's last byte to the response head, unless the route says otherwise
+     */
+    public record Timeouts(Duration connect, Duration idle, Duration response) {
+        public static final Timeouts DEFAULT =
+                new Timeouts(Duration.ofSeconds(2), Duration.ofSeconds(60), Duration.ofSeconds(60));
+
+        public Timeouts {
+            requirePositive("connect", connect);
+            requirePositive("idle", idle);
+            requirePositive("response", response);
+        }
+
+        private static void requirePositive(String name, Duration timeout) {
+            if (!timeout.isPositive()) {
+                throw new IllegalArgumentException(name + ": " + timeout + " (expected: more than 0)");
+            }
+        }
+    }
+
+    /**
+     * How many requests may be retries.
+     *
+     * @param percent of the requests of the last ten seconds, {@code 0..100}
+     * @param minPerSecond retries always allowed, over all workers
+     */
+    public record RetryBudgetPolicy(int percent, int minPerSecond) {
+        public static final RetryBudgetPolicy DEFAULT = new RetryBudgetPolicy(20, 3);
+    }
+}

@@ -1,0 +1,241 @@
+package io.headgate.proxy.upstream;
+
+import io.headgate.balance.BalanceEvent;
+import io.headgate.balance.Balancer;
+import io.headgate.balance.CookieSecret;
+import io.headgate.balance.PersistenceCookies;
+import io.headgate.balance.RetryBudget;
+import io.headgate.balance.Tried;
+import io.headgate.proxy.stats.ProxyEvent;
+import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One worker's part of a pool: its balancer, its connections and its retry budget. Confined to that worker's event
+ * loop. Lives as long as the pool's name is configured; {@link #adopt} moves it from one snapshot to the next.
+ */
+public final class WorkerPool {
+    private final WorkerPools pools;
+    private Pool pool;
+    private Balancer balancer;
+    private Upstream[] upstreams;
+    private RetryBudget retryBudget;
+    /** Null before they are asked for. */
+    private @Nullable PersistenceCookies cookies;
+
+    private boolean hasUdpSessions;
+
+    WorkerPool(WorkerPools pools, Pool pool, long nowNanos) {
+        this.pools = pools;
+        this.pool = pool;
+        balancer = new Balancer(pool.plan(), nowNanos);
+        upstreams = new Upstream[0];
+        retryBudget = newBudget(pool, nowNanos);
+        connectUpstreams(Map.of());
+    }
+
+    /**
+     * Moves to a changed configuration of the same pool. Exchanges under way go on with what they hold.
+     *
+     * @return whether anything is different
+     */
+    boolean adopt(Pool next, long nowNanos) {
+        if (next.equals(pool)) {
+            return false;
+        }
+        Map<String, Upstream> old = new HashMap<>();
+        boolean sameWire = Objects.equals(next.tls(), pool.tls()) && next.protocol() == pool.protocol();
+        for (Upstream upstream : upstreams) {
+            old.put(upstream.endpoint().id(), upstream);
+        }
+        if (!next.retryBudget().equals(pool.retryBudget())) {
+            retryBudget = newBudget(next, nowNanos);
+        }
+        balancer = balancer.successor(next.plan(), nowNanos);
+        pool = next;
+        Map<String, Upstream> kept = new HashMap<>();
+        for (Pool.Endpoint endpoint : next.endpoints()) {
+            Upstream upstream = old.get(endpoint.id());
+            if (upstream != null && sameWire && upstream.endpoint().address().equals(endpoint.address())) {
+                kept.put(endpoint.id(), upstream);
+                old.remove(endpoint.id());
+            }
+        }
+        connectUpstreams(kept);
+        for (Upstream removed : old.values()) {
+            removed.retire();
+        }
+        return true;
+    }
+
+    private void connectUpstreams(Map<String, Upstream> kept) {
+        int perWorkerConnections =
+                Math.max(1, -Math.floorDiv(-pool.plan().config().limits().connections(), pools.workerCount()));
+        int perWorkerPending =
+                Math.max(1, -Math.floorDiv(-pool.plan().config().limits().pending(), pools.workerCount()));
+        Upstream[] next = new Upstream[pool.endpoints().size()];
+        for (int i = 0; i < next.length; i++) {
+            Pool.Endpoint endpoint = pool.endpoints().get(i);
+            Upstream upstream = kept.get(endpoint.id());
+            if (upstream == null) {
+                upstream = new Upstream(pools, pool, endpoint, pools.endpointStats(pool.name(), endpoint.id()));
+            }
+            upstream.configure(pool, perWorkerConnections, perWorkerPending);
+            next[i] = upstream;
+        }
+        upstreams = next;
+        cookies = null;
+    }
+
+    private RetryBudget newBudget(Pool pool, long nowNanos) {
+        return new RetryBudget(
+                pool.retryBudget().percent(),
+                Math.max(1, -Math.floorDiv(-pool.retryBudget().minPerSecond(), pools.workerCount())),
+                nowNanos);
+    }
+
+    /**
+     * The pool is no longer configured. What is under way may still try again: the endpoints stay, their idle
+     * connections do not.
+     */
+    void retire() {
+        for (Upstream upstream : upstreams) {
+            upstream.retire();
+        }
+    }
+
+    public Pool pool() {
+        return pool;
+    }
+
+    public Balancer balancer() {
+        return balancer;
+    }
+
+    /**
+     * Chooses an endpoint for a connection that it does not share: one that may have another. Evicts finished UDP
+     * sessions from full endpoints first, so that they neither exclude a client nor override the pool's policy.
+     *
+     * @param tried endpoints to avoid if there are others; those that are full are added
+     * @return an index, {@link Balancer#NONE} or {@link Balancer#FULL}
+     */
+    public int pick(long keyHash, Tried tried, long nowNanos) {
+        if (hasUdpSessions) {
+            evictUdpSessions(nowNanos);
+        }
+        return pickWithRoom(keyHash, tried, nowNanos);
+    }
+
+    /** Enables eviction. Other pools do not pay for it. */
+    public void udpSessionOpened() {
+        hasUdpSessions = true;
+    }
+
+    private void evictUdpSessions(long nowNanos) {
+        boolean isPoolFull = true;
+        for (int i = 0; i < upstreams.length; i++) {
+            makeRoom(i, /* isPoolFull= */ false, nowNanos);
+            isPoolFull &= isFull(i) || !balancer.accepts(i, /* persisted= */ false);
+        }
+        for (int i = 0; isPoolFull && i < upstreams.length; i++) {
+            makeRoom(i, /* isPoolFull= */ true, nowNanos);
+        }
+    }
+
+    private void makeRoom(int index, boolean isPoolFull, long nowNanos) {
+        while (isFull(index)) {
+            EvictionQueue.Session session = upstreams[index].evictionQueue().next(isPoolFull, nowNanos);
+            if (session == null) {
+                return;
+            }
+            session.evict();
+        }
+    }
+
+    private boolean isFull(int index) {
+        return !upstreams[index].hasRoom()
+                || balancer.endpoint(index).inFlight()
+                        >= pool.plan().config().limits().requests();
+    }
+
+    private int pickWithRoom(long keyHash, Tried tried, long nowNanos) {
+        boolean hasFailed = tried.count() > 0;
+        for (int full = 0; full <= upstreams.length; full++) {
+            int index = balancer.pick(keyHash, pools.random(), tried, nowNanos);
+            if (index < 0) {
+                return index;
+            }
+            if (full > 0 && !hasFailed && !balancer.accepts(index, /* persisted= */ false)) {
+                // Those in use are full, which is no reason to go on to worse ones.
+                return Balancer.FULL;
+            }
+            if (upstreams[index].hasRoom()) {
+                return index;
+            }
+            tried.add(balancer.endpoint(index));
+        }
+        return Balancer.FULL;
+    }
+
+    public Upstream upstream(int index) {
+        return upstreams[index];
+    }
+
+    int size() {
+        return upstreams.length;
+    }
+
+    public RetryBudget retryBudget() {
+        return retryBudget;
+    }
+
+    /** What reads and writes the clients' cookies, under the secrets that are good now; null if the pool has none. */
+    public @Nullable PersistenceCookies cookies() {
+        if (!(pool.persistence() instanceof Pool.Persistence.SignedCookie signed)) {
+            return null;
+        }
+        List<CookieSecret> secrets = signed.secrets().get();
+        PersistenceCookies known = cookies;
+        if (known == null || !known.areUnder(secrets)) {
+            List<String> ids = pool.endpoints().stream().map(Pool.Endpoint::id).toList();
+            known = new PersistenceCookies(secrets, pool.name(), ids);
+            cookies = known;
+        }
+        return known;
+    }
+
+    /** A check of an endpoint that requests have failed at has passed; it began at {@code begunNanos}. */
+    public void checkPassed(String endpoint, long begunNanos) {
+        int index = balancer.indexOf(endpoint);
+        if (index >= 0) {
+            balancer.checkPassed(index, begunNanos, System.nanoTime());
+            publishEvents();
+        }
+    }
+
+    /** Passes on what the balancer tells, and why TLS has failed. Called when a try has. */
+    public void publishEvents() {
+        for (BalanceEvent event : balancer.takeEvents()) {
+            pools.publish(new ProxyEvent.Balance(pool.name(), pools.workerIndex(), event));
+        }
+        ClientTls tls = pool.tls();
+        ClientTls.Failure failure = tls == null ? null : tls.takeFailure();
+        if (failure != null) {
+            pools.publish(new ProxyEvent.TlsFailed(pool.name(), idOf(failure.address()), failure.why()));
+        }
+    }
+
+    private String idOf(InetSocketAddress address) {
+        for (Pool.Endpoint endpoint : pool.endpoints()) {
+            if (endpoint.destination().addresses().contains(address)) {
+                return endpoint.label();
+            }
+        }
+        return NetUtil.toSocketAddressString(address);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.proxy.upstream;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,239 @@
+package io.headgate.proxy.worker;
+
+import io.headgate.http.RequestHead;
+import io.headgate.http.RequestPath;
+import io.headgate.proxy.filter.ExchangeListener;
+import io.headgate.proxy.filter.FilterContext;
+import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.filter.HttpFilter;
+import io.headgate.proxy.filter.Resumer;
+import io.headgate.proxy.message.HeaderEdits;
+import io.headgate.proxy.message.LocalResponse;
+import io.headgate.proxy.route.Route;
+import io.headgate.proxy.stats.RouteStats;
+import io.headgate.proxy.upstream.Pool;
+import java.util.Objects;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the request phase of a route's filters, and is their context. Confined to one event loop, which uses one
+ * instance for all requests; only a suspended request gets a {@linkplain #suspend copy} of its own.
+ */
+public final class FilterChain implements FilterContext {
+    private static final FilterResult FAILED = new FilterResult.Respond(LocalResponse.error(500, "filter-error"));
+
+    private final Worker worker;
+
+    // Null before the first request.
+    private @Nullable Route route;
+    private @Nullable RouteStats stats;
+    private @Nullable RequestHead head;
+    private @Nullable ClientConnection client;
+
+    private @Nullable Pool pool;
+    private long nowNanos;
+    /** The index of the next filter to run. */
+    private int next;
+
+    private @Nullable ExchangeListener listener;
+    private FilterResult.@Nullable Hold hold;
+    /** The handle given to the filter that runs or has suspended the request; null if it has asked for none. */
+    private @Nullable Handle resumer;
+    /** The path of a suspended request. */
+    private @Nullable RequestPath savedPath;
+
+    FilterChain(Worker worker) {
+        this.worker = worker;
+    }
+
+    /**
+     * Runs the filters of {@code route} until one responds or suspends, or all have run. Returns the last result.
+     *
+     * @param pool null if the route redirects or responds
+     */
+    public FilterResult run(
+            Route route,
+            RouteStats stats,
+            @Nullable Pool pool,
+            RequestHead head,
+            ClientConnection client,
+            long nowNanos) {
+        this.route = route;
+        this.stats = stats;
+        this.pool = pool;
+        this.head = head;
+        this.client = client;
+        this.nowNanos = nowNanos;
+        next = 0;
+        listener = null;
+        hold = null;
+        return runRemaining(FilterResult.CONTINUE);
+    }
+
+    private FilterResult runRemaining(FilterResult last) {
+        HttpFilter[] filters = route().filters();
+        FilterResult result = last;
+        while (next < filters.length && !(result instanceof FilterResult.Suspend)) {
+            HttpFilter filter = filters[next++];
+            if (result instanceof FilterResult.Respond respond) {
+                filter.onSkipped(this, respond.response());
+            } else {
+                result = call(filter);
+            }
+        }
+        return result;
+    }
+
+    private FilterResult call(HttpFilter filter) {
+        resumer = null;
+        FilterResult result;
+        try {
+            result = filter.onRequest(this);
+        } catch (RuntimeException e) {
+            // The request must not pass unchecked, and the listeners of earlier filters must still be completed.
+            worker.connectionError(e);
+            return FAILED;
+        }
+        ExchangeListener added = result.listener();
+        if (added != null) {
+            listener = ExchangeListener.both(added, listener);
+        }
+        if (result instanceof FilterResult.Hold placed) {
+            hold = placed;
+        }
+        return result;
+    }
+
+    /**
+     * Returns a copy that stays valid while the event loop handles other requests.
+     *
+     * @param onResume gets the step that the suspending filter passes to its {@link Resumer}
+     */
+    public FilterChain suspend(Consumer<HttpFilter> onResume) {
+        var copy = new FilterChain(worker);
+        copy.route = route;
+        copy.stats = stats;
+        copy.pool = pool;
+        copy.head = head().copy();
+        copy.client = client;
+        copy.next = next;
+        copy.listener = listener;
+        copy.hold = hold;
+        copy.savedPath = new RequestPath();
+        copy.savedPath.copyFrom(path());
+        copy.resumer = resumer;
+        if (resumer != null) {
+            resumer.onResume = onResume;
+            resumer = null;
+        }
+        return copy;
+    }
+
+    /** Ends the suspension without running anything: its {@link Resumer} has no effect from now on. */
+    public void endSuspension() {
+        if (resumer != null) {
+            resumer.onResume = null;
+        }
+    }
+
+    /** Runs {@code step} and then the remaining filters of a suspended request, like {@link #run}. */
+    public FilterResult resume(HttpFilter step, long nowNanos) {
+        endSuspension();
+        this.nowNanos = nowNanos;
+        // Other requests of the connection and of the loop have overwritten both.
+        client().client().read(head());
+        path().copyFrom(Objects.requireNonNull(savedPath));
+        return runRemaining(call(step));
+    }
+
+    /** Returns the route, with the filters' edits of request headers added to its own. */
+    public Route route() {
+        return Objects.requireNonNull(route);
+    }
+
+    public @Nullable Pool pool() {
+        return pool;
+    }
+
+    public ClientConnection client() {
+        return Objects.requireNonNull(client);
+    }
+
+    /** Returns the listeners of all filters that have run, or null if there is none. */
+    public @Nullable ExchangeListener listener() {
+        return listener;
+    }
+
+    @Override
+    public RequestHead head() {
+        return Objects.requireNonNull(head);
+    }
+
+    @Override
+    public RequestPath path() {
+        return client().path();
+    }
+
+    @Override
+    public byte[] clientAddress() {
+        return client().client().address();
+    }
+
+    @Override
+    public @Nullable String poolName() {
+        return pool == null ? null : pool.name();
+    }
+
+    @Override
+    public long nowNanos() {
+        return nowNanos;
+    }
+
+    @Override
+    public FilterResult.@Nullable Hold hold() {
+        return hold;
+    }
+
+    @Override
+    public void editHeaders(HeaderEdits edits) {
+        route = route().withRequestEdits(edits);
+    }
+
+    @Override
+    public void count(Enum<?> counter) {
+        Objects.requireNonNull(stats).increment(counter);
+    }
+
+    @Override
+    public Resumer resumer() {
+        if (resumer == null) {
+            resumer = new Handle(worker);
+        }
+        return resumer;
+    }
+
+    private static final class Handle implements Resumer {
+        private final Worker worker;
+        /** Null unless the request is suspended by this handle's filter. Confined to the event loop. */
+        private @Nullable Consumer<HttpFilter> onResume;
+
+        private Handle(Worker worker) {
+            this.worker = worker;
+        }
+
+        @Override
+        public void resume(HttpFilter step) {
+            try {
+                worker.loop().execute(() -> {
+                    if (onResume != null) {
+                        onResume.accept(step);
+                    }
+                });
+            } catch (RejectedExecutionException _) {
+                // The proxy has closed, and with it the request's connection.
+            }
+        }
+    }
+}

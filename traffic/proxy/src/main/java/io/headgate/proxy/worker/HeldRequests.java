@@ -1,0 +1,169 @@
+package io.headgate.proxy.worker;
+
+import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.filter.QueueTurn;
+import io.headgate.proxy.filter.RequestQueue;
+import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.message.LocalResponse;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The requests of one worker that filters have held or suspended. Confined to that worker's event loop. */
+public final class HeldRequests {
+    /** How long a place may be free that another loop has made: one tick of the wheel. */
+    private static final long LOOK_NANOS = TimerWheel.TICK_MILLIS * 1_000_000L;
+
+    private final Worker worker;
+    private final Map<String, TimedQueue> queues = new HashMap<>();
+    /** Queues whose requests have turns: those that somebody waits in. */
+    private int turnQueues;
+
+    private boolean isLooking;
+
+    /** The queue's view of a held request. The request has left the queue when it is resumed or rejected. */
+    public interface Request {
+        /** Returns the name of the pool that the request is routed to, or null if its route has none. */
+        @Nullable
+        String poolName();
+
+        /** Resumes the request: it was admitted, or its pool was removed. */
+        void goOn(long nowNanos);
+
+        /** Rejects the request, whose wait has timed out. */
+        void refuse(LocalResponse response);
+    }
+
+    /**
+     * A request that waits.
+     *
+     * @param refusal what the client gets when its time is over; null if the request goes on then
+     * @param turn null if others do not matter
+     */
+    public record Held(
+            Request request,
+            @Nullable LocalResponse refusal,
+            @Nullable QueueTurn turn) {
+        private void timeIsOver(long nowNanos) {
+            if (refusal == null) {
+                request.goOn(nowNanos);
+            } else {
+                request.refuse(refusal);
+            }
+        }
+    }
+
+    /** One queue, and the timer that keeps its times. */
+    private final class TimedQueue extends TimerWheel.Timer {
+        private final String name;
+        private final boolean hasTurns;
+        private final HeldQueue<Held> queue = new HeldQueue<>();
+
+        private TimedQueue(String name, boolean hasTurns) {
+            this.name = name;
+            this.hasTurns = hasTurns;
+            turnQueues += hasTurns ? 1 : 0;
+        }
+
+        private void arm(long nowNanos) {
+            long wakeNanos = queue.wakeNanos();
+            worker.wheel().arm(this, hasTurns && wakeNanos - nowNanos > LOOK_NANOS ? nowNanos + LOOK_NANOS : wakeNanos);
+        }
+
+        /** The timer is not moved when somebody leaves, and finds the queue empty then. */
+        @Override
+        public void expired(long nowNanos) {
+            try {
+                for (Held due = queue.overdue(nowNanos); due != null; due = queue.overdue(nowNanos)) {
+                    due.timeIsOver(nowNanos);
+                }
+                takeTurns(nowNanos);
+            } finally {
+                if (queue.size() > 0) {
+                    arm(nowNanos);
+                } else {
+                    queues.remove(name);
+                    turnQueues -= hasTurns ? 1 : 0;
+                }
+            }
+        }
+
+        /** Those of a higher rank may have a right to go on though the first of a lower one may not. */
+        private void takeTurns(long nowNanos) {
+            for (int rank = 0; hasTurns && rank < QueueTurn.RANKS; rank++) {
+                Held next = queue.next(rank, held -> ask(held, nowNanos), nowNanos);
+                while (next != null) {
+                    next.request().goOn(nowNanos);
+                    next = queue.next(rank, held -> ask(held, nowNanos), nowNanos);
+                }
+            }
+        }
+
+        private static QueueTurn.Answer ask(Held held, long nowNanos) {
+            return held.turn() == null ? QueueTurn.Answer.ALL_WAIT : held.turn().poll(nowNanos);
+        }
+    }
+
+    HeldRequests(Worker worker) {
+        this.worker = worker;
+    }
+
+    /** Null if there is no room. */
+    public HeldQueue<Held>.@Nullable Ticket hold(Request request, FilterResult.Hold terms, long nowNanos) {
+        RequestQueue in = terms.queue();
+        QueueTurn turn = terms.turn();
+        TimedQueue timed = queues.computeIfAbsent(in.name(), name -> new TimedQueue(name, turn != null));
+        int places = (int) share(in.requests());
+        timed.queue.limit(places, places * in.sharePercent() / 100, share(in.contentBytes()));
+        HeldQueue<Held>.Ticket ticket = timed.queue.join(
+                new Held(request, terms.rejection(), turn),
+                turn == null ? 0 : turn.rank(),
+                terms.untilNanos(),
+                nowNanos);
+        timed.arm(nowNanos);
+        return ticket;
+    }
+
+    /** A request of this loop is over. Others take their turns when the present event is done with. */
+    public void requestIsOver() {
+        if (turnQueues > 0 && !isLooking) {
+            isLooking = true;
+            worker.loop().execute(() -> {
+                isLooking = false;
+                long nowNanos = System.nanoTime();
+                List.copyOf(queues.values()).forEach(timed -> timed.takeTurns(nowNanos));
+            });
+        }
+    }
+
+    /** This worker's part of what all may hold, rounded up. */
+    private long share(long ofAll) {
+        return -Math.floorDiv(-ofAll, worker.count());
+    }
+
+    /** Ends the waiting for these pools, which are gone: nobody can be let go on to them. */
+    void poolsAreGone(Set<String> names, long nowNanos) {
+        for (TimedQueue timed : List.copyOf(queues.values())) {
+            timed.queue.giveOut(
+                    held -> held.request().poolName() != null
+                            && names.contains(held.request().poolName()),
+                    held -> held.request().goOn(nowNanos));
+        }
+    }
+
+    /** Lets those go on that came first, up to {@code most}; nobody who comes meanwhile. */
+    public void admit(String name, int most, long nowNanos) {
+        TimedQueue timed = queues.get(name);
+        if (timed == null) {
+            return;
+        }
+        for (int left = Math.min(most, timed.queue.size()); left > 0; left--) {
+            Held next = timed.queue.next(nowNanos);
+            if (next != null) {
+                next.request().goOn(nowNanos);
+            }
+        }
+    }
+}

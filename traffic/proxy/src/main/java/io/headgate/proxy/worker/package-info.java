@@ -1,0 +1,4 @@
+@NullMarked
+package io.headgate.proxy.worker;
+
+import org.jspecify.annotations.NullMarked;

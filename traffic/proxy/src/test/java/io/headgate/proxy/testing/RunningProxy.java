@@ -1,0 +1,97 @@
+package io.headgate.proxy.testing;
+
+import io.headgate.balance.Health;
+import io.headgate.proxy.Proxy;
+import io.headgate.proxy.health.Verdict;
+import io.headgate.proxy.io.Transport;
+import io.headgate.proxy.stats.EndpointStats;
+import io.headgate.proxy.stats.ListenerStats;
+import io.headgate.proxy.stats.ProxyEvent;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/** A proxy on loopback, and what a test asks of it. */
+public final class RunningProxy implements AutoCloseable {
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
+
+    private final List<ProxyEvent> events = new CopyOnWriteArrayList<>();
+    private final List<Verdict> verdicts = new CopyOnWriteArrayList<>();
+    private final Proxy proxy;
+
+    /** @param workers event loops; 1 where a test counts what one loop does */
+    public RunningProxy(int workers) {
+        proxy = new Proxy(workers, Transport.AUTO, events::add);
+        proxy.health().listen(Runnable::run, verdicts::addAll);
+    }
+
+    public Proxy proxy() {
+        return proxy;
+    }
+
+    public RunningProxy serve(SnapshotBuilder configuration) throws IOException {
+        proxy.swap(configuration.build());
+        return this;
+    }
+
+    public Wire connect() throws IOException {
+        return Wire.to(proxy.localAddress(SnapshotBuilder.LISTENER));
+    }
+
+    /** Sends {@code request} on a connection of its own and reads one response. */
+    public Wire.Message exchange(String request) throws IOException {
+        try (Wire wire = connect()) {
+            return wire.send(request).read();
+        }
+    }
+
+    public Wire.Message get(String path) throws IOException {
+        return exchange("GET " + path + " HTTP/1.1\r\nHost: a\r\n\r\n");
+    }
+
+    public ListenerStats listenerStats() {
+        return proxy.stats().listener(SnapshotBuilder.LISTENER);
+    }
+
+    public EndpointStats endpointStats(ScriptedEndpoint endpoint) {
+        return proxy.stats().endpoint(SnapshotBuilder.POOL, SnapshotBuilder.idOf(endpoint.address()));
+    }
+
+    /** All since the beginning. */
+    public List<ProxyEvent> events() {
+        return events;
+    }
+
+    /** All since the beginning. */
+    public List<Verdict> verdicts() {
+        return verdicts;
+    }
+
+    /** How often the verdict on an endpoint has changed in that way. */
+    public long verdicts(InetSocketAddress endpoint, Health from, Health to) {
+        String id = SnapshotBuilder.idOf(endpoint);
+        return verdicts.stream()
+                .filter(verdict -> verdict.endpoint().id().equals(id) && verdict.from() == from && verdict.to() == to)
+                .count();
+    }
+
+    /** Waits until {@code condition} holds. Asks again and again: for what no latch tells. */
+    public static void await(String what, BooleanSupplier condition) {
+        long startNanos = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - startNanos > PATIENCE_NANOS) {
+                throw new AssertionError("waited 20 s in vain for " + what);
+            }
+            LockSupport.parkNanos(1_000_000);
+        }
+    }
+
+    @Override
+    public void close() {
+        proxy.close();
+    }
+}

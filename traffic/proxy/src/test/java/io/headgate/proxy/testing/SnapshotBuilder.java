@@ -1,0 +1,311 @@
+package io.headgate.proxy.testing;
+
+import io.headgate.balance.BalancerConfig;
+import io.headgate.balance.BalancerPlan;
+import io.headgate.balance.Ejection;
+import io.headgate.balance.EndpointLimits;
+import io.headgate.balance.EndpointSpec;
+import io.headgate.balance.NewWork;
+import io.headgate.balance.Policy;
+import io.headgate.balance.WhenAllDown;
+import io.headgate.http.HeadLimits;
+import io.headgate.http.HostTable;
+import io.headgate.http.PathMatch;
+import io.headgate.http.RouteMatch;
+import io.headgate.http.RouteTable;
+import io.headgate.preamble.ProxyHeader;
+import io.headgate.proxy.filter.HttpFilter;
+import io.headgate.proxy.message.HeaderEdits;
+import io.headgate.proxy.message.Networks;
+import io.headgate.proxy.route.Action;
+import io.headgate.proxy.route.HttpListener;
+import io.headgate.proxy.route.Route;
+import io.headgate.proxy.route.Snapshot;
+import io.headgate.proxy.route.VirtualHost;
+import io.headgate.proxy.tls.ServerTls;
+import io.headgate.proxy.upstream.ClientTls;
+import io.headgate.proxy.upstream.Pool;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A configuration with one listener {@code web}, one route for everything and one pool {@code pool}, of which a test
+ * changes what it is about. Not thread-safe; may be changed and built again.
+ */
+public final class SnapshotBuilder {
+    public static final String LISTENER = "web";
+    public static final String POOL = "pool";
+
+    private final List<EndpointSpec> specs = new ArrayList<>();
+    private final List<Pool.Endpoint> endpoints = new ArrayList<>();
+    private String poolName = POOL;
+    private Policy policy = new Policy.RoundRobin();
+    private @Nullable Ejection ejection;
+    private EndpointLimits endpointLimits = EndpointLimits.UNLIMITED;
+    private Pool.HashKey hashKey = Pool.HashKey.Source.WHOLE;
+    private Pool.Protocol protocol = Pool.Protocol.HTTP1;
+    private @Nullable ClientTls clientTls;
+    private ProxyHeader.@Nullable Version proxyHeader;
+    private Pool.@Nullable Persistence persistence;
+    private Pool.@Nullable HealthCheck health;
+    private Pool.Timeouts poolTimeouts = Pool.Timeouts.DEFAULT;
+    private Pool.RetryBudgetPolicy retryBudget = new Pool.RetryBudgetPolicy(20, 10);
+
+    private @Nullable Action action;
+    private List<HttpFilter> filters = List.of();
+    private @Nullable Duration timeout;
+    private @Nullable Duration perTryTimeout;
+    private HeaderEdits requestEdits = HeaderEdits.NONE;
+    private HeaderEdits responseEdits = HeaderEdits.NONE;
+    private Route.RetryPolicy retries = Route.RetryPolicy.DEFAULT;
+
+    private InetSocketAddress bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    private @Nullable ServerTls serverTls;
+    private HeadLimits headLimits = HeadLimits.DEFAULT;
+    private int maxConnections = 1000;
+    private HttpListener.Timeouts listenerTimeouts = HttpListener.Timeouts.DEFAULT;
+    private Networks trusted = Networks.NONE;
+    private boolean proxyProtocol;
+    private Action.@Nullable Redirect redirect;
+    private final List<Special> specials = new ArrayList<>();
+
+    /** A route of its own for some paths; without an action it leads to the pool. */
+    private record Special(PathMatch path, @Nullable Action action, Route.@Nullable Rewrite rewrite) {}
+
+    public static SnapshotBuilder to(ScriptedEndpoint... endpoints) {
+        SnapshotBuilder builder = new SnapshotBuilder();
+        for (ScriptedEndpoint endpoint : endpoints) {
+            builder.endpoint(endpoint.address(), /* draining= */ false);
+        }
+        return builder;
+    }
+
+    static NewWork newWork(boolean draining) {
+        return draining ? NewWork.NEVER : NewWork.ALWAYS;
+    }
+
+    public SnapshotBuilder endpoint(InetSocketAddress address, boolean draining) {
+        String id = idOf(address);
+        specs.add(new EndpointSpec(id, "", 1, newWork(draining)));
+        endpoints.add(new Pool.Endpoint(id, "", address));
+        return this;
+    }
+
+    public static String idOf(InetSocketAddress address) {
+        return address.getHostString() + ":" + address.getPort();
+    }
+
+    /** Names the pool otherwise: to the proxy it is another pool. */
+    public SnapshotBuilder pool(String changed) {
+        poolName = changed;
+        return this;
+    }
+
+    public SnapshotBuilder policy(Policy changed) {
+        policy = changed;
+        return this;
+    }
+
+    public SnapshotBuilder ejection(Ejection changed) {
+        ejection = changed;
+        return this;
+    }
+
+    public SnapshotBuilder endpointLimits(EndpointLimits changed) {
+        endpointLimits = changed;
+        return this;
+    }
+
+    SnapshotBuilder hashKey(Pool.HashKey changed) {
+        hashKey = changed;
+        return this;
+    }
+
+    public SnapshotBuilder protocol(Pool.Protocol changed) {
+        protocol = changed;
+        return this;
+    }
+
+    public SnapshotBuilder tlsToEndpoints(ClientTls changed) {
+        clientTls = changed;
+        return this;
+    }
+
+    SnapshotBuilder proxyHeader(ProxyHeader.Version changed) {
+        proxyHeader = changed;
+        return this;
+    }
+
+    public SnapshotBuilder persistence(Pool.Persistence changed) {
+        persistence = changed;
+        return this;
+    }
+
+    public SnapshotBuilder health(Pool.HealthCheck changed) {
+        health = changed;
+        return this;
+    }
+
+    public SnapshotBuilder poolTimeouts(Pool.Timeouts changed) {
+        poolTimeouts = changed;
+        return this;
+    }
+
+    public SnapshotBuilder retryBudget(int percent, int minPerSecond) {
+        retryBudget = new Pool.RetryBudgetPolicy(percent, minPerSecond);
+        return this;
+    }
+
+    public SnapshotBuilder action(Action changed) {
+        action = changed;
+        return this;
+    }
+
+    /** Decides about what goes to the pool. */
+    public SnapshotBuilder filters(HttpFilter... changed) {
+        filters = List.of(changed);
+        return this;
+    }
+
+    public SnapshotBuilder timeout(Duration changed) {
+        timeout = changed;
+        return this;
+    }
+
+    public SnapshotBuilder perTryTimeout(Duration changed) {
+        perTryTimeout = changed;
+        return this;
+    }
+
+    public SnapshotBuilder edits(HeaderEdits ofRequests, HeaderEdits ofResponses) {
+        requestEdits = ofRequests;
+        responseEdits = ofResponses;
+        return this;
+    }
+
+    public SnapshotBuilder retries(Route.RetryPolicy changed) {
+        retries = changed;
+        return this;
+    }
+
+    public SnapshotBuilder bind(InetSocketAddress changed) {
+        bind = changed;
+        return this;
+    }
+
+    public SnapshotBuilder tls(ServerTls changed) {
+        serverTls = changed;
+        return this;
+    }
+
+    public SnapshotBuilder headLimits(HeadLimits changed) {
+        headLimits = changed;
+        return this;
+    }
+
+    public SnapshotBuilder maxConnections(int changed) {
+        maxConnections = changed;
+        return this;
+    }
+
+    public SnapshotBuilder listenerTimeouts(Duration head, Duration idle, Duration body) {
+        listenerTimeouts = new HttpListener.Timeouts(head, idle, body);
+        return this;
+    }
+
+    public SnapshotBuilder trusted(String... networks) {
+        trusted = Networks.of(List.of(networks));
+        return this;
+    }
+
+    /** Trusted peers begin with a PROXY header. */
+    SnapshotBuilder proxyProtocol() {
+        proxyProtocol = true;
+        return this;
+    }
+
+    public SnapshotBuilder redirect(Action.Redirect changed) {
+        redirect = changed;
+        return this;
+    }
+
+    /** Answers 403 to what matches. */
+    public SnapshotBuilder refuse(PathMatch path) {
+        specials.add(new Special(path, new Action.Respond(403, "text/plain", new byte[0]), null));
+        return this;
+    }
+
+    /** Endpoints get another prefix than clients ask for. */
+    public SnapshotBuilder replace(String prefix, String by) {
+        specials.add(new Special(new PathMatch.Prefix(prefix), null, Route.rewrite(null, by, null)));
+        return this;
+    }
+
+    @SuppressWarnings("NullAway") // it does not see @Nullable on a nested type that it reads from a class file
+    public Snapshot build() {
+        BalancerConfig config = new BalancerConfig(
+                policy,
+                /* ownSite= */ "",
+                /* panicPercent= */ 50,
+                WhenAllDown.USE_ALL,
+                ejection,
+                Duration.ZERO,
+                endpointLimits,
+                /* spillOverPercent= */ 140,
+                /* healthChecked= */ health != null);
+        Pool pool = new Pool(
+                poolName,
+                BalancerPlan.compile(config, specs),
+                endpoints,
+                hashKey,
+                protocol,
+                clientTls,
+                proxyHeader,
+                persistence,
+                health,
+                poolTimeouts,
+                retryBudget);
+        List<Map.Entry<RouteMatch, Route>> routes = new ArrayList<>();
+        for (Special special : specials) {
+            routes.add(route(special.path().toString(), special, pool));
+        }
+        routes.add(route("all", new Special(new PathMatch.Prefix("/"), action, null), pool));
+        VirtualHost host = new VirtualHost("*", RouteTable.of(routes));
+        HttpListener listener = new HttpListener(
+                LISTENER,
+                bind,
+                serverTls,
+                headLimits,
+                maxConnections,
+                /* http2Streams= */ 100,
+                listenerTimeouts,
+                trusted,
+                proxyProtocol,
+                redirect,
+                HostTable.of(Map.of("*", host)));
+        return new Snapshot(/* revision= */ 1, List.of(listener), List.of(pool));
+    }
+
+    private Map.Entry<RouteMatch, Route> route(String name, Special special, Pool pool) {
+        Action chosen = special.action();
+        boolean hasPrefix = special.path() instanceof PathMatch.Prefix(var prefix) && !prefix.equals("/");
+        Route route = new Route(
+                "*",
+                name,
+                chosen == null ? new Action.ToPool(pool) : chosen,
+                hasPrefix ? ((PathMatch.Prefix) special.path()).path().length() : 0,
+                special.rewrite(),
+                requestEdits,
+                responseEdits,
+                timeout,
+                perTryTimeout,
+                retries);
+        return Map.entry(new RouteMatch(special.path(), Set.of(), List.of(), List.of()), route.withFilters(filters));
+    }
+}
