@@ -1,7 +1,7 @@
 package io.headgate.cli;
 
 import io.headgate.configuration.error.Attempt;
-import io.headgate.configuration.model.Address;
+import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.yaml.Json;
 import io.headgate.pki.AddressText;
 import java.io.IOException;
@@ -26,7 +26,7 @@ public final class AdminClient {
     /** Whatever listens there may be something else; a node with ten thousand routes stays below this. */
     private static final int MAX_BYTES = 64 << 20;
 
-    private final Address address;
+    private final EndpointAddress address;
     private final @Nullable SSLContext tls;
     private final @Nullable String token;
 
@@ -37,18 +37,18 @@ public final class AdminClient {
      * @param token null: none is shown
      * @throws IllegalArgumentException if others could read the token on its way: without TLS it stays on this machine
      */
-    public AdminClient(Address address, @Nullable SSLContext tls, @Nullable String token) {
+    public AdminClient(EndpointAddress address, @Nullable SSLContext tls, @Nullable String token) {
         this.address = token == null || tls != null ? address : onLoopback(address);
         this.tls = tls;
         this.token = token;
     }
 
     /** By its number, so that the name cannot stand for another machine when it is asked for again. */
-    private static Address onLoopback(Address address) {
+    private static EndpointAddress onLoopback(EndpointAddress address) {
         try {
             InetAddress found = InetAddress.getByName(address.host());
             if (found.isLoopbackAddress()) {
-                return new Address(AddressText.of(found), address.port());
+                return new EndpointAddress(AddressText.of(found), address.port());
             }
         } catch (UnknownHostException _) {
             // It may be known a moment later.
@@ -58,7 +58,7 @@ public final class AdminClient {
     }
 
     /** Whom it asks. */
-    public Address address() {
+    public EndpointAddress address() {
         return address;
     }
 
@@ -128,7 +128,7 @@ public final class AdminClient {
 
     /** A plain HTTP request that the server accepted and then dropped. The message is complete. */
     private static final class TlsExpectedException extends IOException {
-        TlsExpectedException(Address address, IOException cause) {
+        TlsExpectedException(EndpointAddress address, IOException cause) {
             super(
                     address + " closed the connection without an HTTP response, as an admin port with TLS does. Use"
                             + " --admin https://" + address

@@ -1,12 +1,12 @@
 package io.headgate.cli;
 
-import io.headgate.admin.AdminIdentity;
+import io.headgate.admin.AdminCertificate;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
-import io.headgate.configuration.model.Address;
 import io.headgate.configuration.model.AdminConfig;
-import io.headgate.configuration.model.FrontDoor;
-import io.headgate.configuration.yaml.Problem;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.EndpointAddress;
+import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.TextFile;
 import io.headgate.node.config.NodeFile;
 import io.headgate.pki.AddressText;
@@ -25,7 +25,7 @@ import picocli.CommandLine.ParameterException;
 
 /** The options of commands that ask a running node: where it answers. */
 public final class AdminOptions {
-    private static final Address DEFAULT_ADDRESS = new Address("127.0.0.1", 9901);
+    private static final EndpointAddress DEFAULT_ADDRESS = new EndpointAddress("127.0.0.1", 9901);
 
     private static final String HTTP = "http://";
     private static final String HTTPS = "https://";
@@ -67,7 +67,7 @@ public final class AdminOptions {
      * @throws ParameterException if an option is not what it should be
      */
     public AdminClient client(CommandSpec spec) {
-        Address address = address(spec);
+        EndpointAddress address = address(spec);
         if (authority != null && admin != null && admin.startsWith(HTTP)) {
             throw new ParameterException(
                     spec.commandLine(), "--admin: " + admin + " with --cacert (expected: https://, or no --cacert)");
@@ -79,7 +79,7 @@ public final class AdminOptions {
             token = tokenFile == null
                     ? System.getenv("HEADGATE_TOKEN")
                     : TextFile.read(tokenFile).strip();
-            tls = isTls ? AdminIdentity.client(authority) : null;
+            tls = isTls ? AdminCertificate.client(authority) : null;
         } catch (IOException e) {
             throw new ParameterException(
                     spec.commandLine(), "--cacert, --token-file: " + e.getMessage() + " (expected: readable files)", e);
@@ -96,7 +96,7 @@ public final class AdminOptions {
      *
      * @throws ParameterException if it is none
      */
-    private Address address(CommandSpec spec) {
+    private EndpointAddress address(CommandSpec spec) {
         String given = admin;
         Path file = config;
         if (given != null && file != null) {
@@ -111,17 +111,17 @@ public final class AdminOptions {
         return file == null ? DEFAULT_ADDRESS : configured(spec, file);
     }
 
-    private static Optional<Address> parsed(String text) {
+    private static Optional<EndpointAddress> parsed(String text) {
         Matcher parts = ADDRESS.matcher(text);
         if (!parts.matches()) {
             return Optional.empty();
         }
         int port = Integer.parseInt(parts.group(2));
         String host = parts.group(1).replaceAll("[\\[\\]]", "");
-        return Address.PORT.contains(port) ? Optional.of(new Address(host, port)) : Optional.empty();
+        return EndpointAddress.PORT.contains(port) ? Optional.of(new EndpointAddress(host, port)) : Optional.empty();
     }
 
-    private Address configured(CommandSpec spec, Path file) {
+    private EndpointAddress configured(CommandSpec spec, Path file) {
         AdminConfig there = switch (NodeFile.read(file).orElse(null)) {
             case NodeFile.Result.Valid(var node, var _) -> node.admin();
             case NodeFile.Result.Invalid(var problems) -> throw wrong(spec, file, problems);
@@ -133,7 +133,7 @@ public final class AdminOptions {
         }
         isTlsConfigured = there.certificate() != null;
         InetSocketAddress bind = there.bind();
-        return new Address(AddressText.of(bind.getAddress()), bind.getPort());
+        return new EndpointAddress(AddressText.of(bind.getAddress()), bind.getPort());
     }
 
     /**
@@ -141,14 +141,14 @@ public final class AdminOptions {
      *
      * @throws ParameterException naming the first thing that is wrong with it
      */
-    public static FrontDoor read(CommandSpec spec, Path file) {
+    public static Configuration read(CommandSpec spec, Path file) {
         return switch (ConfigReader.read(file)) {
             case ConfigResult.Valid(var frontDoor, var _) -> frontDoor;
             case ConfigResult.Invalid(var problems) -> throw wrong(spec, file, problems);
         };
     }
 
-    private static ParameterException wrong(CommandSpec spec, Path file, List<Problem> problems) {
+    private static ParameterException wrong(CommandSpec spec, Path file, List<ConfigProblem> problems) {
         return new ParameterException(
                 spec.commandLine(), problems.getFirst() + " (all problems: headgate check " + file + ")");
     }

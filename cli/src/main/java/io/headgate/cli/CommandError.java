@@ -1,6 +1,6 @@
 package io.headgate.cli;
 
-import io.headgate.telemetry.Shown;
+import io.headgate.telemetry.DisplayText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
@@ -15,7 +15,7 @@ public final class CommandError {
     public static int say(CommandSpec spec, String... lines) {
         PrintWriter err = spec.commandLine().getErr();
         for (String line : lines) {
-            err.println(Shown.text(line));
+            err.println(DisplayText.text(line));
         }
         err.flush();
         return CommandLine.ExitCode.SOFTWARE;

@@ -2,14 +2,14 @@ package io.headgate.cli;
 
 import io.headgate.configuration.objects.ConfigDiff;
 import io.headgate.configuration.objects.ConfigFiles;
-import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.fleet.config.ConfigEditor;
+import io.headgate.fleet.config.ConfigEditor.Attribution;
 import io.headgate.fleet.config.ConfigEditor.Outcome;
-import io.headgate.fleet.config.ConfigEditor.Signature;
-import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.fleet.config.ConfigRepository;
+import io.headgate.fleet.membership.NodeRegistry;
 import io.headgate.fleet.membership.NodeReport;
-import io.headgate.fleet.membership.NodeRoster;
-import io.headgate.fleet.membership.RevisionAnswers;
+import io.headgate.fleet.membership.RolloutStatus;
 import io.headgate.process.HostName;
 import io.headgate.store.Store;
 import java.nio.file.Path;
@@ -31,11 +31,11 @@ import picocli.CommandLine.Option;
  * the nodes.
  */
 public final class ConfigCommit {
-    private static final DurationRange WAIT = new DurationRange(Duration.ZERO, Duration.ofHours(1));
+    private static final DurationBounds WAIT = new DurationBounds(Duration.ZERO, Duration.ofHours(1));
     private static final int POLL_MILLIS = 50;
 
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Option(
             names = {"-m", "--message"},
@@ -55,7 +55,7 @@ public final class ConfigCommit {
             description = "How long to wait until every node serves it; 10s unless given, 0 for not at all.")
     private Duration wait = Duration.ofSeconds(10);
 
-    public StoreClient client() {
+    public StoreClientOptions client() {
         return client;
     }
 
@@ -63,13 +63,13 @@ public final class ConfigCommit {
         return force;
     }
 
-    Signature signature(String otherwise) {
+    Attribution signature(String otherwise) {
         return signed(message.isEmpty() ? otherwise : message);
     }
 
     /** By who runs this, as far as the machine knows. */
-    public static Signature signed(String message) {
-        return new Signature(Instant.now().truncatedTo(ChronoUnit.MILLIS).toString(), user(), message);
+    public static Attribution signed(String message) {
+        return new Attribution(Instant.now().truncatedTo(ChronoUnit.MILLIS).toString(), user(), message);
     }
 
     /** Who runs this program, and where. */
@@ -83,11 +83,11 @@ public final class ConfigCommit {
      * @param folder where files that the configuration names may be
      * @param message unless the user gives one
      */
-    public int run(Path folder, String message, BiFunction<ConfigEditor, Signature, Outcome> change)
+    public int run(Path folder, String message, BiFunction<ConfigEditor, Attribution, Outcome> change)
             throws InterruptedException {
         client.check("--wait", wait, WAIT);
         return client.withStore(store -> {
-            var shared = new SharedConfiguration(store);
+            var shared = new ConfigRepository(store);
             var editor = new ConfigEditor(shared, ConfigFiles.elsewhere(folder));
             Outcome outcome = change.apply(editor, signature(message));
             outcome.warnings().forEach(warning -> client.warn(warning.toString()));
@@ -108,26 +108,26 @@ public final class ConfigCommit {
      * serve it. A lost node is named and not waited for: it may be gone for good, or cut off from the store and serving
      * what it has.
      */
-    public static int await(StoreClient client, Store store, long revision, Duration patience)
+    public static int await(StoreClientOptions client, Store store, long revision, Duration patience)
             throws InterruptedException {
-        for (NodeRoster.Entry node : NodeRoster.absent(store)) {
-            if (node.state() == NodeRoster.State.LOST) {
+        for (NodeRegistry.Entry node : NodeRegistry.absent(store)) {
+            if (node.state() == NodeRegistry.State.LOST) {
                 client.warn(node.node() + " is " + node.words() + ": it takes this over when it is back");
             }
         }
-        try (LongWork work = client.waiting(() -> "waiting for the nodes")) {
-            return await(client, new RevisionAnswers(store, revision), patience, work);
+        try (ProgressReporter work = client.waiting(() -> "waiting for the nodes")) {
+            return await(client, new RolloutStatus(store, revision), patience, work);
         }
     }
 
-    private static int await(StoreClient client, RevisionAnswers answers, Duration patience, LongWork work)
+    private static int await(StoreClientOptions client, RolloutStatus answers, Duration patience, ProgressReporter work)
             throws InterruptedException {
         long deadlineNanos = System.nanoTime() + patience.toNanos();
         Set<String> told = new HashSet<>();
         while (true) {
             boolean isRefused = false;
             List<String> missing = new ArrayList<>();
-            for (RevisionAnswers.Said said : answers.now()) {
+            for (RolloutStatus.NodeAnswer said : answers.now()) {
                 NodeReport node = said.node();
                 switch (said.answer()) {
                     case SERVES -> {

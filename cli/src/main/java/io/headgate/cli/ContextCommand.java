@@ -1,6 +1,6 @@
 package io.headgate.cli;
 
-import io.headgate.configuration.error.ConfigRefused;
+import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.telemetry.TextTable;
 import io.headgate.telemetry.TextTable.Column;
 import java.io.IOException;
@@ -24,14 +24,14 @@ public final class ContextCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     /** Those of who runs this program. */
-    static Contexts own() {
-        return Contexts.read(Contexts.place(System.getenv(), System.getProperty("user.home", "")));
+    static StoreContexts own() {
+        return StoreContexts.read(StoreContexts.place(System.getenv(), System.getProperty("user.home", "")));
     }
 
     @Override
     public Integer call() {
         try {
-            Contexts contexts = own();
+            StoreContexts contexts = own();
             var table = new TextTable(Column.text("NAME"), Column.text("ENDPOINTS"));
             var shown = new TreeMap<String, String>();
             contexts.stores().forEach((name, store) -> shown.put(name, store.toString()));
@@ -42,7 +42,7 @@ public final class ContextCommand implements Callable<Integer> {
             out.print(table.isEmpty() ? "no contexts in " + contexts.file() + "\n" : table.render());
             out.flush();
             return CommandLine.ExitCode.OK;
-        } catch (ConfigRefused refused) {
+        } catch (ConfigRejectedException refused) {
             return CommandError.say(spec, refused.reasons().toArray(String[]::new));
         }
     }
@@ -64,7 +64,7 @@ public final class ContextCommand implements Callable<Integer> {
             try {
                 own().use(name);
                 return CommandLine.ExitCode.OK;
-            } catch (ConfigRefused refused) {
+            } catch (ConfigRejectedException refused) {
                 return CommandError.say(spec, refused.reasons().toArray(String[]::new));
             } catch (IOException e) {
                 return CommandError.say(spec, e);

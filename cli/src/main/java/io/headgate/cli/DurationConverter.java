@@ -1,6 +1,6 @@
 package io.headgate.cli;
 
-import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.DurationBounds;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.regex.Pattern;
@@ -18,19 +18,19 @@ public final class DurationConverter implements ITypeConverter<Duration> {
         if (SECONDS.matcher(text).matches()) {
             return Duration.ofMillis(new BigDecimal(text).movePointRight(3).longValueExact());
         }
-        Duration duration = DurationRange.parse(text);
+        Duration duration = DurationBounds.parse(text);
         if (duration == null) {
             throw new TypeConversionException(
-                    "'" + text + "' (expected: " + DurationRange.EXAMPLES + "; a number alone is seconds)");
+                    "'" + text + "' (expected: " + DurationBounds.EXAMPLES + "; a number alone is seconds)");
         }
         return duration;
     }
 
     /** @throws ParameterException if {@code given} is not in the range */
-    public static void check(CommandSpec spec, String option, Duration given, DurationRange range) {
+    public static void check(CommandSpec spec, String option, Duration given, DurationBounds range) {
         if (!range.contains(given)) {
             throw new ParameterException(
-                    spec.commandLine(), option + ": " + DurationRange.format(given) + " (expected: " + range + ")");
+                    spec.commandLine(), option + ": " + DurationBounds.format(given) + " (expected: " + range + ")");
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.headgate.cli;
 
 import io.headgate.etcd.EtcdClientTls;
-import io.headgate.member.StoreAccess;
+import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where a store is if a command is not told, or not all of it. Variables of the environment fill in what options leave
- * out. A {@linkplain Contexts context} says it all: it counts if it is asked for by name, or if neither options nor
- * variables say where the store is.
+ * out. A {@linkplain StoreContexts context} says it all: it counts if it is asked for by name, or if neither options
+ * nor variables say where the store is.
  *
  * @param environment of the process
  * @param prefixes of variables, the one that counts more in front
  * @param contexts read if they are needed
  */
-public record StoreDefaults(Map<String, String> environment, List<String> prefixes, Supplier<Contexts> contexts) {
+public record StoreDefaults(Map<String, String> environment, List<String> prefixes, Supplier<StoreContexts> contexts) {
     private static final List<StoreEndpoint> HERE = List.of(new StoreEndpoint("127.0.0.1", 2379, false));
 
     public StoreDefaults {
@@ -32,7 +32,7 @@ public record StoreDefaults(Map<String, String> environment, List<String> prefix
             @Nullable Path authority,
             @Nullable Path certificate,
             @Nullable Path key) {
-        private static Said of(StoreAccess store) {
+        private static Said of(StoreConnectionSettings store) {
             EtcdClientTls tls = store.tls();
             return tls == null
                     ? new Said(store.endpoints(), null, null, null)
@@ -57,10 +57,10 @@ public record StoreDefaults(Map<String, String> environment, List<String> prefix
      * @param given by options
      * @param context by name; null: whichever is current
      * @throws IllegalArgumentException if a variable is not what it should be
-     * @throws io.headgate.configuration.error.ConfigRefused if there is no such context, or something is wrong with the
-     *     file
+     * @throws io.headgate.configuration.error.ConfigRejectedException if there is no such context, or something is
+     *     wrong with the file
      */
-    public StoreAccess access(Said given, @Nullable String context) {
+    public StoreConnectionSettings access(Said given, @Nullable String context) {
         Said said = given;
         if (context != null) {
             said = said.or(Said.of(contexts.get().store(context)));
@@ -69,12 +69,12 @@ public record StoreDefaults(Map<String, String> environment, List<String> prefix
                 said = said.or(variables(prefix));
             }
             if (said.endpoints == null) {
-                Contexts there = contexts.get();
+                StoreContexts there = contexts.get();
                 String current = there.current();
                 said = current == null ? said : said.or(Said.of(there.store(current)));
             }
         }
-        return new StoreAccess(
+        return new StoreConnectionSettings(
                 said.endpoints == null ? HERE : said.endpoints,
                 said.authority == null && said.certificate == null
                         ? null

@@ -2,12 +2,12 @@ package io.headgate.demo;
 
 import io.headgate.cli.CommandError;
 import io.headgate.cli.DurationConverter;
-import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.IntRange;
 import io.headgate.demo.LoopbackHttpServer.Request;
 import io.headgate.demo.LoopbackHttpServer.Response;
-import io.headgate.process.ScratchFolder;
 import io.headgate.process.Signals;
+import io.headgate.process.TemporaryDirectory;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -45,7 +45,7 @@ public final class DemoCommand implements Callable<Integer> {
     /** With fewer, a short step would not show who carries what. */
     private static final IntRange RATES = new IntRange(50, 5_000);
     /** In the shortest, a node has the time to start again. */
-    private static final DurationRange DURATIONS = new DurationRange(Duration.ofSeconds(15), Duration.ofHours(1));
+    private static final DurationBounds DURATIONS = new DurationBounds(Duration.ofSeconds(15), Duration.ofHours(1));
     /**
      * Backends' ports are below those that systems give to clients: such a client might take the port of a dead
      * backend.
@@ -76,7 +76,7 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(names = "--no-script", description = "Leave it to you to stop and start backends and nodes.")
     private boolean noScript;
 
-    private final BlockingQueue<DemoOrder> orders = new LinkedBlockingQueue<>();
+    private final BlockingQueue<DemoRequest> orders = new LinkedBlockingQueue<>();
     private final List<DemoBackend> backends = new ArrayList<>();
     private final List<DemoNode> nodes = new ArrayList<>();
 
@@ -106,7 +106,7 @@ public final class DemoCommand implements Callable<Integer> {
 
     private String misuse() {
         if (!DURATIONS.contains(duration)) {
-            return "--duration: " + DurationRange.format(duration) + " (expected: " + DURATIONS + ")";
+            return "--duration: " + DurationBounds.format(duration) + " (expected: " + DURATIONS + ")";
         }
         if (!RATES.contains(rate)) {
             return "--rate: " + rate + " (expected: " + RATES + ")";
@@ -118,7 +118,7 @@ public final class DemoCommand implements Callable<Integer> {
     private boolean play(DemoScreen screen, boolean terminal) throws IOException, InterruptedException {
         DemoSites sites = DemoSites.find(port, /* hasLayer4= */ true);
         startBackends();
-        try (var folder = ScratchFolder.create("headgate-demo-")) {
+        try (var folder = TemporaryDirectory.create("headgate-demo-")) {
             nodes.addAll(sites.write(folder.path(), sites.front(backends)));
             Files.writeString(folder.path().resolve("hello.yaml"), DemoSites.CHANGE);
             boolean asPromised = false;
@@ -138,9 +138,9 @@ public final class DemoCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         screen.say(
                 "Two sites, east and west, and a witness: three nodes start, which keep one configuration together.");
-        Signals.on("INT", () -> orders.add(new DemoOrder.Stop()));
-        Signals.on("TERM", () -> orders.add(new DemoOrder.Stop()));
-        BooleanSupplier isStopped = () -> orders.peek() instanceof DemoOrder.Stop;
+        Signals.on("INT", () -> orders.add(new DemoRequest.Stop()));
+        Signals.on("TERM", () -> orders.add(new DemoRequest.Stop()));
+        BooleanSupplier isStopped = () -> orders.peek() instanceof DemoRequest.Stop;
         started.begin(folder.resolve("front.yaml"), sites.endpoints(), isStopped, screen::say);
         started.awaitServing(isStopped);
         try (var control = LoopbackHttpServer.start("demo-control", /* port= */ 0, this::control);
@@ -157,7 +157,7 @@ public final class DemoCommand implements Callable<Integer> {
                                 .said()
                                 .forEach(this::say));
                 List<DemoStep> script = noScript ? List.of() : DemoStep.SCRIPT;
-                return new DemoPlay(screen, changing, load, backends, nodes, script, orders).play(duration);
+                return new DemoRunner(screen, changing, load, backends, nodes, script, orders).play(duration);
             }
         }
     }
@@ -176,7 +176,7 @@ public final class DemoCommand implements Callable<Integer> {
     private void greet(DemoScreen screen, DemoSites sites, Path folder, int controlPort, boolean keys) {
         screen.say("");
         screen.say(rate + " requests/s over " + DemoLoad.CONNECTIONS + " connections for "
-                + DurationRange.format(duration) + ", half of them by clients of either site.");
+                + DurationBounds.format(duration) + ", half of them by clients of either site.");
         screen.say("  try it     curl http://" + DemoSites.EAST + ":" + sites.web() + "/    (west: " + DemoSites.WEST
                 + ")");
         screen.say("  ask it     dig @" + DemoSites.EAST + " -p " + sites.dns() + " " + DemoSites.NAME + " +subnet="
@@ -217,15 +217,15 @@ public final class DemoCommand implements Callable<Integer> {
     // Orders from elsewhere.
 
     private void say(String line) {
-        orders.add(new DemoOrder.Say(line));
+        orders.add(new DemoRequest.Say(line));
     }
 
     private void key(int key) {
         List<DemoPart> parts = DemoPart.all(backends, nodes);
         if (key == 'q') {
-            orders.add(new DemoOrder.Stop());
+            orders.add(new DemoRequest.Stop());
         } else if (key >= '1' && key < '1' + parts.size()) {
-            orders.add(new DemoOrder.Toggle(parts.get(key - '1')));
+            orders.add(new DemoRequest.Toggle(parts.get(key - '1')));
         }
     }
 
@@ -241,7 +241,7 @@ public final class DemoCommand implements Callable<Integer> {
             if (part.name().equals(path.group("part"))) {
                 boolean up = path.group("order").equals("start");
                 if (part.running() != up) {
-                    orders.add(new DemoOrder.Toggle(part));
+                    orders.add(new DemoRequest.Toggle(part));
                 }
                 return new Response(200, part.name() + (up ? " starts\n" : " stops\n"));
             }

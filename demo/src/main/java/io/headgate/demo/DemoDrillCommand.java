@@ -1,20 +1,20 @@
 package io.headgate.demo;
 
 import io.headgate.cli.CommandError;
-import io.headgate.cli.Described;
+import io.headgate.cli.CommandSpecs;
 import io.headgate.cli.drill.DrillCommand;
 import io.headgate.probe.Canary;
 import io.headgate.probe.CanaryLog;
-import io.headgate.probe.Measurement;
-import io.headgate.probe.Names;
-import io.headgate.probe.Probe;
-import io.headgate.probe.Probing;
-import io.headgate.probe.SiteMove;
-import io.headgate.probe.Taking;
-import io.headgate.probe.Vantage;
-import io.headgate.process.ScratchFolder;
-import io.headgate.sandbox.Bubble;
-import io.headgate.telemetry.Finding;
+import io.headgate.probe.CanarySpec;
+import io.headgate.probe.FailoverFacts;
+import io.headgate.probe.FailoverMeasurement;
+import io.headgate.probe.NameResolution;
+import io.headgate.probe.ProbeResult;
+import io.headgate.probe.ValueExtractor;
+import io.headgate.probe.VantagePoint;
+import io.headgate.process.TemporaryDirectory;
+import io.headgate.sandbox.Sandbox;
+import io.headgate.telemetry.ReadinessFinding;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
@@ -81,7 +81,7 @@ final class DemoDrillCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        try (var folder = ScratchFolder.create("headgate-drill-")) {
+        try (var folder = TemporaryDirectory.create("headgate-drill-")) {
             try {
                 play(folder.path());
             } catch (IOException e) {
@@ -160,20 +160,20 @@ final class DemoDrillCommand implements Callable<Integer> {
         }
     }
 
-    private static Probing probing(DemoSites sites) {
-        Probing usual = Probing.of("shop", "http://" + DemoSites.NAME + ":" + sites.web() + "/orders");
-        return new Probing(
+    private static CanarySpec probing(DemoSites sites) {
+        CanarySpec usual = CanarySpec.of("shop", "http://" + DemoSites.NAME + ":" + sites.web() + "/orders");
+        return new CanarySpec(
                 usual.name(),
                 usual.write().within(PROBE_TIMEOUT),
                 usual.read().within(PROBE_TIMEOUT),
-                new Taking.Field("site"),
+                new ValueExtractor.Field("site"),
                 usual.interval(),
                 usual.keepers());
     }
 
-    private static Vantage vantage(DemoSites sites) {
-        return Vantage.ofMachine()
-                .with(new Names.AskedOf(List.of(
+    private static VantagePoint vantage(DemoSites sites) {
+        return VantagePoint.ofMachine()
+                .with(new NameResolution.NameServers(List.of(
                         new InetSocketAddress(DemoSites.EAST, sites.dns()),
                         new InetSocketAddress(DemoSites.WEST, sites.dns()))));
     }
@@ -183,7 +183,7 @@ final class DemoDrillCommand implements Callable<Integer> {
         long deadlineNanos = System.nanoTime() + SHOP_TIMEOUT.toNanos();
         int before = CanaryLog.read(log).probes().size();
         while (deadlineNanos - System.nanoTime() > 0) {
-            List<Probe> probes = CanaryLog.read(log).probes();
+            List<ProbeResult> probes = CanaryLog.read(log).probes();
             if (probes.size() >= before + STEADY_PROBES
                     && probes.subList(probes.size() - STEADY_PROBES, probes.size()).stream()
                             .allMatch(probe -> probe.passed() && probe.site().equals(site))) {
@@ -211,7 +211,7 @@ final class DemoDrillCommand implements Callable<Integer> {
     private void rehearse(
             DemoSites sites, Path plan, DemoNodes started, DemoProcess faulty, DemoProcess fixed, Path log)
             throws IOException, InterruptedException {
-        List<Finding> missing = Bubble.missing();
+        List<ReadinessFinding> missing = Sandbox.missing();
         if (missing.isEmpty()) {
             say("\n1. Could west take over? Copies of its proxy, its shop and its data try it in a sandbox:");
             Files.writeString(plan, plan(sites, faulty));
@@ -236,7 +236,7 @@ final class DemoDrillCommand implements Callable<Integer> {
     }
 
     /** Explains why the rehearsals are skipped, naming each missing program with its package. */
-    static String noRehearsal(List<Finding> missing) {
+    static String noRehearsal(List<ReadinessFinding> missing) {
         var text = new StringBuilder("\nThere is no rehearsal, because this machine cannot run the sandbox:\n");
         missing.forEach(finding -> text.append("  " + finding.message() + "; it needs " + finding.expected() + "\n"));
         return text.append("The demo fixes the fault that a rehearsal would find, and continues.")
@@ -265,7 +265,7 @@ final class DemoDrillCommand implements Callable<Integer> {
         Files.deleteIfExists(page);
         say("$ headgate drill " + subcommand + " " + plan.getFileName() + " --report " + page);
         PrintWriter out = spec.commandLine().getOut();
-        int exitCode = Described.programWith("drill", DrillCommand.commandLine())
+        int exitCode = CommandSpecs.programWith("drill", DrillCommand.commandLine())
                 .setOut(out)
                 .setErr(out)
                 .execute(
@@ -295,7 +295,7 @@ final class DemoDrillCommand implements Callable<Integer> {
     }
 
     private void sumUp(Path log) throws IOException {
-        Measurement measured = Measurement.of(CanaryLog.read(log), SiteMove.of("east", "west"));
+        FailoverMeasurement measured = FailoverMeasurement.of(CanaryLog.read(log), FailoverFacts.of("east", "west"));
         Long rto = measured.rtoMillis();
         expect("not all clients reached west", rto != null);
         expect(

@@ -1,11 +1,11 @@
 package io.headgate.demo;
 
 import io.headgate.cli.AdminClient;
-import io.headgate.configuration.model.Address;
+import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.yaml.Json;
-import io.headgate.node.status.Status;
+import io.headgate.node.status.NodeStatus;
 import io.headgate.pki.AddressText;
-import io.headgate.telemetry.Cells;
+import io.headgate.telemetry.RowCells;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ final class DemoNode implements DemoPart {
     private final AdminClient admin;
 
     /** Null while it does not answer. */
-    private volatile @Nullable Cells status;
+    private volatile @Nullable RowCells status;
 
     /** By the processes before this one. */
     private long retriesBefore;
@@ -35,7 +35,8 @@ final class DemoNode implements DemoPart {
     DemoNode(String name, Path file, InetSocketAddress admin) {
         this.name = name;
         process = new DemoProcess(List.of(DemoNodeCommand.NAME, file.toString()), file.resolveSibling(name + ".log"));
-        this.admin = new AdminClient(new Address(AddressText.of(admin.getAddress()), admin.getPort()), null, null);
+        this.admin =
+                new AdminClient(new EndpointAddress(AddressText.of(admin.getAddress()), admin.getPort()), null, null);
     }
 
     @Override
@@ -72,10 +73,11 @@ final class DemoNode implements DemoPart {
 
     /** Asks it how it is. */
     void look() {
-        Cells answered = null;
+        RowCells answered = null;
         try {
             AdminClient.Reply reply = admin.get("/status");
-            answered = reply.status() == 200 ? Cells.of(Status.RELATION, Json.read(reply.body(), Map.class)) : null;
+            answered =
+                    reply.status() == 200 ? RowCells.of(NodeStatus.RELATION, Json.read(reply.body(), Map.class)) : null;
         } catch (IOException | JacksonException _) {
             // It is not there, or a witness, which has no status.
         }
@@ -86,20 +88,20 @@ final class DemoNode implements DemoPart {
 
     /** What it said last; null if it does not answer, or serves no clients. */
     @Nullable
-    Cells status() {
+    RowCells status() {
         return status;
     }
 
     /** The revision that it serves; 0 for none. */
     long revision() {
-        Cells seen = status;
-        Cells inForce = seen == null ? null : seen.part("configuration");
+        RowCells seen = status;
+        RowCells inForce = seen == null ? null : seen.part("configuration");
         return inForce == null ? 0 : inForce.count("revision");
     }
 
     /** Tries after the first, since the demo began. */
     synchronized long retries() {
-        Cells seen = status;
+        RowCells seen = status;
         return retriesBefore
                 + (seen == null
                         ? 0

@@ -1,6 +1,6 @@
 package io.headgate.demo;
 
-import io.headgate.cli.Described;
+import io.headgate.cli.CommandSpecs;
 import io.headgate.cli.node.RunCommand;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -22,7 +22,7 @@ public final class DemoNodeCommand implements Callable<Integer> {
     public Integer call() {
         DemoProcess.endWithInput();
         String data = file.toString().replaceFirst("\\.yaml$", "");
-        return Described.programWith("run", RunCommand.commandLine())
+        return CommandSpecs.programWith("run", RunCommand.commandLine())
                 .execute("run", file.toString(), "--workers", "1", "--data", data);
     }
 }

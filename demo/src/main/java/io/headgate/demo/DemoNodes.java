@@ -1,10 +1,10 @@
 package io.headgate.demo;
 
-import io.headgate.cli.Described;
+import io.headgate.cli.CommandSpecs;
 import io.headgate.cli.config.ApplyCommand;
 import io.headgate.node.dns.DnsSiteRow;
 import io.headgate.node.status.NodeState;
-import io.headgate.telemetry.Cells;
+import io.headgate.telemetry.RowCells;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -69,13 +69,13 @@ final class DemoNodes implements AutoCloseable {
         }
     }
 
-    private static boolean isLinked(@Nullable Cells status) {
-        Cells shared = status == null ? null : status.part("shared");
+    private static boolean isLinked(@Nullable RowCells status) {
+        RowCells shared = status == null ? null : status.part("shared");
         return shared != null && shared.flag("isUp");
     }
 
-    private static boolean isServing(@Nullable Cells status) {
-        Cells dns = status == null ? null : status.part("dns");
+    private static boolean isServing(@Nullable RowCells status) {
+        RowCells dns = status == null ? null : status.part("dns");
         return dns != null
                 && dns.parent().text("state").equals(NodeState.Phase.SERVING.code())
                 && dns.rows("hosts").stream()
@@ -83,7 +83,7 @@ final class DemoNodes implements AutoCloseable {
     }
 
     /** Waits until it is so of all nodes that have a status. */
-    private void await(String what, Predicate<@Nullable Cells> isSo, BooleanSupplier isStopped)
+    private void await(String what, Predicate<@Nullable RowCells> isSo, BooleanSupplier isStopped)
             throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + START_PATIENCE.toNanos();
         for (DemoNode node : nodes) {
@@ -108,7 +108,7 @@ final class DemoNodes implements AutoCloseable {
         var out = new StringWriter();
         List<String> arguments = new ArrayList<>(List.of("apply", file.toString()));
         arguments.addAll(List.of(options));
-        int exitCode = Described.programWith("apply", new CommandLine(new ApplyCommand()))
+        int exitCode = CommandSpecs.programWith("apply", new CommandLine(new ApplyCommand()))
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(out))
                 .execute(arguments.toArray(String[]::new));

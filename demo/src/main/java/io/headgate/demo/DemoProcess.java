@@ -1,6 +1,6 @@
 package io.headgate.demo;
 
-import io.headgate.process.OwnProgram;
+import io.headgate.process.SelfCommand;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ final class DemoProcess {
 
     /** The words that start it, with the options that this process has, so that it starts as fast. */
     List<String> command() {
-        List<String> command = new ArrayList<>(OwnProgram.words());
+        List<String> command = new ArrayList<>(SelfCommand.words());
         command.addAll(arguments);
         return command;
     }

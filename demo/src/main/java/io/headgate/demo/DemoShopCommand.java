@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.headgate.member.StoreAccess;
+import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
 import io.headgate.store.Bytes;
 import io.headgate.store.KeyValue;
@@ -85,7 +85,7 @@ public final class DemoShopCommand implements Callable<Integer> {
         long deadlineNanos = System.nanoTime() + START_TIMEOUT.toNanos();
         while (true) {
             try {
-                return new StoreAccess(List.of(endpoint), null).connect(STORE_TIMEOUT);
+                return new StoreConnectionSettings(List.of(endpoint), null).connect(STORE_TIMEOUT);
             } catch (Unavailable e) {
                 if (deadlineNanos - System.nanoTime() <= 0) {
                     throw e;

@@ -2,7 +2,7 @@ package io.headgate.demo;
 
 import io.headgate.dns.wire.AddressQuery;
 import io.headgate.dns.wire.IpAddress;
-import io.headgate.fleet.membership.Errands;
+import io.headgate.fleet.membership.DeferredCallbacks;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -29,7 +29,7 @@ public final class StubResolver {
     private final List<InetSocketAddress> servers;
     private final String name;
     private final Consumer<InetAddress> moved;
-    private final Errands news = new Errands();
+    private final DeferredCallbacks news = new DeferredCallbacks();
     /** Who answered last is asked first. */
     private int preferred;
 

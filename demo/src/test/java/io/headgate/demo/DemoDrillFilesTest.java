@@ -6,7 +6,7 @@ import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.drill.plan.PlanReader;
 import io.headgate.drill.plan.PlanResult;
-import io.headgate.telemetry.Finding;
+import io.headgate.telemetry.ReadinessFinding;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 class DemoDrillFilesTest {
     @Test
     void aSkippedRehearsalNamesTheMissingProgramAndItsPackage() {
-        var missing = new Finding(
+        var missing = new ReadinessFinding(
                 "program-missing",
-                Finding.Severity.WARNING,
+                ReadinessFinding.Severity.WARNING,
                 "bubble",
                 "there is no program nft",
                 "the package nftables",

@@ -1,6 +1,6 @@
 package io.headgate.release;
 
-import static io.headgate.release.OciImage.object;
+import static io.headgate.release.OciImageWriter.object;
 import static java.util.Map.entry;
 
 import java.io.IOException;
@@ -15,7 +15,7 @@ import java.util.SortedSet;
  * The container image: what this machine's system lends, Java and the program, and the AOT cache, a layer each. There
  * is no other image below, so that none has to be fetched.
  */
-record ContainerImage(Release release) {
+record ContainerImage(ReleaseInputs release) {
     private static final String HOME = "usr/lib/headgate";
 
     /** By number: Kubernetes wants to see that it is not root. */
@@ -24,12 +24,12 @@ record ContainerImage(Release release) {
     /**
      * Writes the image.
      *
-     * @param complete see {@link Installation#complete}
+     * @param complete see {@link InstallationLayout#complete}
      * @param documents of which it has the licences
      */
-    void write(Tree complete, Tree documents, Path to) throws IOException, InterruptedException {
-        Tree system = system();
-        Tree program = new Tree();
+    void write(PackageTree complete, PackageTree documents, Path to) throws IOException, InterruptedException {
+        PackageTree system = system();
+        PackageTree program = new PackageTree();
         complete.entries()
                 .forEach(
                         (path, entry) -> (path.startsWith("runtime") ? system : program).put(HOME + "/" + path, entry));
@@ -42,7 +42,7 @@ record ContainerImage(Release release) {
         String served = Files.readString(release.source("release/headgate.yaml"));
         program.text("etc/headgate/headgate.yaml", served.replace("bind: \"127.0.0.1:8080\"", "bind: \":8080\""));
         Path layers = Files.createDirectory(release.scratch().resolve("layers"));
-        new OciImage(layers, release.time())
+        new OciImageWriter(layers, release.time())
                 .layer(system, "the system's libraries and Java")
                 .layer(program, "Headgate")
                 .layer(cache(complete), "the AOT cache")
@@ -63,7 +63,7 @@ record ContainerImage(Release release) {
     }
 
     /** The least that a Java and a shell need, as it is on this machine. */
-    private Tree system() throws IOException, InterruptedException {
+    private PackageTree system() throws IOException, InterruptedException {
         Path shell = Path.of("/bin/sh").toRealPath();
         List<Path> programs = new ArrayList<>(SystemLibraries.binaries(release.scratch()));
         programs.add(shell);
@@ -78,13 +78,13 @@ record ContainerImage(Release release) {
             }
         }
         String user = "headgate:x:" + USER + ":";
-        Tree system = new Tree()
+        PackageTree system = new PackageTree()
                 .file("bin/sh", shell)
                 .text("etc/passwd", "root:x:0:0:root:/:/bin/sh\n" + user + USER + "::/var/lib/headgate:/bin/sh\n")
                 .text("etc/group", "root:x:0:\n" + user + "\n")
                 .text("etc/nsswitch.conf", "hosts: files dns\n")
-                .put("tmp", new Tree.Entry.Folder(01777, /* owner= */ 0))
-                .put("var/lib/headgate", new Tree.Entry.Folder(0700, USER));
+                .put("tmp", new PackageTree.Entry.Folder(01777, /* owner= */ 0))
+                .put("var/lib/headgate", new PackageTree.Entry.Folder(0700, USER));
         for (Path library : libraries) {
             system.file(library.toString().substring(1), library.toRealPath());
         }
@@ -109,7 +109,7 @@ record ContainerImage(Release release) {
      * The cache of an installation with the same files and times as in the image. Java lets it be moved together with
      * them.
      */
-    private Tree cache(Tree complete) throws IOException, InterruptedException {
+    private PackageTree cache(PackageTree complete) throws IOException, InterruptedException {
         Path home = Files.createDirectory(release.scratch().resolve("home"));
         complete.writeTo(home, release.time());
         var training = new ProcessBuilder(home.resolve("bin/headgate").toString(), "--make-cache").inheritIO();
@@ -118,7 +118,7 @@ record ContainerImage(Release release) {
         if (exitCode != 0) {
             throw new IOException("headgate --make-cache: exit code " + exitCode);
         }
-        Tree cache = new Tree();
+        PackageTree cache = new PackageTree();
         try (var found = Files.newDirectoryStream(home.resolve("lib"), "*.aot")) {
             for (Path file : found) {
                 cache.file(HOME + "/lib/" + file.getFileName(), file);

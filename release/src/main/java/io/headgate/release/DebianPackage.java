@@ -21,7 +21,7 @@ import org.apache.commons.compress.archivers.ar.ArArchiveOutputStream;
  *
  * @param maintainer the control field of that name; deb-control(5) requires {@code Name <address>}
  */
-record DebianPackage(Release release, String maintainer) {
+record DebianPackage(ReleaseInputs release, String maintainer) {
 
     /** The version as Debian orders it: 1.0-SNAPSHOT is older than 1.0. */
     String version() {
@@ -31,21 +31,22 @@ record DebianPackage(Release release, String maintainer) {
     /**
      * Writes the package.
      *
-     * @param complete see {@link Installation#complete}
+     * @param complete see {@link InstallationLayout#complete}
      * @param documents what people and their shells read
      */
-    void write(Tree complete, Tree documents, Path to) throws IOException, InterruptedException {
+    void write(PackageTree complete, PackageTree documents, Path to) throws IOException, InterruptedException {
         Path sources = release.source("release/debian");
-        Tree files = new Tree()
+        PackageTree files = new PackageTree()
                 .tree("usr/lib/headgate", complete)
-                .put("usr/bin/headgate", new Tree.Entry.Link("../lib/headgate/bin/headgate"))
+                .put("usr/bin/headgate", new PackageTree.Entry.Link("../lib/headgate/bin/headgate"))
                 .file("usr/lib/systemd/system/headgate.service", sources.resolve("headgate.service"))
                 .file("etc/default/headgate", sources.resolve("default"))
                 .file("etc/headgate/headgate.yaml", release.source("release/headgate.yaml"))
                 .file("usr/share/doc/headgate/copyright", sources.resolve("copyright"));
         for (var entry : documents.entries().entrySet()) {
             String path = entry.getKey();
-            if (path.endsWith(".1") && entry.getValue() instanceof Tree.Entry.Data(int _, Tree.Content page)) {
+            if (path.endsWith(".1")
+                    && entry.getValue() instanceof PackageTree.Entry.Data(int _, PackageTree.Content page)) {
                 files.bytes("usr/" + path + ".gz", packed(page));
             } else if (path.startsWith("share/")) {
                 files.put("usr/" + path, entry.getValue());
@@ -53,7 +54,7 @@ record DebianPackage(Release release, String maintainer) {
                 files.put("usr/share/doc/headgate/" + path.replaceFirst("^docs/", ""), entry.getValue());
             }
         }
-        Tree control = new Tree()
+        PackageTree control = new PackageTree()
                 .text("control", control(files))
                 .text("conffiles", "/etc/default/headgate\n/etc/headgate/headgate.yaml\n");
         for (String script : List.of("postinst", "prerm", "postrm")) {
@@ -62,7 +63,7 @@ record DebianPackage(Release release, String maintainer) {
         pack(control, files, to);
     }
 
-    private String control(Tree files) throws IOException, InterruptedException {
+    private String control(PackageTree files) throws IOException, InterruptedException {
         // Of the linked Java, and Netty's natives.
         List<Path> binaries = SystemLibraries.binaries(release.scratch());
         SortedSet<String> others =
@@ -93,7 +94,7 @@ record DebianPackage(Release release, String maintainer) {
                         String.join(", ", others));
     }
 
-    private static byte[] packed(Tree.Content content) throws IOException {
+    private static byte[] packed(PackageTree.Content content) throws IOException {
         var packed = new ByteArrayOutputStream();
         try (OutputStream out = new GZIPOutputStream(packed);
                 var in = content.open()) {
@@ -104,7 +105,7 @@ record DebianPackage(Release release, String maintainer) {
 
     // The format.
 
-    private void pack(Tree control, Tree files, Path to) throws IOException {
+    private void pack(PackageTree control, PackageTree files, Path to) throws IOException {
         Path data = release.scratch().resolve("data.tar.gz");
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(data), /* size= */ 1 << 16)) {
             Tar.write(files, "./", release.time(), out);
@@ -114,13 +115,13 @@ record DebianPackage(Release release, String maintainer) {
             Tar.write(control, "./", release.time(), out);
         }
         try (var out = new ArArchiveOutputStream(Files.newOutputStream(to))) {
-            member(out, "debian-binary", new Tree.Content.OfBytes("2.0\n".getBytes(US_ASCII)));
-            member(out, "control.tar.gz", new Tree.Content.OfBytes(about.toByteArray()));
-            member(out, "data.tar.gz", new Tree.Content.OfFile(data));
+            member(out, "debian-binary", new PackageTree.Content.OfBytes("2.0\n".getBytes(US_ASCII)));
+            member(out, "control.tar.gz", new PackageTree.Content.OfBytes(about.toByteArray()));
+            member(out, "data.tar.gz", new PackageTree.Content.OfFile(data));
         }
     }
 
-    private void member(ArArchiveOutputStream out, String name, Tree.Content content) throws IOException {
+    private void member(ArArchiveOutputStream out, String name, PackageTree.Content content) throws IOException {
         long seconds = release.time().getEpochSecond();
         out.putArchiveEntry(
                 new ArArchiveEntry(name, content.size(), /* userId= */ 0, /* groupId= */ 0, 0100644, seconds));
@@ -131,10 +132,12 @@ record DebianPackage(Release release, String maintainer) {
     }
 
     /** What dpkg shows of a package's size, in KiB. */
-    private static long installedKib(Tree files) throws IOException {
+    private static long installedKib(PackageTree files) throws IOException {
         long kib = 0;
-        for (Tree.Entry entry : files.entries().values()) {
-            kib += entry instanceof Tree.Entry.Data(int _, Tree.Content content) ? (content.size() + 1023) / 1024 : 1;
+        for (PackageTree.Entry entry : files.entries().values()) {
+            kib += entry instanceof PackageTree.Entry.Data(int _, PackageTree.Content content)
+                    ? (content.size() + 1023) / 1024
+                    : 1;
         }
         return kib;
     }

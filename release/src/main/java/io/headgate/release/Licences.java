@@ -32,8 +32,8 @@ final class Licences {
     }
 
     /** A list of the jars, the texts that they bring, and the texts of those that should and do not. */
-    Tree of(SortedMap<String, Path> jars) throws IOException {
-        Tree tree = new Tree()
+    PackageTree of(SortedMap<String, Path> jars) throws IOException {
+        PackageTree tree = new PackageTree()
                 .folder("", root.resolve("release/licences"))
                 .file("LICENSE", root.resolve("LICENSE"))
                 .text("jars", list(jars.keySet()));

@@ -48,9 +48,9 @@ final class ManualPages {
     }
 
     /** The pages by the names of their files, such as {@code headgate-run.1}. */
-    static Tree of(CommandLine headgate, String version, Instant time) {
+    static PackageTree of(CommandLine headgate, String version, Instant time) {
         var pages = new ManualPages(version, time);
-        var tree = new Tree();
+        var tree = new PackageTree();
         tree.text("headgate.1", pages.page(headgate.getCommandSpec()) + INSTALLED);
         shown(headgate.getCommandSpec())
                 .forEach(command -> tree.text("headgate-" + command.name() + ".1", pages.page(command)));

@@ -92,7 +92,7 @@ public final class PackageCommand implements Callable<Integer> {
         Path dist = Files.createDirectories(to == null ? root.resolve("dist") : to);
         Path scratch = Files.createTempDirectory(dist, ".package-");
         try {
-            Release release = Release.of(root, scratch);
+            ReleaseInputs release = ReleaseInputs.of(root, scratch);
             Set<Kind> kinds = wanted.isEmpty() ? EnumSet.allOf(Kind.class) : EnumSet.copyOf(wanted);
             if (!release.isLinux() && kinds.removeAll(Set.of(Kind.DEB, Kind.IMAGE))) {
                 spec.commandLine().getErr().println("headgate: deb and image are left out (expected: Linux)");
@@ -104,9 +104,9 @@ public final class PackageCommand implements Callable<Integer> {
         return CommandLine.ExitCode.OK;
     }
 
-    private void make(Release release, Set<Kind> kinds, Path dist) throws IOException, InterruptedException {
-        var installation = new Installation(release);
-        Tree documents = documents(release, installation);
+    private void make(ReleaseInputs release, Set<Kind> kinds, Path dist) throws IOException, InterruptedException {
+        var installation = new InstallationLayout(release);
+        PackageTree documents = documents(release, installation);
         String name = "headgate-" + release.version();
         Path made = release.scratch().resolve("made");
         if (kinds.contains(Kind.PORTABLE)) {
@@ -118,9 +118,9 @@ public final class PackageCommand implements Callable<Integer> {
         }
         Path runtime = release.scratch().resolve("runtime");
         LinkedRuntime.link(runtime);
-        Tree complete = installation.complete(runtime);
+        PackageTree complete = installation.complete(runtime);
         if (kinds.contains(Kind.ARCHIVE)) {
-            archive(release, new Tree().tree("", complete).tree("", documents), made);
+            archive(release, new PackageTree().tree("", complete).tree("", documents), made);
             String system = release.isLinux() ? "-linux-" : "-macos-";
             done(made, dist.resolve(name + system + release.architecture() + ".tar.gz"));
         }
@@ -142,8 +142,8 @@ public final class PackageCommand implements Callable<Integer> {
     }
 
     /** What people and their shells read, at the places below {@code bin}'s folder where man and bash look for it. */
-    private static Tree documents(Release release, Installation installation) throws IOException {
-        Tree documents = new Tree()
+    private static PackageTree documents(ReleaseInputs release, InstallationLayout installation) throws IOException {
+        PackageTree documents = new PackageTree()
                 .file("docs/README.md", release.source("README.md"))
                 .file("docs/CHANGELOG.md", release.source("CHANGELOG.md"))
                 .folder("docs", release.source("docs"))
@@ -155,7 +155,7 @@ public final class PackageCommand implements Callable<Integer> {
         return documents.text("share/bash-completion/completions/headgate", AutoComplete.bash("headgate", headgate));
     }
 
-    private static void archive(Release release, Tree files, Path to) throws IOException {
+    private static void archive(ReleaseInputs release, PackageTree files, Path to) throws IOException {
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(to), /* size= */ 1 << 16)) {
             Tar.write(files, "headgate-" + release.version() + "/", release.time(), out);
         }

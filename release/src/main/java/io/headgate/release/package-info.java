@@ -4,8 +4,8 @@
  * needs no other.
  *
  * <p>Whatever is written depends on the jars, the JDK and the sources alone, not on when, where or by whom: see {@link
- * io.headgate.release.Tree}. The AOT cache is the exception. Java writes different bytes each time, so packages create
- * it when they are installed, and the image keeps it in a layer of its own.
+ * io.headgate.release.PackageTree}. The AOT cache is the exception. Java writes different bytes each time, so packages
+ * create it when they are installed, and the image keeps it in a layer of its own.
  */
 @NullMarked
 package io.headgate.release;

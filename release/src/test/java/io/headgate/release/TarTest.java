@@ -21,11 +21,11 @@ final class TarTest {
     @Test
     void tarUnpacksWhatWasPacked() throws Exception {
         String deep = ("d".repeat(49) + "/").repeat(3) + "e".repeat(99);
-        Tree tree = new Tree()
+        PackageTree tree = new PackageTree()
                 .text(deep, "deep\n")
                 .script("bin/run", "#!/bin/sh\n")
-                .put("bin/link", new Tree.Entry.Link("run"))
-                .put("open", new Tree.Entry.Folder(01777, /* owner= */ 65532))
+                .put("bin/link", new PackageTree.Entry.Link("run"))
+                .put("open", new PackageTree.Entry.Folder(01777, /* owner= */ 65532))
                 .bytes("block", new byte[512]);
         Path archive = folder.resolve("a.tar");
         try (OutputStream out = Files.newOutputStream(archive)) {
@@ -48,7 +48,7 @@ final class TarTest {
     @Test
     void longNamesAreReproducibleAndUseTheExtensionThatDpkgReads() throws IOException {
         var out = new ByteArrayOutputStream();
-        Tar.write(new Tree().text("b".repeat(101), ""), "", TIME, out);
+        Tar.write(new PackageTree().text("b".repeat(101), ""), "", TIME, out);
         String header = out.toString(US_ASCII).substring(0, 512);
         assertThat(header.charAt(156)).as("type").isEqualTo('L');
         assertThat(Long.parseLong(header.substring(136, 147), 8)).as("time").isEqualTo(TIME.getEpochSecond());

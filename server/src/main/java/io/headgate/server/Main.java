@@ -2,8 +2,8 @@ package io.headgate.server;
 
 import static java.util.Map.entry;
 
+import io.headgate.cli.CommandSpecs;
 import io.headgate.cli.ContextCommand;
-import io.headgate.cli.Described;
 import io.headgate.cli.config.ApplyCommand;
 import io.headgate.cli.config.CheckCommand;
 import io.headgate.cli.config.ConfigDiffCommand;
@@ -32,7 +32,7 @@ import io.headgate.cli.store.StoreCommand;
 import io.headgate.demo.DemoCommand;
 import io.headgate.demo.DemoNodeCommand;
 import io.headgate.demo.DemoShopCommand;
-import io.headgate.process.ServiceSearches;
+import io.headgate.process.ServiceLoaderWarmup;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -86,7 +86,7 @@ public final class Main {
 
     /** Runs one command and ends the process with its exit code. */
     public static void main(String[] arguments) {
-        ServiceSearches.takeOwnSelectors();
+        ServiceLoaderWarmup.takeOwnSelectors();
         System.exit(commandLine(arguments).execute(arguments));
     }
 
@@ -108,7 +108,7 @@ public final class Main {
 
     private static CommandLine with(Map<String, Supplier<CommandLine>> commands) {
         CommandSpec spec =
-                Described.group("headgate", "The front door of services that live in more than one data centre.");
+                CommandSpecs.group("headgate", "The front door of services that live in more than one data centre.");
         spec.usageMessage().synopsisSubcommandLabel("COMMAND");
         CommandLine commandLine = new CommandLine(spec);
         commands.forEach((name, command) -> commandLine.addSubcommand(name, command.get()));

@@ -2,14 +2,14 @@ package io.headgate.server;
 
 import io.headgate.configuration.objects.ConfigFiles;
 import io.headgate.configuration.objects.ConfigObjects;
-import io.headgate.configuration.yaml.Problems;
+import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlReader;
 import io.headgate.fleet.config.ConfigEditor;
-import io.headgate.fleet.config.ConfigEditor.Signature;
-import io.headgate.fleet.config.ConfigEditor.Wish;
-import io.headgate.fleet.config.SharedConfiguration;
-import io.headgate.member.StoreAccess;
+import io.headgate.fleet.config.ConfigEditor.Attribution;
+import io.headgate.fleet.config.ConfigEditor.EditRequest;
+import io.headgate.fleet.config.ConfigRepository;
+import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
 import io.headgate.process.Signals;
 import io.headgate.store.Store;
@@ -70,9 +70,10 @@ final class NodeTraining {
         var running = new FutureTask<>(
                 () -> Main.commandLine().execute("run", file.toString(), "--workers", "1", "--data", data));
         Thread.ofPlatform().name("train-node").start(running);
-        var access = new StoreAccess(List.of(StoreEndpoint.parse(client).orElseThrow()), null);
+        var access =
+                new StoreConnectionSettings(List.of(StoreEndpoint.parse(client).orElseThrow()), null);
         try (Store store = access.connect(PATIENCE)) {
-            var shared = new SharedConfiguration(store);
+            var shared = new ConfigRepository(store);
             var editor = new ConfigEditor(shared, ConfigFiles.elsewhere(folder));
             for (int i = 0; i < CHANGES; i++) {
                 apply(editor, "change " + i);
@@ -89,13 +90,14 @@ final class NodeTraining {
     }
 
     private static void apply(ConfigEditor editor, String body) {
-        var objects = (Mapping) Objects.requireNonNull(YamlReader.read("change", """
+        var objects = (Mapping)
+                Objects.requireNonNull(YamlReader.read("change", """
             listeners: { web: { bind: "127.0.0.1:80" } }
             hosts: { "*": { routes: [{ respond: { status: 200, body: "%s" } }] } }
-            """.formatted(body), new Problems()));
+            """.formatted(body), new ProblemCollector()));
         editor.apply(
-                new Wish(ConfigObjects.split(objects), Set.of(), /* isWhole= */ false, null, /* force= */ false),
-                new Signature("", "train", body));
+                new EditRequest(ConfigObjects.split(objects), Set.of(), /* isWhole= */ false, null, /* force= */ false),
+                new Attribution("", "train", body));
     }
 
     private static void ask(String address) throws IOException {

@@ -1,8 +1,8 @@
 package io.headgate.server;
 
 import com.google.protobuf.ByteString;
-import io.headgate.cli.StoreClient;
-import io.headgate.cli.store.StoreStream;
+import io.headgate.cli.StoreClientOptions;
+import io.headgate.cli.store.BlockingResponseStream;
 import io.headgate.etcd.EtcdConnection;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.Compare;
@@ -15,7 +15,7 @@ import io.headgate.etcd.EtcdProto.WatchCreateRequest;
 import io.headgate.etcd.EtcdProto.WatchRequest;
 import io.headgate.etcd.EtcdProto.WatchResponse;
 import io.headgate.etcd.EtcdServerSettings;
-import io.headgate.member.Founding;
+import io.headgate.member.ClusterBootstrap;
 import io.headgate.member.StoreMember;
 import io.headgate.process.Signals;
 import io.headgate.replica.ReplicaSettings;
@@ -92,7 +92,7 @@ final class StoreTraining {
     private StoreMember start(Place place) throws IOException {
         Path data = Files.createDirectories(folder.resolve(place.name()));
         Map<String, URI> founders = all.stream().collect(Collectors.toMap(Place::name, Place::peer));
-        var identity = new Founding(founders, "headgate", "")
+        var identity = new ClusterBootstrap(founders, "headgate", "")
                 .identity(place.name(), List.of(place.client().toString()));
         return StoreMember.start(
                 new StoreMember.Settings(
@@ -164,7 +164,7 @@ final class StoreTraining {
                                     .build(),
                             PATIENCE)
                     .getID();
-            ByteString key = StoreClient.bytes("lock");
+            ByteString key = StoreClientOptions.bytes("lock");
             TxnRequest lock = TxnRequest.newBuilder()
                     .addCompare(Compare.newBuilder().setKey(key).setVersion(0))
                     .addSuccess(RequestOp.newBuilder()
@@ -186,12 +186,13 @@ final class StoreTraining {
     /** Many follow a key that is put again and again. */
     private void watch() throws IOException, InterruptedException, ExecutionException, TimeoutException {
         WatchRequest request = WatchRequest.newBuilder()
-                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(StoreClient.bytes("bench/0")))
+                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(StoreClientOptions.bytes("bench/0")))
                 .build();
         List<FutureTask<Integer>> followers = new ArrayList<>();
         try (EtcdConnection connection = connect()) {
             for (int i = 0; i < WATCHES; i++) {
-                var stream = new StoreStream<WatchRequest, WatchResponse>(connection.open(EtcdMethods.WATCH));
+                var stream =
+                        new BlockingResponseStream<WatchRequest, WatchResponse>(connection.open(EtcdMethods.WATCH));
                 stream.send(request);
                 // It says that it follows.
                 stream.take();
@@ -207,7 +208,7 @@ final class StoreTraining {
     }
 
     /** Returns when all puts were seen. */
-    private static int follow(StoreStream<WatchRequest, WatchResponse> stream) throws InterruptedException {
+    private static int follow(BlockingResponseStream<WatchRequest, WatchResponse> stream) throws InterruptedException {
         int seen = 0;
         while (seen < WATCHED_PUTS) {
             seen += stream.take().getEventsCount();

@@ -3,9 +3,9 @@ package io.headgate.server;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.headgate.demo.LoopbackHttpServer;
-import io.headgate.process.ScratchFolder;
 import io.headgate.process.Signals;
-import io.headgate.proxy.io.Transport;
+import io.headgate.process.TemporaryDirectory;
+import io.headgate.proxy.io.IoTransport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.DatagramPacket;
@@ -38,7 +38,7 @@ final class TrainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        try (var scratch = ScratchFolder.create("headgate-train-")) {
+        try (var scratch = TemporaryDirectory.create("headgate-train-")) {
             Path folder = scratch.path();
             int exitCode = trainFront(folder);
             StoreTraining.run(folder);
@@ -53,7 +53,8 @@ final class TrainCommand implements Callable<Integer> {
                         "train", 0, request -> new LoopbackHttpServer.Response(200, request.path() + "\n"));
                 var echo = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             Thread.ofVirtual().name("train-echo").start(() -> echo(echo));
-            var certificate = SelfSigned.write(folder.resolve("cert.pem"), folder.resolve("key.pem"), "localhost");
+            var certificate =
+                    SelfSignedCertificate.write(folder.resolve("cert.pem"), folder.resolve("key.pem"), "localhost");
             int clear = TrainingPorts.next();
             int tls = TrainingPorts.next();
             int tcp = TrainingPorts.next();
@@ -66,7 +67,7 @@ final class TrainCommand implements Callable<Integer> {
             awaitAnswer(run, clear, "/\n");
             for (int i = 0; i < REQUESTS; i++) {
                 ask(new Socket(InetAddress.getLoopbackAddress(), clear), i % 2 == 0 ? "/" : "/cart");
-                if (Transport.AUTO.servesLayer4()) {
+                if (IoTransport.AUTO.servesLayer4()) {
                     pass(tcp);
                     passDatagram(tcp);
                 }
@@ -89,7 +90,7 @@ final class TrainCommand implements Callable<Integer> {
     }
 
     private static String configuration(int clear, int tls, int layer4, int admin, int backend, int echo) {
-        boolean passes = Transport.AUTO.servesLayer4();
+        boolean passes = IoTransport.AUTO.servesLayer4();
         String listeners = """
                   tcp: { bind: "127.0.0.1:%d", protocol: tcp, pool: tcp }
                   udp: { bind: "127.0.0.1:%d", protocol: udp, pool: udp }

@@ -1,6 +1,6 @@
 package io.headgate.server;
 
-import io.headgate.telemetry.Shown;
+import io.headgate.telemetry.DisplayText;
 import java.io.PrintWriter;
 import picocli.CommandLine;
 import picocli.CommandLine.IParameterExceptionHandler;
@@ -16,8 +16,8 @@ final class UsageError implements IParameterExceptionHandler {
     public int handleParseException(ParameterException wrong, String[] arguments) {
         CommandLine command = wrong.getCommandLine();
         PrintWriter err = command.getErr();
-        String.valueOf(wrong.getMessage()).lines().map(Shown::text).forEach(err::println);
-        String hint = Habits.hint(command.getCommandSpec().qualifiedName(), wrong, arguments);
+        String.valueOf(wrong.getMessage()).lines().map(DisplayText::text).forEach(err::println);
+        String hint = CommandSuggestions.hint(command.getCommandSpec().qualifiedName(), wrong, arguments);
         if (hint != null) {
             err.println("Here that is: " + hint);
         } else {

@@ -3,7 +3,7 @@ package io.headgate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.headgate.balance.PersistenceCookie;
+import io.headgate.balance.StickyCookieCodec;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.etcd.EtcdConnection;
 import io.headgate.etcd.EtcdMethods;
@@ -12,7 +12,7 @@ import io.headgate.etcd.EtcdProto.LeaseTimeToLiveResponse;
 import io.headgate.etcd.EtcdProto.RangeRequest;
 import io.headgate.etcd.EtcdProto.RangeResponse;
 import io.headgate.etcd.KvProto.KeyValue;
-import io.headgate.fleet.membership.SharedCopy;
+import io.headgate.fleet.membership.LocalConfigCopy;
 import io.headgate.node.config.NodeFile;
 import io.headgate.node.config.SecretFile;
 import io.headgate.server.testing.LiveCommand;
@@ -254,7 +254,7 @@ class ReleasedDataTest {
                     .contains("revision " + said().path("history").size() + " is in force");
             assertThat(get(port)).isEqualTo("as it is");
         }
-        String secret = SharedCopy.in(data).orElseThrow().secret();
+        String secret = LocalConfigCopy.in(data).orElseThrow().secret();
         knowsItsCookie("edge.cookie", HexFormat.of().parseHex(secret));
         knowsItsCookie(
                 "alone.cookie",
@@ -317,7 +317,7 @@ class ReleasedDataTest {
     /** A client that the release sent to an endpoint comes back to it. */
     private void knowsItsCookie(String file, byte[] secret) throws IOException {
         byte[] cookie = text(file).getBytes(StandardCharsets.US_ASCII);
-        var cookies = new PersistenceCookie(secret, "api");
+        var cookies = new StickyCookieCodec(secret, "api");
         PoolConfig pool =
                 RunningNode.read("""
                     sites: { east: {} }

@@ -15,12 +15,12 @@ class SecurityPageTest {
     /** The test class and method of each promise, by its first words. */
     private static final Map<String, String> TESTS = Map.ofEntries(
             entry("Each page of the", "ConfigApiTest whoMayNotIsToldWhatItTakesAndNothingChanges"),
-            entry("Without `admin.tokens` nobody", "AdminTest onlyReadingIsAllowed"),
-            entry("Without `admin.tokens` pages", "AdminTest aHostThatIsNotLoopbackByItselfIsRefused"),
+            entry("Without `admin.tokens` nobody", "NodeAdminTest onlyReadingIsAllowed"),
+            entry("Without `admin.tokens` pages", "NodeAdminTest aHostThatIsNotLoopbackByItselfIsRefused"),
             entry("An admin address", "BrokenFilesTest everyProblemIsReportedAtItsPlaceAndNothingElse"),
             entry(
                     "A token that is taken out",
-                    "OwnFileTest aTokenThatIsTakenOutIsGoneWhateverBecomesOfTheSharedConfiguration"),
+                    "NodeConfigWatcherTest aTokenThatIsTakenOutIsGoneWhateverBecomesOfTheSharedConfiguration"),
             entry("A token is sent", "StatusCommandTest aTokenIsShownWithoutTlsOnThisMachineOnly"),
             entry(
                     "Every change",
@@ -46,9 +46,9 @@ class SecurityPageTest {
             entry(
                     "While the nodes' secret",
                     "SecretRotationTest noClientLosesItsEndpointAndNoNodeAnotherAlsoWhileOneIsWithoutTheStore"),
-            entry("A node with `node.files`", "FileBoundsTest nothingElseIsEvenOpened"),
-            entry("What was applied", "OddTextsTest whatWasAppliedIsGotAndAppliedAgainTheSame"),
-            entry("What somebody has", "ShownTest textIsOneLineThatMovesNothingAndStaysAsItIs"),
+            entry("A node with `node.files`", "AllowedDirectoriesTest nothingElseIsEvenOpened"),
+            entry("What was applied", "UnusualTextTest whatWasAppliedIsGotAndAppliedAgainTheSame"),
+            entry("What somebody has", "DisplayTextTest textIsOneLineThatMovesNothingAndStaysAsItIs"),
             entry("Nothing that a client", "MetricsTest aScrapeGivesEveryListedMetricAndNoOther"));
 
     @Test

@@ -8,7 +8,7 @@ import io.headgate.etcd.EtcdProto;
 import io.headgate.etcd.KvProto;
 import io.headgate.etcd.TransactionsProto;
 import io.headgate.member.MemberRow;
-import io.headgate.node.status.Status;
+import io.headgate.node.status.NodeStatus;
 import io.headgate.process.JvmRow;
 import io.headgate.server.testing.LiveCommand;
 import io.headgate.testkit.FreePorts;
@@ -242,7 +242,7 @@ final class Surface {
     }
 
     private void metrics() {
-        Stream.of(Status.RELATION, JvmRow.RELATION, MemberRow.RELATION)
+        Stream.of(NodeStatus.RELATION, JvmRow.RELATION, MemberRow.RELATION)
                 .flatMap(relation -> relation.metrics().stream())
                 .map(metric -> metric.name() + " " + metric.type().word() + " " + metric.labels())
                 .forEach(line -> add("metrics", line));

@@ -1,6 +1,6 @@
 package io.headgate.tools;
 
-import io.headgate.tools.Reactor.Project;
+import io.headgate.tools.MavenReactor.Project;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Maintains the build directories of {@code ./verify}, where Maven alone would leave stale files. */
-record BuildOutput(Reactor reactor) {
+record BuildOutput(MavenReactor reactor) {
     /** Deletes the test reports and coverage data of earlier runs. */
     void deleteResults() throws IOException {
         for (Project project : reactor.projects()) {

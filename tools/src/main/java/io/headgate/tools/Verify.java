@@ -1,7 +1,7 @@
 package io.headgate.tools;
 
-import io.headgate.tools.Options.Level;
-import io.headgate.tools.Reactor.Project;
+import io.headgate.tools.MavenReactor.Project;
+import io.headgate.tools.VerifyOptions.Level;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -23,25 +23,25 @@ final class Verify {
     private static final int REDUCED_CASES_PERCENT = 20;
 
     private final long startNanos = System.nanoTime();
-    private final Options options;
+    private final VerifyOptions options;
     private final Checkout checkout;
-    private final Reactor reactor;
+    private final MavenReactor reactor;
     private final Path target;
 
-    private Verify(Options options, Path root) throws IOException {
+    private Verify(VerifyOptions options, Path root) throws IOException {
         this.options = options;
         this.checkout = new Checkout(root);
-        this.reactor = Reactor.read(root);
+        this.reactor = MavenReactor.read(root);
         this.target = Files.createDirectories(root.resolve("target/checked"));
     }
 
     static void main(String[] arguments) throws IOException, InterruptedException {
         if (List.of(arguments).contains("--help") || List.of(arguments).contains("-h")) {
-            System.out.print(Options.HELP);
+            System.out.print(VerifyOptions.HELP);
             return;
         }
         try {
-            Options options = Options.parse(
+            VerifyOptions options = VerifyOptions.parse(
                     List.of(arguments), () -> RandomGenerator.getDefault().nextInt(1, 1_000_000_000));
             System.exit(new Verify(options, Path.of("").toAbsolutePath()).runExclusively() ? 0 : 1);
         } catch (UsageException e) {
@@ -66,10 +66,10 @@ final class Verify {
     }
 
     private boolean run() throws IOException, InterruptedException {
-        Selection selection = switch (options.level()) {
+        TestSelection selection = switch (options.level()) {
             case Level.Changed(String base) ->
-                Selection.ofChanges(checkout.changedSince(base), reactor, Subjects.read(reactor.root()));
-            case Level.Standard _, Level.All _ -> Selection.of(options, reactor);
+                TestSelection.ofChanges(checkout.changedSince(base), reactor, SystemTestSubjects.read(reactor.root()));
+            case Level.Standard _, Level.All _ -> TestSelection.of(options, reactor);
         };
         if (selection.projects().isEmpty()) {
             say("the changes affect no module");
@@ -101,7 +101,7 @@ final class Verify {
         return summarize(missing, /* buildProblem= */ "");
     }
 
-    private boolean isEveryModule(Selection selection) {
+    private boolean isEveryModule(TestSelection selection) {
         return selection.projects().size() == reactor.projects().size();
     }
 
@@ -147,7 +147,7 @@ final class Verify {
         return reactor.root().relativize(classPath);
     }
 
-    private List<String> mavenCommand(Selection selection) throws IOException {
+    private List<String> mavenCommand(TestSelection selection) throws IOException {
         List<String> command =
                 new ArrayList<>(List.of(reactor.root().resolve("mvnw").toString(), "-B", "--fail-at-end"));
         command.add(options.isAll() ? "-Pchecks,coverage" : "-Pchecks");
@@ -168,7 +168,7 @@ final class Verify {
     }
 
     /** Writes the file that keeps Surefire from testing the modules that are only built as dependencies. */
-    private Path listTestClasses(Selection selection) throws IOException {
+    private Path listTestClasses(TestSelection selection) throws IOException {
         // An empty list would mean Surefire's default: every test.
         List<String> classes = new ArrayList<>(List.of("NoSuchTest.java"));
         for (Project project : selection.projects()) {
@@ -183,7 +183,7 @@ final class Verify {
     }
 
     /** Writes one report for all modules, so that a module also counts as covered by the tests of others. */
-    private boolean writeCoverageReport(Selection selection) throws IOException, InterruptedException {
+    private boolean writeCoverageReport(TestSelection selection) throws IOException, InterruptedException {
         Path report = reactor.root().resolve("target/coverage");
         List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java", "-jar"));
         command.addAll(List.of(target.resolve("org.jacoco.cli-nodeps.jar").toString(), "report", "--quiet"));

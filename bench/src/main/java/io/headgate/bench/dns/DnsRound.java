@@ -1,26 +1,26 @@
 package io.headgate.bench.dns;
 
-import io.headgate.bench.harness.Measurement;
+import io.headgate.bench.harness.RoundMeasurement;
+import io.headgate.bench.harness.TimeSlices;
 import io.headgate.bench.harness.TimedLoad;
-import io.headgate.bench.harness.Turns;
 import io.headgate.bench.load.DatagramLoad;
 import io.headgate.bench.process.CpuClock;
 import java.io.IOException;
 
 /** One name server's part of a round. */
-final class DnsRound implements Turns.Taker {
+final class DnsRound implements TimeSlices.Taker {
     /** Queries under way, as dnsperf has them. */
     private static final int WINDOW = 100;
 
-    private final NameServer server;
+    private final DnsServerProcess server;
     private final int round;
-    private final Questions questions;
+    private final DnsQueryWorkload questions;
     private final TimedLoad load;
 
-    DnsRound(NameServer server, CpuClock clock, int round) throws IOException {
+    DnsRound(DnsServerProcess server, CpuClock clock, int round) throws IOException {
         this.server = server;
         this.round = round;
-        questions = new Questions(server.row().content(), server.row().subnet());
+        questions = new DnsQueryWorkload(server.row().content(), server.row().subnet());
         var clients = DatagramLoad.open(
                 server.port(), questions, server.row().pace(), /* clients= */ 1, WINDOW, /* seed= */ round);
         load = new TimedLoad(clients, server.server().pids(), clock);
@@ -32,7 +32,7 @@ final class DnsRound implements Turns.Taker {
     }
 
     @Override
-    public Measurement measurement() throws IOException {
+    public RoundMeasurement measurement() throws IOException {
         return load.measurement(server.row().title(), server.subject().name(), round)
                 .with(questions.problems());
     }

@@ -1,8 +1,8 @@
 package io.headgate.bench.dns;
 
-import io.headgate.bench.harness.Arguments;
-import io.headgate.bench.harness.Contender;
-import io.headgate.bench.process.Launch;
+import io.headgate.bench.harness.BenchArguments;
+import io.headgate.bench.harness.BenchSubject;
+import io.headgate.bench.process.ServerLaunch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
@@ -10,17 +10,17 @@ import java.util.List;
 import java.util.Set;
 
 /** A name server under measurement. All do the same job: one thread for UDP, minimal answers, no log of queries. */
-sealed interface DnsSubject extends Contender permits HeadgateDns, Gdnsd, Knot, Nsd {
+sealed interface DnsSubject extends BenchSubject permits HeadgateDns, GdnsdSubject, KnotSubject, NsdSubject {
 
     /** Whether it can do a row's job at all. */
-    boolean serves(DnsRow row);
+    boolean serves(DnsScenario row);
 
     /**
      * Writes configuration and zone into an empty folder and says how to start it in the foreground.
      *
      * @param port on loopback
      */
-    Launch configure(Path folder, int port, DnsContent content) throws IOException;
+    ServerLaunch configure(Path folder, int port, DnsDataset content) throws IOException;
 
     @Override
     default boolean isPeer() {
@@ -32,12 +32,12 @@ sealed interface DnsSubject extends Contender permits HeadgateDns, Gdnsd, Knot, 
         return 3;
     }
 
-    /** Those that the command line names; see {@link Contender#select}. */
-    static List<DnsSubject> select(Arguments arguments, Path root) {
-        return Contender.select(
+    /** Those that the command line names; see {@link BenchSubject#select}. */
+    static List<DnsSubject> select(BenchArguments arguments, Path root) {
+        return BenchSubject.select(
                 arguments,
                 root,
-                List.of(new Gdnsd(), new Knot(), new Nsd()),
+                List.of(new GdnsdSubject(), new KnotSubject(), new NsdSubject()),
                 "headgate,gdnsd,knot,nsd",
                 HeadgateDns::new);
     }
@@ -47,9 +47,9 @@ sealed interface DnsSubject extends Contender permits HeadgateDns, Gdnsd, Knot, 
         var programs = new LinkedHashSet<>(List.of("taskset"));
         for (var subject : subjects) {
             switch (subject) {
-                case Gdnsd _ -> programs.add("gdnsd");
-                case Knot _ -> programs.add("knotd");
-                case Nsd _ -> programs.add("nsd");
+                case GdnsdSubject _ -> programs.add("gdnsd");
+                case KnotSubject _ -> programs.add("knotd");
+                case NsdSubject _ -> programs.add("nsd");
                 case HeadgateDns _ -> {}
             }
         }

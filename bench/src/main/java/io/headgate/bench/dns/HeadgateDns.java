@@ -1,13 +1,13 @@
 package io.headgate.bench.dns;
 
-import io.headgate.bench.harness.Headgate;
-import io.headgate.bench.process.Launch;
+import io.headgate.bench.harness.HeadgateBuild;
+import io.headgate.bench.process.ServerLaunch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Headgate with a DNS listener, and one for HTTP, which nobody asks. */
-record HeadgateDns(Headgate headgate) implements DnsSubject {
+record HeadgateDns(HeadgateBuild headgate) implements DnsSubject {
 
     @Override
     public String name() {
@@ -30,12 +30,12 @@ record HeadgateDns(Headgate headgate) implements DnsSubject {
     }
 
     @Override
-    public boolean serves(DnsRow row) {
+    public boolean serves(DnsScenario row) {
         return true;
     }
 
     @Override
-    public Launch configure(Path folder, int port, DnsContent content) throws IOException {
+    public ServerLaunch configure(Path folder, int port, DnsDataset content) throws IOException {
         var file = folder.resolve("front.yaml");
         boolean readsZoneFiles = readsZoneFiles();
         try (var out = Files.newBufferedWriter(file)) {
@@ -47,15 +47,15 @@ record HeadgateDns(Headgate headgate) implements DnsSubject {
                     %s  zones:
                         %s:
                     """.formatted(
-                            DnsContent.EAST, DnsContent.WEST, host(content), port, map(content), DnsContent.ZONE));
+                            DnsDataset.EAST, DnsDataset.WEST, host(content), port, map(content), DnsDataset.ZONE));
             out.write(readsZoneFiles ? "      file: zone\n" : """
                           name-servers: [ns1]
                           ttl: %ds
                           records:
                             ns1: { A: "127.0.0.1" }
-                    """.formatted(DnsContent.TTL));
+                    """.formatted(DnsDataset.TTL));
             for (int name = 0; name < content.names() && !readsZoneFiles; name++) {
-                out.write("        " + DnsContent.label(name) + ": { A: \"" + DnsContent.text(DnsContent.address(name))
+                out.write("        " + DnsDataset.label(name) + ": { A: \"" + DnsDataset.text(DnsDataset.address(name))
                         + "\" }\n");
             }
         }
@@ -71,13 +71,13 @@ record HeadgateDns(Headgate headgate) implements DnsSubject {
     }
 
     /** The host with its policy, and a pool that has an endpoint at each site. */
-    private static String host(DnsContent content) {
+    private static String host(DnsDataset content) {
         var policy = switch (content) {
-            case DnsContent.Names _ -> "";
-            case DnsContent.Weighted _ ->
+            case DnsDataset.Names _ -> "";
+            case DnsDataset.Weighted _ ->
                 "policy: weighted, weights: { east: %d, west: %d }"
-                        .formatted(DnsContent.Weighted.EAST_WEIGHT, DnsContent.Weighted.WEST_WEIGHT);
-            case DnsContent.Nearest _ -> "policy: nearest, map: near";
+                        .formatted(DnsDataset.Weighted.EAST_WEIGHT, DnsDataset.Weighted.WEST_WEIGHT);
+            case DnsDataset.Nearest _ -> "policy: nearest, map: near";
         };
         return policy.isEmpty() ? "" : """
                 hosts:
@@ -85,18 +85,18 @@ record HeadgateDns(Headgate headgate) implements DnsSubject {
                     dns: { %s, ttl: %ds }
                     pools: [web]
                 pools: { web: { endpoints: { east: ["127.0.0.1:1"], west: ["127.0.0.1:2"] } } }
-                """.formatted(DnsContent.HOST, DnsContent.ZONE, policy, DnsContent.TTL);
+                """.formatted(DnsDataset.HOST, DnsDataset.ZONE, policy, DnsDataset.TTL);
     }
 
-    private static String map(DnsContent content) {
-        if (!(content instanceof DnsContent.Nearest nearest)) {
+    private static String map(DnsDataset content) {
+        if (!(content instanceof DnsDataset.Nearest nearest)) {
             return "";
         }
         var map = new StringBuilder("  maps:\n    near:\n      networks:\n");
         for (int number = 0; number < nearest.networks(); number++) {
             map.append("        \"")
-                    .append(DnsContent.network(number))
-                    .append(DnsContent.Nearest.isEast(number) ? "\": [east, west]\n" : "\": [west, east]\n");
+                    .append(DnsDataset.network(number))
+                    .append(DnsDataset.Nearest.isEast(number) ? "\": [east, west]\n" : "\": [west, east]\n");
         }
         return map.toString();
     }

@@ -1,7 +1,7 @@
 package io.headgate.bench.harness;
 
 import io.headgate.bench.process.BenchFailure;
-import io.headgate.bench.process.StolenTime;
+import io.headgate.bench.process.StealTime;
 import java.io.IOException;
 import java.util.Set;
 
@@ -10,7 +10,7 @@ import java.util.Set;
 public interface Benchmark {
 
     /** Runs it to its end and says whether every figure could be taken. */
-    boolean run(Arguments arguments) throws IOException, InterruptedException;
+    boolean run(BenchArguments arguments) throws IOException, InterruptedException;
 
     /** Runs one to its exit code: 0 done, 1 failed or some figure is missing, 2 bad usage. */
     static int exitCode(Set<String> options, Benchmark benchmark, String... commandLine) {
@@ -20,14 +20,15 @@ public interface Benchmark {
     /** The same with options that take no value. */
     static int exitCode(Set<String> options, Set<String> flags, Benchmark benchmark, String... commandLine) {
         try {
-            var before = StolenTime.now();
-            boolean isWhole = benchmark.run(Arguments.parse(options, flags, commandLine));
-            long stolen = StolenTime.now().percentSince(before);
+            var before = StealTime.now();
+            boolean isWhole = benchmark.run(BenchArguments.parse(options, flags, commandLine));
+            long stolen = StealTime.now().percentSince(before);
             if (stolen > 0) {
-                Progress.say("this machine's host took " + stolen + "% of its time, which is in all times but CPU");
+                BenchProgress.say(
+                        "this machine's host took " + stolen + "% of its time, which is in all times but CPU");
             }
             return isWhole ? 0 : 1;
-        } catch (UsageException wrong) {
+        } catch (BenchUsageException wrong) {
             System.err.println(wrong.getMessage());
             return 2;
         } catch (BenchFailure | IOException failure) {

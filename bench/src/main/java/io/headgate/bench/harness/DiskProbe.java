@@ -1,6 +1,6 @@
 package io.headgate.bench.harness;
 
-import io.headgate.bench.load.Latencies;
+import io.headgate.bench.load.LatencySamples;
 import io.headgate.bench.process.BenchFailure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,7 +42,7 @@ public final class DiskProbe {
     /** Asks the disk, while the stores are idle. */
     public void run(String row) throws IOException {
         var file = folder.resolve("probe");
-        var latencies = new Latencies();
+        var latencies = new LatencySamples();
         var bytes = ByteBuffer.allocateDirect(RECORD_BYTES);
         try (var channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             for (int number = 0; number < RECORDS; number++) {
@@ -58,19 +58,19 @@ public final class DiskProbe {
     }
 
     /** A line for each row in whose rounds the disk was asked. */
-    public Table table() {
+    public ResultTable table() {
         var lines = new ArrayList<List<String>>();
         for (var row : figures.stream().map(Figure::row).distinct().toList()) {
             var own = figures.stream().filter(each -> each.row().equals(row)).toList();
             lines.add(List.of(
                     row,
-                    Spread.of(own.stream().mapToDouble(Figure::p50Micros).toArray())
+                    MinMedianMax.of(own.stream().mapToDouble(Figure::p50Micros).toArray())
                             .text(/* decimals= */ 0),
-                    Spread.of(own.stream().mapToDouble(Figure::p99Micros).toArray())
+                    MinMedianMax.of(own.stream().mapToDouble(Figure::p99Micros).toArray())
                             .text(/* decimals= */ 0)));
         }
         var header = List.of("fdatasync of " + RECORD_BYTES + " bytes, during", "p50 µs", "p99 µs");
-        return new Table(/* labels= */ 1, header, lines);
+        return new ResultTable(/* labels= */ 1, header, lines);
     }
 
     /** A line for each asking. */

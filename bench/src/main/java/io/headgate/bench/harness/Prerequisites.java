@@ -20,7 +20,7 @@ public final class Prerequisites {
             return;
         }
         var command = new ArrayList<>(
-                List.of(Output.root().resolve("tools/counterparts").toString(), "install", "--unstable"));
+                List.of(BenchOutput.root().resolve("tools/counterparts").toString(), "install", "--unstable"));
         command.addAll(programs);
         Process install = new ProcessBuilder(command)
                 .inheritIO()

@@ -1,23 +1,23 @@
 package io.headgate.bench.harness;
 
-import io.headgate.bench.load.TurnLoad;
+import io.headgate.bench.load.SlicedLoad;
 import io.headgate.bench.process.CpuClock;
 import io.headgate.bench.process.CpuTime;
-import io.headgate.bench.process.Kernel;
+import io.headgate.bench.process.KernelCounters;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A load on a server, with what its turns have cost that server. */
 public final class TimedLoad implements AutoCloseable {
-    private final TurnLoad load;
+    private final SlicedLoad load;
     private final List<Long> pids;
     private final CpuClock clock;
     private final List<String> failures = new ArrayList<>();
     private CpuTime cpu = CpuTime.NONE;
 
     /** Owns the load from now on. */
-    public TimedLoad(TurnLoad load, List<Long> pids, CpuClock clock) {
+    public TimedLoad(SlicedLoad load, List<Long> pids, CpuClock clock) {
         this.load = load;
         this.pids = List.copyOf(pids);
         this.clock = clock;
@@ -37,7 +37,7 @@ public final class TimedLoad implements AutoCloseable {
     }
 
     /** Of all turns, with the problems that the load knows of. */
-    public Measurement measurement(String row, String subject, int round) throws IOException {
+    public RoundMeasurement measurement(String row, String subject, int round) throws IOException {
         var result = load.result();
         var problems = new ArrayList<>(failures);
         if (result.completed() == 0) {
@@ -46,7 +46,7 @@ public final class TimedLoad implements AutoCloseable {
         if (result.errors() > 0) {
             problems.add(result.errors() + " lost or answered wrongly");
         }
-        return new Measurement(row, subject, round, result, cpu, Kernel.residentBytes(pids), problems);
+        return new RoundMeasurement(row, subject, round, result, cpu, KernelCounters.residentBytes(pids), problems);
     }
 
     @Override

@@ -12,27 +12,27 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends random {@link Messages} over UDP and judges every answer. What is not answered is an error, found when its id
- * is needed again or a second after the end. Confined to one thread, which never sleeps: whoever answers must not pay
- * for waking it.
+ * Sends random {@link DatagramWorkload} over UDP and judges every answer. What is not answered is an error, found when
+ * its id is needed again or a second after the end. Confined to one thread, which never sleeps: whoever answers must
+ * not pay for waking it.
  */
-public final class DatagramLoad implements TurnLoad {
+public final class DatagramLoad implements SlicedLoad {
     private static final int IDS = 1 << 16;
     private static final int BUFFER_BYTES = 4 << 20;
     private static final long LONGEST_LAG_NANOS = 1_000_000;
     private static final long ANSWER_LIMIT_NANOS = 1_000_000_000;
 
     private final List<DatagramChannel> clients = new ArrayList<>();
-    private final Messages messages;
-    private final Pace pace;
+    private final DatagramWorkload messages;
+    private final LoadPacing pace;
     private final int window;
     private final SplittableRandom random;
-    private final ByteBuffer buffer = ByteBuffer.allocateDirect(Messages.LONGEST_BYTES);
+    private final ByteBuffer buffer = ByteBuffer.allocateDirect(DatagramWorkload.LONGEST_BYTES);
     /** By id: when it was asked, 0 if it has been answered. */
     private final long[] askedNanos = new long[IDS];
 
     private final int[] numbers = new int[IDS];
-    private final Latencies latencies = new Latencies();
+    private final LatencySamples latencies = new LatencySamples();
     /** Where it sends back whatever it gets, if it does. */
     private @Nullable InetSocketAddress backendAddress;
 
@@ -42,7 +42,7 @@ public final class DatagramLoad implements TurnLoad {
     private long lastAnswerNanos;
     private long loadedNanos;
 
-    private DatagramLoad(Messages messages, Pace pace, int window, long seed) {
+    private DatagramLoad(DatagramWorkload messages, LoadPacing pace, int window, long seed) {
         this.messages = messages;
         this.pace = pace;
         this.window = window;
@@ -55,7 +55,8 @@ public final class DatagramLoad implements TurnLoad {
      * @param clients sockets, which take turns
      * @param window messages under way at most
      */
-    public static DatagramLoad open(int port, Messages messages, Pace pace, int clients, int window, long seed)
+    public static DatagramLoad open(
+            int port, DatagramWorkload messages, LoadPacing pace, int clients, int window, long seed)
             throws IOException {
         var load = new DatagramLoad(messages, pace, window, seed);
         try {
@@ -126,13 +127,13 @@ public final class DatagramLoad implements TurnLoad {
     /** Asks what is due and returns when the next question is. */
     private long ask(long now, long due) throws IOException {
         return switch (pace) {
-            case Pace.Closed _ -> {
+            case LoadPacing.Closed _ -> {
                 while (inFlight < window) {
                     ask();
                 }
                 yield now;
             }
-            case Pace.Fixed fixed -> {
+            case LoadPacing.Fixed fixed -> {
                 // What was missed while this thread did not run is not made up for: a burst is another load.
                 long next = Math.max(due, now - LONGEST_LAG_NANOS);
                 for (; next - now <= 0; next += fixed.periodNanos()) {

@@ -22,7 +22,7 @@ import java.util.concurrent.locks.LockSupport;
  * that know nothing of one another: each request counts from when it was due, whether a client was free then or not.
  * Without one, a request is due whenever a client is free. Confined to one thread.
  */
-public final class RequestLoad implements TurnLoad {
+public final class RequestLoad implements SlicedLoad {
     private static final long ANSWER_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /**
@@ -46,14 +46,14 @@ public final class RequestLoad implements TurnLoad {
     private final InetSocketAddress address;
     private final ByteBuffer request;
     private final Manner manner;
-    private final Pace pace;
+    private final LoadPacing pace;
     private final SplittableRandom random;
-    private final Latencies latencies = new Latencies();
+    private final LatencySamples latencies = new LatencySamples();
     private int inFlight;
     private long neverAsked;
     private long loadedNanos;
 
-    private RequestLoad(URI url, Manner manner, Pace pace, long seed) throws IOException {
+    private RequestLoad(URI url, Manner manner, LoadPacing pace, long seed) throws IOException {
         address = new InetSocketAddress(InetAddress.getLoopbackAddress(), url.getPort());
         var head = "GET " + url.getPath() + " HTTP/1.1\r\nHost: " + url.getAuthority()
                 + (manner == Manner.RECONNECTING ? "\r\nConnection: close\r\n\r\n" : "\r\n\r\n");
@@ -64,7 +64,7 @@ public final class RequestLoad implements TurnLoad {
     }
 
     private static final class Client {
-        private final HttpAnswer answer = new HttpAnswer();
+        private final HttpResponseReader answer = new HttpResponseReader();
         private SocketChannel channel = SocketChannel.open();
         private long dueNanos;
 
@@ -73,16 +73,16 @@ public final class RequestLoad implements TurnLoad {
 
     /** Clients that keep their connections, and ask again at once. */
     public static RequestLoad eager(URI url, int clients) throws IOException {
-        return new RequestLoad(url, Manner.EAGER, new Pace.Closed(), /* seed= */ 0).with(clients);
+        return new RequestLoad(url, Manner.EAGER, new LoadPacing.Closed(), /* seed= */ 0).with(clients);
     }
 
     /** Clients that ask again at once, on a new connection. The time of a request includes connecting. */
     public static RequestLoad reconnecting(URI url, int clients) throws IOException {
-        return new RequestLoad(url, Manner.RECONNECTING, new Pace.Closed(), /* seed= */ 0).with(clients);
+        return new RequestLoad(url, Manner.RECONNECTING, new LoadPacing.Closed(), /* seed= */ 0).with(clients);
     }
 
     /** Clients that keep their connections, and ask at that pace. */
-    public static RequestLoad napping(URI url, int clients, Pace pace, long seed) throws IOException {
+    public static RequestLoad napping(URI url, int clients, LoadPacing pace, long seed) throws IOException {
         return new RequestLoad(url, Manner.NAPPING, pace, seed).with(clients);
     }
 
@@ -118,7 +118,7 @@ public final class RequestLoad implements TurnLoad {
         long due = next(begin);
         while (true) {
             while (due - System.nanoTime() <= 0 && due - end < 0 && !idle.isEmpty()) {
-                send(pace instanceof Pace.Closed ? System.nanoTime() : due);
+                send(pace instanceof LoadPacing.Closed ? System.nanoTime() : due);
                 due = next(due);
             }
             if ((due - end >= 0 && inFlight == 0) || System.nanoTime() - end > ANSWER_LIMIT_NANOS) {
@@ -135,8 +135,8 @@ public final class RequestLoad implements TurnLoad {
     /** When the request after one is due: many clients by themselves make a Poisson process. */
     private long next(long dueNanos) {
         return switch (pace) {
-            case Pace.Fixed fixed -> dueNanos + (long) (-Math.log(1 - random.nextDouble()) * fixed.periodNanos());
-            case Pace.Closed _ -> System.nanoTime();
+            case LoadPacing.Fixed fixed -> dueNanos + (long) (-Math.log(1 - random.nextDouble()) * fixed.periodNanos());
+            case LoadPacing.Closed _ -> System.nanoTime();
         };
     }
 

@@ -40,7 +40,7 @@ public record CpuClock(Path proc, long nanosPerTick) {
     /** The clock of this machine, its tick asked from {@code getconf}. */
     public static CpuClock ofThisMachine() throws IOException, InterruptedException {
         long ticksPerSecond =
-                Long.parseLong(Command.output("getconf", "CLK_TCK").strip());
+                Long.parseLong(ExternalCommand.output("getconf", "CLK_TCK").strip());
         return new CpuClock(Path.of("/proc"), NANOS_PER_SECOND / ticksPerSecond);
     }
 
@@ -75,7 +75,7 @@ public record CpuClock(Path proc, long nanosPerTick) {
         long system = 0;
         for (long pid : pids) {
             var folder = proc.resolve(Long.toString(pid));
-            var stat = Kernel.ofProcess(folder.resolve("stat"));
+            var stat = KernelCounters.ofProcess(folder.resolve("stat"));
             if (!stat.isEmpty()) {
                 var fields = statFields(stat);
                 user += Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[CHILDREN_USER_TICKS]);
@@ -141,7 +141,7 @@ public record CpuClock(Path proc, long nanosPerTick) {
 
     private static String line(Path ofThread) {
         try {
-            return Kernel.ofProcess(ofThread);
+            return KernelCounters.ofProcess(ofThread);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

@@ -20,7 +20,7 @@ public final class LiveHeap {
                     .endsWith("java")) {
                 var jcmd =
                         Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-                var histogram = TOTAL.matcher(Command.output(jcmd, Long.toString(pid), "GC.class_histogram"));
+                var histogram = TOTAL.matcher(ExternalCommand.output(jcmd, Long.toString(pid), "GC.class_histogram"));
                 return histogram.find() ? OptionalLong.of(Long.parseLong(histogram.group(1))) : OptionalLong.empty();
             }
         }

@@ -1,7 +1,7 @@
 package io.headgate.bench.proxy;
 
-import io.headgate.bench.process.Launch;
-import io.headgate.bench.process.Loopback;
+import io.headgate.bench.process.LoopbackAddresses;
+import io.headgate.bench.process.ServerLaunch;
 import java.io.IOException;
 import java.nio.file.Files;
 
@@ -10,7 +10,7 @@ import java.nio.file.Files;
  *
  * @param splices whether it may pass bytes on without copying them, which it does not by default
  */
-record HaproxyTcp(boolean splices) implements Subject {
+record HaproxyTcp(boolean splices) implements ProxySubject {
 
     @Override
     public String name() {
@@ -19,7 +19,7 @@ record HaproxyTcp(boolean splices) implements Subject {
 
     @Override
     public String version() throws IOException, InterruptedException {
-        return new Haproxy().version();
+        return new HaproxyHttp().version();
     }
 
     @Override
@@ -38,12 +38,12 @@ record HaproxyTcp(boolean splices) implements Subject {
     }
 
     @Override
-    public boolean serves(Row row) {
-        return row.transport() != Row.Transport.DATAGRAMS;
+    public boolean serves(ProxyScenario row) {
+        return row.transport() != ProxyScenario.Transport.DATAGRAMS;
     }
 
     @Override
-    public Launch configure(Site site) throws IOException {
+    public ServerLaunch configure(ProxyEnvironment site) throws IOException {
         var file = site.folder().resolve("haproxy.cfg");
         Files.writeString(file, """
                 global
@@ -67,7 +67,7 @@ record HaproxyTcp(boolean splices) implements Subject {
                         splices ? 256 * 1024 : 0,
                         splices ? "option splice-auto" : "",
                         site.httpPort(),
-                        Loopback.list(site.connections(), site.backendPort(), "server %1$s %1$s", "\n  ")));
-        return Launch.of("haproxy", "-db", "-f", file.toString());
+                        LoopbackAddresses.list(site.connections(), site.backendPort(), "server %1$s %1$s", "\n  ")));
+        return ServerLaunch.of("haproxy", "-db", "-f", file.toString());
     }
 }

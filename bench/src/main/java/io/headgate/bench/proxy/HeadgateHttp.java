@@ -1,13 +1,13 @@
 package io.headgate.bench.proxy;
 
-import io.headgate.bench.harness.Headgate;
-import io.headgate.bench.harness.Output;
-import io.headgate.bench.process.Launch;
+import io.headgate.bench.harness.BenchOutput;
+import io.headgate.bench.harness.HeadgateBuild;
+import io.headgate.bench.process.ServerLaunch;
 import java.io.IOException;
 import java.nio.file.Files;
 
 /** Starts Headgate as an HTTP proxy under test. */
-public record HeadgateHttp(Headgate headgate) implements Subject {
+public record HeadgateHttp(HeadgateBuild headgate) implements ProxySubject {
 
     @Override
     public String name() {
@@ -30,7 +30,7 @@ public record HeadgateHttp(Headgate headgate) implements Subject {
     }
 
     @Override
-    public Launch configure(Site site) throws IOException {
+    public ServerLaunch configure(ProxyEnvironment site) throws IOException {
         var file = site.folder().resolve("front.yaml");
         Files.writeString(file, """
                 listeners:
@@ -61,18 +61,18 @@ public record HeadgateHttp(Headgate headgate) implements Subject {
                       - { match: { path: { exact: %s } }, pool: b2 }
                       - { match: { path: / }, pool: b }""".formatted(
                         knowsLimits() ? "limits: { clients: { rate: 1000000/s, burst: 1000000 } }" : "",
-                        Backend.Body.LIMITED.path(),
+                        NginxBackend.Body.LIMITED.path(),
                         knowsLimits() ? ", limits: [clients]" : "",
-                        Backend.Body.BY_HTTP2.path());
+                        NginxBackend.Body.BY_HTTP2.path());
     }
 
     /** Another checkout may be an older one that rejects rate limits. */
     private boolean knowsLimits() {
-        return headgate.root().equals(Output.root());
+        return headgate.root().equals(BenchOutput.root());
     }
 
     @Override
-    public boolean serves(Row row) {
-        return row.body() != Backend.Body.LIMITED || knowsLimits();
+    public boolean serves(ProxyScenario row) {
+        return row.body() != NginxBackend.Body.LIMITED || knowsLimits();
     }
 }

@@ -1,13 +1,13 @@
 package io.headgate.bench.proxy;
 
-import io.headgate.bench.harness.Headgate;
-import io.headgate.bench.process.Launch;
-import io.headgate.bench.process.Loopback;
+import io.headgate.bench.harness.HeadgateBuild;
+import io.headgate.bench.process.LoopbackAddresses;
+import io.headgate.bench.process.ServerLaunch;
 import java.io.IOException;
 import java.nio.file.Files;
 
 /** Headgate forwarding TCP and UDP. */
-record HeadgateTcp(Headgate headgate) implements Subject {
+record HeadgateTcp(HeadgateBuild headgate) implements ProxySubject {
 
     @Override
     public String name() {
@@ -36,7 +36,7 @@ record HeadgateTcp(Headgate headgate) implements Subject {
     }
 
     @Override
-    public Launch configure(Site site) throws IOException {
+    public ServerLaunch configure(ProxyEnvironment site) throws IOException {
         var file = site.folder().resolve("front.yaml");
         Files.writeString(file, """
                 listeners:
@@ -50,7 +50,7 @@ record HeadgateTcp(Headgate headgate) implements Subject {
                 """.formatted(
                         site.httpPort(),
                         site.connections(),
-                        Loopback.list(site.connections(), site.backendPort(), "\"%s\"", ", ")));
+                        LoopbackAddresses.list(site.connections(), site.backendPort(), "\"%s\"", ", ")));
         return headgate.launch(file);
     }
 }

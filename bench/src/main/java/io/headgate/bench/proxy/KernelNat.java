@@ -1,15 +1,15 @@
 package io.headgate.bench.proxy;
 
-import io.headgate.bench.harness.Headgate;
-import io.headgate.bench.process.Launch;
+import io.headgate.bench.harness.HeadgateBuild;
+import io.headgate.bench.process.ServerLaunch;
 import java.io.IOException;
 import java.nio.file.Files;
 
 /**
  * Headgate with its listener forwarded by the kernel. Connections do not come by: what it costs shows in the time of
- * the whole machine, beside that of {@link Direct}.
+ * the whole machine, beside that of {@link NoProxy}.
  */
-record KernelNat(Headgate headgate) implements Subject {
+record KernelNat(HeadgateBuild headgate) implements ProxySubject {
 
     @Override
     public String name() {
@@ -42,12 +42,12 @@ record KernelNat(Headgate headgate) implements Subject {
     }
 
     @Override
-    public boolean serves(Row row) {
-        return row.transport() != Row.Transport.DATAGRAMS;
+    public boolean serves(ProxyScenario row) {
+        return row.transport() != ProxyScenario.Transport.DATAGRAMS;
     }
 
     @Override
-    public Launch configure(Site site) throws IOException {
+    public ServerLaunch configure(ProxyEnvironment site) throws IOException {
         var file = site.folder().resolve("front.yaml");
         Files.writeString(file, """
                 listeners: { tcp: { bind: "127.0.0.1:%d", protocol: tcp, data-plane: nat, pool: b } }

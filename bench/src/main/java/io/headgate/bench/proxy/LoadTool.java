@@ -1,14 +1,14 @@
 package io.headgate.bench.proxy;
 
-import io.headgate.bench.harness.Turns;
+import io.headgate.bench.harness.TimeSlices;
 import io.headgate.bench.load.LoadResult;
-import io.headgate.bench.load.TurnLoad;
+import io.headgate.bench.load.SlicedLoad;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
 /** A load generator that is a program of its own, with the load it makes. It has a round in one piece. */
-sealed interface LoadTool extends Load permits Wrk, H2Streams, NewTlsConnections {
+sealed interface LoadTool extends ProxyLoad permits WrkLoad, Http2StreamLoad, TlsHandshakeLoad {
 
     /** {@code log} is a file that does not exist yet, for tools that write one line per request. */
     List<String> command(String url, int seconds, Path log);
@@ -21,12 +21,12 @@ sealed interface LoadTool extends Load permits Wrk, H2Streams, NewTlsConnections
     LoadResult parse(String output, Path log) throws IOException;
 
     @Override
-    default TurnLoad open(String url, Workbench bench, long seed) {
-        return new ToolRun(this, url, bench);
+    default SlicedLoad open(String url, ProxyTestbed bench, long seed) {
+        return new LoadToolRun(this, url, bench);
     }
 
     @Override
-    default Turns turns(int seconds) {
-        return Turns.one(seconds);
+    default TimeSlices turns(int seconds) {
+        return TimeSlices.one(seconds);
     }
 }

@@ -1,14 +1,14 @@
 package io.headgate.bench.proxy;
 
-import io.headgate.bench.process.Command;
-import io.headgate.bench.process.Launch;
-import io.headgate.bench.process.Loopback;
+import io.headgate.bench.process.ExternalCommand;
+import io.headgate.bench.process.LoopbackAddresses;
+import io.headgate.bench.process.ServerLaunch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /** nginx forwarding TCP and UDP, one worker. */
-record NginxStream() implements Subject {
+record NginxStream() implements ProxySubject {
     private static final Pattern PREFIX = Pattern.compile("--prefix=(\\S+)");
     private static final Pattern MODULES_PATH = Pattern.compile("--modules-path=(\\S+)");
 
@@ -19,7 +19,7 @@ record NginxStream() implements Subject {
 
     @Override
     public String version() throws IOException, InterruptedException {
-        return new Nginx().version();
+        return new NginxHttp().version();
     }
 
     @Override
@@ -38,8 +38,8 @@ record NginxStream() implements Subject {
     }
 
     @Override
-    public Launch configure(Site site) throws IOException, InterruptedException {
-        return Nginx.foreground(site.folder(), 2 * site.connections() + 1024, loadStreamModule(), """
+    public ServerLaunch configure(ProxyEnvironment site) throws IOException, InterruptedException {
+        return NginxHttp.foreground(site.folder(), 2 * site.connections() + 1024, loadStreamModule(), """
                 stream {
                   proxy_timeout 10m;
                   upstream back { %2$s }
@@ -53,12 +53,12 @@ record NginxStream() implements Subject {
                   }
                 }
                 """.formatted(
-                        site.httpPort(), Loopback.list(site.connections(), site.backendPort(), "server %s;", " ")));
+                site.httpPort(), LoopbackAddresses.list(site.connections(), site.backendPort(), "server %s;", " ")));
     }
 
     /** Returns the directive that loads the stream module; empty if this nginx has it built in. */
     private static String loadStreamModule() throws IOException, InterruptedException {
-        String build = Command.output("nginx", "-V");
+        String build = ExternalCommand.output("nginx", "-V");
         if (!build.contains("--with-stream=dynamic")) {
             return "";
         }

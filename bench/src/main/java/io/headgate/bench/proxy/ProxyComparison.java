@@ -1,18 +1,18 @@
 package io.headgate.bench.proxy;
 
-import io.headgate.bench.harness.Arguments;
+import io.headgate.bench.harness.BenchArguments;
+import io.headgate.bench.harness.BenchOutput;
+import io.headgate.bench.harness.BenchProgress;
+import io.headgate.bench.harness.BenchSubject;
 import io.headgate.bench.harness.Benchmark;
-import io.headgate.bench.harness.Contender;
-import io.headgate.bench.harness.HeadgateRatios;
-import io.headgate.bench.harness.Measurement;
-import io.headgate.bench.harness.Output;
+import io.headgate.bench.harness.ComparisonReport;
 import io.headgate.bench.harness.Prerequisites;
-import io.headgate.bench.harness.Progress;
-import io.headgate.bench.harness.Report;
-import io.headgate.bench.harness.Rounds;
-import io.headgate.bench.harness.Turns;
+import io.headgate.bench.harness.RoundMeasurement;
+import io.headgate.bench.harness.RoundRunner;
+import io.headgate.bench.harness.TimeSlices;
+import io.headgate.bench.harness.VariantRatios;
 import io.headgate.bench.process.CpuClock;
-import io.headgate.bench.process.Precedence;
+import io.headgate.bench.process.RealtimePriority;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ import java.util.function.BiFunction;
 
 /**
  * A comparison of proxies. All subjects run throughout, pinned to one core with one worker; the backend and the load
- * have the other core. For each row every subject is warmed up, then they take {@link Turns}.
+ * have the other core. For each row every subject is warmed up, then they take {@link TimeSlices}.
  */
 final class ProxyComparison {
     private static final Set<String> OPTIONS =
@@ -34,73 +34,77 @@ final class ProxyComparison {
     private static final int CLIENT_CONNECTIONS = 8192;
 
     private final String command;
-    private final Arguments arguments;
-    private final Rounds rounds;
+    private final BenchArguments arguments;
+    private final RoundRunner rounds;
     private final int cores;
-    private final List<Row> rows;
-    private final List<Subject> subjects;
+    private final List<ProxyScenario> rows;
+    private final List<ProxySubject> subjects;
 
-    private ProxyComparison(String command, Arguments arguments, List<Row> rows, List<Subject> subjects) {
+    private ProxyComparison(
+            String command, BenchArguments arguments, List<ProxyScenario> rows, List<ProxySubject> subjects) {
         this.command = command;
         this.arguments = arguments;
-        this.rounds = Rounds.of(arguments);
+        this.rounds = RoundRunner.of(arguments);
         this.cores = arguments.number("cores", /* minimum= */ 1, 1);
-        this.rows = arguments.rows(rows, Row::title);
+        this.rows = arguments.rows(rows, ProxyScenario::title);
         this.subjects = subjects;
     }
 
     /** Runs a command that compares proxies to its exit code. */
     static int exitCode(
             String command,
-            List<Row> rows,
-            BiFunction<Arguments, Path, List<Subject>> selection,
+            List<ProxyScenario> rows,
+            BiFunction<BenchArguments, Path, List<ProxySubject>> selection,
             String... commandLine) {
         return Benchmark.exitCode(
                 OPTIONS,
-                arguments ->
-                        new ProxyComparison(command, arguments, rows, selection.apply(arguments, Output.root())).run(),
+                arguments -> new ProxyComparison(
+                                command, arguments, rows, selection.apply(arguments, BenchOutput.root()))
+                        .run(),
                 commandLine);
     }
 
     private boolean run() throws IOException, InterruptedException {
-        Prerequisites.require(Subject.programs(subjects));
-        var versions = Contender.versions(subjects);
+        Prerequisites.require(ProxySubject.programs(subjects));
+        var versions = BenchSubject.versions(subjects);
         var measurements = measureAll();
-        var report = new Report("request", rows.stream().map(Row::title).toList(), subjects, measurements);
+        var report = new ComparisonReport(
+                "request", rows.stream().map(ProxyScenario::title).toList(), subjects, measurements);
         var tables = new ArrayList<>(List.of(report.table()));
-        HeadgateRatios.of(measurements).table(arguments).ifPresent(tables::add);
-        Output.print(command, arguments, versions, tables, report.problems());
-        var csv = new ArrayList<>(List.of(Measurement.CSV_HEADER));
-        measurements.stream().map(Measurement::csv).forEach(csv::add);
-        Output.writeCsv(command, arguments, csv);
+        VariantRatios.of(measurements).table(arguments).ifPresent(tables::add);
+        BenchOutput.print(command, arguments, versions, tables, report.problems());
+        var csv = new ArrayList<>(List.of(RoundMeasurement.CSV_HEADER));
+        measurements.stream().map(RoundMeasurement::csv).forEach(csv::add);
+        BenchOutput.writeCsv(command, arguments, csv);
         return report.problems().isEmpty();
     }
 
-    private List<Measurement> measureAll() throws IOException, InterruptedException {
-        var running = new ArrayList<Workbench.Running>();
-        try (var bench = Workbench.open()) {
-            Workbench.confineLoad();
+    private List<RoundMeasurement> measureAll() throws IOException, InterruptedException {
+        var running = new ArrayList<ProxyTestbed.Running>();
+        try (var bench = ProxyTestbed.open()) {
+            ProxyTestbed.confineLoad();
             try {
                 for (var subject : subjects) {
                     var started = bench.start(subject, CLIENT_CONNECTIONS, cores);
                     running.add(started);
-                    AnswerCheck.run(started, rows.stream().anyMatch(row -> row.load() instanceof H2Streams));
-                    Progress.say(subject.name() + " runs and answers right");
+                    ProxyResponseCheck.run(
+                            started, rows.stream().anyMatch(row -> row.load() instanceof Http2StreamLoad));
+                    BenchProgress.say(subject.name() + " runs and answers right");
                 }
-                var measurements = new ArrayList<Measurement>();
+                var measurements = new ArrayList<RoundMeasurement>();
                 var clock = CpuClock.ofThisMachine();
                 for (var row : rows) {
-                    Precedence.set(row.load() instanceof PacedRequests);
+                    RealtimePriority.set(row.load() instanceof FixedRateRequests);
                     measurements.addAll(measure(new Trial(bench, clock, row), running));
                 }
                 return measurements;
             } finally {
-                running.forEach(Workbench.Running::close);
+                running.forEach(ProxyTestbed.Running::close);
             }
         }
     }
 
-    private List<Measurement> measure(Trial trial, List<Workbench.Running> running)
+    private List<RoundMeasurement> measure(Trial trial, List<ProxyTestbed.Running> running)
             throws IOException, InterruptedException {
         var serving = running.stream()
                 .filter(each -> each.subject().serves(trial.row()))
@@ -113,17 +117,17 @@ final class ProxyComparison {
     }
 
     /** One row on a workbench. */
-    private record Trial(Workbench bench, CpuClock clock, Row row) {
+    private record Trial(ProxyTestbed bench, CpuClock clock, ProxyScenario row) {
         /** @param most requests a second that each subject can take */
         Trial at(Collection<Double> most) {
             return most.isEmpty() ? this : new Trial(bench, clock, row.at(Collections.min(most)));
         }
 
-        List<Measurement> round(List<Workbench.Running> serving, int number, int seconds)
+        List<RoundMeasurement> round(List<ProxyTestbed.Running> serving, int number, int seconds)
                 throws IOException, InterruptedException {
             return row.load()
                     .turns(seconds)
-                    .measure(serving, each -> new Round(bench, clock, each, row, number), number);
+                    .measure(serving, each -> new ProxyRound(bench, clock, each, row, number), number);
         }
     }
 
@@ -132,9 +136,10 @@ final class ProxyComparison {
      *
      * @param most requests a second that each subject took when it was last warmed up, by name
      */
-    private record Loaded(Trial trial, Workbench.Running running, Map<String, Double> most) implements Rounds.Measured {
+    private record Loaded(Trial trial, ProxyTestbed.Running running, Map<String, Double> most)
+            implements RoundRunner.Measured {
         @Override
-        public Contender contender() {
+        public BenchSubject contender() {
             return running.subject();
         }
 

@@ -1,8 +1,8 @@
 package io.headgate.bench.sizes;
 
-import io.headgate.bench.process.AdminClient;
-import io.headgate.bench.process.Ports;
-import io.headgate.bench.sizes.SizeFigure.Work;
+import io.headgate.bench.process.BenchAdminClient;
+import io.headgate.bench.process.BenchPorts;
+import io.headgate.bench.sizes.SizeMetric.Work;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -14,10 +14,10 @@ import java.util.List;
 final class AdminTrial implements SizeTrial {
 
     @Override
-    public List<SizeRow> rows() {
+    public List<SizeScenario> rows() {
         return List.of(
-                SizeRow.of("status", "hosts, an answer of /status", Work.LINEAR, Work.LINEAR),
-                SizeRow.of("metrics", "hosts, an answer of /metrics", Work.LINEAR, Work.LINEAR));
+                SizeScenario.of("status", "hosts, an answer of /status", Work.LINEAR, Work.LINEAR),
+                SizeScenario.of("metrics", "hosts, an answer of /metrics", Work.LINEAR, Work.LINEAR));
     }
 
     @Override
@@ -26,14 +26,14 @@ final class AdminTrial implements SizeTrial {
     }
 
     @Override
-    public List<SizeCost> measure(int size, SizeBench bench) throws IOException, InterruptedException {
-        var ports = Ports.free(2);
+    public List<SizeCost> measure(int size, SizeTrialContext bench) throws IOException, InterruptedException {
+        var ports = BenchPorts.free(2);
         var file = Files.writeString(
                 bench.newFolder().resolve("front.yaml"),
                 "admin: { bind: \"127.0.0.1:" + ports.get(1) + "\" }\n"
                         + StartTrial.at(ports.get(0), StartTrial.hosts(size)));
         try (var node = bench.start("run", file.toString());
-                var admin = AdminClient.of(ports.get(1))) {
+                var admin = BenchAdminClient.of(ports.get(1))) {
             node.awaitAnswer(ports.get(0));
             double status = node.secondsEach(() -> admin.read("/status"));
             var first = SizeCost.of(status, node.residentMebibytes());

@@ -1,6 +1,6 @@
 package io.headgate.bench.sizes;
 
-import io.headgate.bench.dns.DnsContent;
+import io.headgate.bench.dns.DnsDataset;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +12,7 @@ import java.util.List;
  *
  * @param exitCode 0, or 1 for a file that is wrong
  */
-record CheckTrial(SizeRow row, List<Integer> sizes, int exitCode, Content content) implements SizeTrial {
+record CheckTrial(SizeScenario row, List<Integer> sizes, int exitCode, Content content) implements SizeTrial {
     /** Two sites, a listener, a pool and a host: what every file begins with. */
     private static final String BASE = """
             sites: { east: { addresses: ["192.0.2.10"] }, west: { addresses: ["198.51.100.10"] } }
@@ -68,7 +68,7 @@ record CheckTrial(SizeRow row, List<Integer> sizes, int exitCode, Content conten
                                 + "      records:\n",
                         number -> "        n" + number + ": { A: \"" + address(number) + "\" }\n"),
                 new CheckTrial(
-                        SizeRow.linear("check-zone-file", "names in a zone file"),
+                        SizeScenario.linear("check-zone-file", "names in a zone file"),
                         List.of(1, 10_000, 100_000, 1_000_000),
                         0,
                         CheckTrial::zoneFile),
@@ -79,14 +79,14 @@ record CheckTrial(SizeRow row, List<Integer> sizes, int exitCode, Content conten
                                 + "  maps:\n    m:\n      networks:\n",
                         number -> "        \"" + network(number) + "\": [east, west]\n"),
                 new CheckTrial(
-                        SizeRow.linear("check-mistakes", "mistakes in a file"),
+                        SizeScenario.linear("check-mistakes", "mistakes in a file"),
                         TEN_THOUSANDS,
                         1,
                         content(
                                 HOST + "pools:\n  p: { endpoints: [\"127.0.0.1:9\"] }\n",
                                 number -> "  p" + number + ": { endpoint: [\"" + address(number) + ":80\"] }\n")),
                 new CheckTrial(
-                        SizeRow.linear("check-long-line", "KB in one line"),
+                        SizeScenario.linear("check-long-line", "KB in one line"),
                         List.of(1, 1_000, 10_000, 100_000),
                         0,
                         (size, out, _) -> out.append(POOL + HOST)
@@ -120,7 +120,7 @@ record CheckTrial(SizeRow row, List<Integer> sizes, int exitCode, Content conten
 
     private static SizeTrial lines(String what, List<Integer> sizes, String before, Line line) {
         return new CheckTrial(
-                SizeRow.linear("check-" + what, what.replace('-', ' ') + " in a file"),
+                SizeScenario.linear("check-" + what, what.replace('-', ' ') + " in a file"),
                 sizes,
                 0,
                 content(before, line));
@@ -136,26 +136,26 @@ record CheckTrial(SizeRow row, List<Integer> sizes, int exitCode, Content conten
     }
 
     private static void zoneFile(int size, BufferedWriter out, Path folder) throws IOException {
-        out.write(POOL + HOST + DNS + "  zones: { " + DnsContent.ZONE + ": { file: zone } }\n");
-        new DnsContent.Names(size).writeZone(folder.resolve("zone"), "");
+        out.write(POOL + HOST + DNS + "  zones: { " + DnsDataset.ZONE + ": { file: zone } }\n");
+        new DnsDataset.Names(size).writeZone(folder.resolve("zone"), "");
     }
 
     /** From 1.0.0.0/24 on: there is room for a million. */
     private static String network(int number) {
-        return DnsContent.text(((1 << 16) + number) << 8) + "/24";
+        return DnsDataset.text(((1 << 16) + number) << 8) + "/24";
     }
 
     private static String address(int number) {
-        return DnsContent.text(DnsContent.address(number));
+        return DnsDataset.text(DnsDataset.address(number));
     }
 
     @Override
-    public List<SizeRow> rows() {
+    public List<SizeScenario> rows() {
         return List.of(row);
     }
 
     @Override
-    public List<SizeCost> measure(int size, SizeBench bench) throws IOException, InterruptedException {
+    public List<SizeCost> measure(int size, SizeTrialContext bench) throws IOException, InterruptedException {
         var folder = bench.newFolder();
         var file = folder.resolve("front.yaml");
         try (var out = Files.newBufferedWriter(file)) {

@@ -1,7 +1,7 @@
 package io.headgate.bench.sizes;
 
-import io.headgate.bench.process.Ports;
-import io.headgate.bench.process.Server;
+import io.headgate.bench.process.BenchPorts;
+import io.headgate.bench.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -13,8 +13,8 @@ final class HealthTrial implements SizeTrial {
     private static final Duration MEASURED = Duration.ofSeconds(6);
 
     @Override
-    public List<SizeRow> rows() {
-        return List.of(SizeRow.linear("health-checks", "endpoints that are checked every 2 s, for 6 s"));
+    public List<SizeScenario> rows() {
+        return List.of(SizeScenario.linear("health-checks", "endpoints that are checked every 2 s, for 6 s"));
     }
 
     @Override
@@ -23,9 +23,9 @@ final class HealthTrial implements SizeTrial {
     }
 
     @Override
-    public List<SizeCost> measure(int size, SizeBench bench) throws IOException, InterruptedException {
+    public List<SizeCost> measure(int size, SizeTrialContext bench) throws IOException, InterruptedException {
         try (var endpoints = LocalEndpoints.open(size, LocalEndpoints::answer)) {
-            var ports = Ports.free(2);
+            var ports = BenchPorts.free(2);
             var file = Files.writeString(bench.newFolder().resolve("front.yaml"), """
                     admin: { bind: "127.0.0.1:%d" }
                     listeners: { web: { bind: "127.0.0.1:%d" } }
@@ -38,8 +38,8 @@ final class HealthTrial implements SizeTrial {
                                     .map(port -> "\"127.0.0.1:" + port + "\"")
                                     .collect(Collectors.joining(", "))));
             try (var node = bench.start("run", file.toString())) {
-                node.await("200 for /ready", () -> Server.answers(ports.get(1), "/ready"));
-                double seconds = node.secondsFor(() -> SizedServer.pass(MEASURED));
+                node.await("200 for /ready", () -> ServerProcess.answers(ports.get(1), "/ready"));
+                double seconds = node.secondsFor(() -> MeasuredServer.pass(MEASURED));
                 return List.of(SizeCost.of(seconds, node.residentMebibytes()));
             }
         }

@@ -1,6 +1,6 @@
 package io.headgate.bench.sizes;
 
-import io.headgate.bench.process.PlainConnection;
+import io.headgate.bench.process.BlockingHttpConnection;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,7 +46,7 @@ final class LocalEndpoints implements AutoCloseable {
     /** Answers every request with 200 and nothing else. */
     static void answer(InputStream in, OutputStream out) throws IOException {
         while (true) {
-            PlainConnection.readHead(in, "client");
+            BlockingHttpConnection.readHead(in, "client");
             out.write("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         }
     }

@@ -1,9 +1,9 @@
 package io.headgate.bench.sizes;
 
-import io.headgate.bench.process.AdminClient;
-import io.headgate.bench.process.Command;
-import io.headgate.bench.process.Ports;
-import io.headgate.bench.sizes.SizeFigure.Work;
+import io.headgate.bench.process.BenchAdminClient;
+import io.headgate.bench.process.BenchPorts;
+import io.headgate.bench.process.ExternalCommand;
+import io.headgate.bench.sizes.SizeMetric.Work;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,15 +17,15 @@ import java.util.List;
 final class ReloadTrial implements SizeTrial {
 
     @Override
-    public List<SizeRow> rows() {
-        return List.of(SizeRow.of(
+    public List<SizeScenario> rows() {
+        return List.of(SizeScenario.of(
                 "reloads",
                 "changes of a node's file, one after the other",
                 Work.LINEAR,
                 Work.CONSTANT,
-                new SizeFigure("MiB of live heap", 2, Work.CONSTANT),
-                new SizeFigure("descriptors", 5, Work.CONSTANT),
-                new SizeFigure("threads", 5, Work.CONSTANT)));
+                new SizeMetric("MiB of live heap", 2, Work.CONSTANT),
+                new SizeMetric("descriptors", 5, Work.CONSTANT),
+                new SizeMetric("threads", 5, Work.CONSTANT)));
     }
 
     @Override
@@ -34,17 +34,17 @@ final class ReloadTrial implements SizeTrial {
     }
 
     @Override
-    public List<SizeCost> measure(int size, SizeBench bench) throws IOException, InterruptedException {
-        var ports = Ports.free(4);
+    public List<SizeCost> measure(int size, SizeTrialContext bench) throws IOException, InterruptedException {
+        var ports = BenchPorts.free(4);
         var folder = bench.newFolder();
         var file = write(folder, ports, 0);
         try (var node = bench.start("run", file.toString());
-                var admin = AdminClient.of(ports.get(1))) {
+                var admin = BenchAdminClient.of(ports.get(1))) {
             node.awaitAnswer(ports.getFirst());
             double seconds = node.secondsFor(() -> {
                 for (int change = 1; change <= size; change++) {
                     write(folder, ports, change);
-                    Command.output("kill", "-HUP", Long.toString(node.pid()));
+                    ExternalCommand.output("kill", "-HUP", Long.toString(node.pid()));
                     node.awaitWords("revision " + (change + 1) + " is in force");
                 }
             });
@@ -64,10 +64,10 @@ final class ReloadTrial implements SizeTrial {
      */
     private static double liveMebibytes(long pid) throws IOException, InterruptedException {
         var jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        var total = Command.output(jcmd, Long.toString(pid), "GC.class_histogram")
+        var total = ExternalCommand.output(jcmd, Long.toString(pid), "GC.class_histogram")
                 .lines()
                 .reduce("", (_, last) -> last);
-        return Long.parseLong(total.substring(total.lastIndexOf(' ') + 1)) / SizedServer.MEBIBYTE;
+        return Long.parseLong(total.substring(total.lastIndexOf(' ') + 1)) / MeasuredServer.MEBIBYTE;
     }
 
     /** Puts a whole file in the place of the one before. */

@@ -1,9 +1,9 @@
 package io.headgate.bench.sizes;
 
 import io.headgate.bench.process.BenchFailure;
-import io.headgate.bench.process.PlainConnection;
-import io.headgate.bench.process.Ports;
-import io.headgate.bench.sizes.SizeFigure.Work;
+import io.headgate.bench.process.BenchPorts;
+import io.headgate.bench.process.BlockingHttpConnection;
+import io.headgate.bench.sizes.SizeMetric.Work;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** What a thousand requests cost where there is so much of something else; they come one after the other. */
-record RequestTrial(SizeRow row, List<Integer> sizes, Growing growing) implements SizeTrial {
+record RequestTrial(SizeScenario row, List<Integer> sizes, Growing growing) implements SizeTrial {
     private static final int REQUESTS = 1_000;
     private static final int WARM_UP_REQUESTS = 30_000;
     private static final int WITHOUT_COUNT = 1;
@@ -31,7 +31,7 @@ record RequestTrial(SizeRow row, List<Integer> sizes, Growing growing) implement
     static List<SizeTrial> all() {
         return List.of(
                 new RequestTrial(
-                        SizeRow.of(
+                        SizeScenario.of(
                                 "request-routes",
                                 "routes of a host, 1,000 requests for the last",
                                 Work.CONSTANT,
@@ -39,12 +39,12 @@ record RequestTrial(SizeRow row, List<Integer> sizes, Growing growing) implement
                         List.of(1, 100, 1_000, 10_000),
                         Growing.ROUTES),
                 new RequestTrial(
-                        SizeRow.of(
+                        SizeScenario.of(
                                 "request-endpoints", "endpoints of a pool, 1,000 requests", Work.CONSTANT, Work.LINEAR),
                         List.of(1, 10, 1_000, 10_000),
                         Growing.ENDPOINTS),
                 new RequestTrial(
-                        SizeRow.of(
+                        SizeScenario.of(
                                 "request-connections",
                                 "connections that ask in turn, 1,000 requests",
                                 Work.CONSTANT,
@@ -52,7 +52,7 @@ record RequestTrial(SizeRow row, List<Integer> sizes, Growing growing) implement
                         List.of(1, 100, 3_000, 9_000),
                         Growing.CONNECTIONS),
                 new RequestTrial(
-                        SizeRow.of(
+                        SizeScenario.of(
                                 "request-listeners",
                                 "listeners that are asked in turn, 1,000 requests",
                                 Work.CONSTANT,
@@ -60,32 +60,32 @@ record RequestTrial(SizeRow row, List<Integer> sizes, Growing growing) implement
                         List.of(1, 4, 40, 400),
                         Growing.LISTENERS),
                 new RequestTrial(
-                        SizeRow.linear("request-octets", "octets in a request's head, 1,000 requests"),
+                        SizeScenario.linear("request-octets", "octets in a request's head, 1,000 requests"),
                         List.of(1, 200, 2_000, 8_000),
                         Growing.OCTETS),
                 new RequestTrial(
-                        SizeRow.linear("request-logged", "the same with an access log"),
+                        SizeScenario.linear("request-logged", "the same with an access log"),
                         List.of(1, 200, 2_000, 8_000),
                         Growing.LOGGED_OCTETS));
     }
 
     @Override
-    public List<SizeRow> rows() {
+    public List<SizeScenario> rows() {
         return List.of(row);
     }
 
     @Override
-    public List<SizeCost> measure(int size, SizeBench bench) throws IOException, InterruptedException {
-        try (var endpoints = ManyEndpoints.start(bench.newFolder(), countOf(Growing.ENDPOINTS, size))) {
-            var listeners = Ports.free(countOf(Growing.LISTENERS, size));
+    public List<SizeCost> measure(int size, SizeTrialContext bench) throws IOException, InterruptedException {
+        try (var endpoints = NginxEndpoints.start(bench.newFolder(), countOf(Growing.ENDPOINTS, size))) {
+            var listeners = BenchPorts.free(countOf(Growing.LISTENERS, size));
             var file = Files.writeString(
                     bench.newFolder().resolve("front.yaml"), configuration(size, listeners, endpoints.addresses()));
             try (var node = bench.start("run", file.toString())) {
                 node.awaitAnswer(listeners.getFirst());
-                var open = new ArrayList<PlainConnection>();
+                var open = new ArrayList<BlockingHttpConnection>();
                 try {
                     while (open.size() < Math.max(countOf(Growing.CONNECTIONS, size), listeners.size())) {
-                        open.add(new PlainConnection(listeners.get(open.size() % listeners.size())));
+                        open.add(new BlockingHttpConnection(listeners.get(open.size() % listeners.size())));
                     }
                     return List.of(SizeCost.of(REQUESTS * secondsEach(node, open, size), node.residentMebibytes()));
                 } finally {
@@ -123,7 +123,7 @@ record RequestTrial(SizeRow row, List<Integer> sizes, Growing growing) implement
                         growing == Growing.LOGGED_OCTETS ? "access-log: { path: access.log }" : "");
     }
 
-    private double secondsEach(SizedServer node, List<PlainConnection> open, int size)
+    private double secondsEach(MeasuredServer node, List<BlockingHttpConnection> open, int size)
             throws IOException, InterruptedException {
         var path = switch (growing) {
             case ROUTES -> "/" + Math.max(1, size - 1) + "/";
@@ -131,7 +131,7 @@ record RequestTrial(SizeRow row, List<Integer> sizes, Growing growing) implement
             case ENDPOINTS, CONNECTIONS, LISTENERS -> "/";
         };
         var asked = new int[1];
-        SizedServer.Call request = () -> {
+        MeasuredServer.Call request = () -> {
             int status = open.get(asked[0]++ % open.size()).get(path).status();
             if (status != 200) {
                 throw new BenchFailure(row.title() + " " + size + ": " + status + " (expected: 200)");

@@ -19,7 +19,7 @@ record SizeCost(double cpuSeconds, double residentMebibytes, List<Double> others
         return new SizeCost(cpuSeconds, residentMebibytes, List.of());
     }
 
-    /** In the order of {@link SizeRow#figures}. */
+    /** In the order of {@link SizeScenario#figures}. */
     List<Double> all() {
         return Stream.concat(Stream.of(cpuSeconds, residentMebibytes), others.stream())
                 .toList();

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  *
  * <p>Between sizes of 10,000 and 100,000, 1.3 + 0.6 and 1.3 + 7.2 seconds are an exponent of lg(7.2 / 0.6) = 1.08.
  */
-record SizeSeries(SizeRow row, List<Integer> sizes, List<SizeCost> costs) {
+record SizeSeries(SizeScenario row, List<Integer> sizes, List<SizeCost> costs) {
     /**
      * An exponent that exceeds the work's by more is a verdict. A busy machine takes up to 1.7 times as long, which is
      * 0.23 between sizes of which one is ten times the other; a collector adds 0.1. What is quadratic exceeds by 1.

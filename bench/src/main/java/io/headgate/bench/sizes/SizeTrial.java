@@ -7,7 +7,7 @@ import java.util.List;
 interface SizeTrial {
 
     /** The lines that it fills; several where they need the same servers. */
-    List<SizeRow> rows();
+    List<SizeScenario> rows();
 
     /**
      * Ascending, four of them. What the first costs is what everybody pays; {@code --quick} leaves the last one out.
@@ -15,5 +15,5 @@ interface SizeTrial {
     List<Integer> sizes();
 
     /** Measures one size, and leaves nothing running; a cost for each row, in their order. */
-    List<SizeCost> measure(int size, SizeBench bench) throws IOException, InterruptedException;
+    List<SizeCost> measure(int size, SizeTrialContext bench) throws IOException, InterruptedException;
 }

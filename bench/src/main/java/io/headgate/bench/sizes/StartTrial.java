@@ -1,13 +1,13 @@
 package io.headgate.bench.sizes;
 
-import io.headgate.bench.process.Ports;
+import io.headgate.bench.process.BenchPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
 /** {@code headgate run} of a file that has so much of something, until the first request is answered. */
-record StartTrial(SizeRow row, List<Integer> sizes, Content content) implements SizeTrial {
+record StartTrial(SizeScenario row, List<Integer> sizes, Content content) implements SizeTrial {
 
     /** Gives the file, with {@code PORT} for that of a listener that answers any host. */
     @FunctionalInterface
@@ -18,11 +18,11 @@ record StartTrial(SizeRow row, List<Integer> sizes, Content content) implements 
     static List<SizeTrial> all() {
         return List.of(
                 new StartTrial(
-                        SizeRow.linear("run-hosts", "hosts, until the first answer"),
+                        SizeScenario.linear("run-hosts", "hosts, until the first answer"),
                         List.of(1, 1_000, 10_000, 100_000),
                         (size, _) -> hosts(size)),
                 new StartTrial(
-                        SizeRow.linear("run-certificates", "certificates of a listener, until the first answer"),
+                        SizeScenario.linear("run-certificates", "certificates of a listener, until the first answer"),
                         List.of(1, 100, 1_000, 3_000),
                         StartTrial::certificates));
     }
@@ -57,23 +57,23 @@ record StartTrial(SizeRow row, List<Integer> sizes, Content content) implements 
                     certificates:
                 """);
         for (int number = 0; number < size; number++) {
-            NamedCertificate.write("h" + number + ".example.com", folder.resolve(number + ".pem"));
+            GeneratedCertificate.write("h" + number + ".example.com", folder.resolve(number + ".pem"));
             file.append("      - { cert: ").append(number).append(".pem }\n");
         }
         return file.toString();
     }
 
     @Override
-    public List<SizeRow> rows() {
+    public List<SizeScenario> rows() {
         return List.of(row);
     }
 
     @Override
-    public List<SizeCost> measure(int size, SizeBench bench) throws IOException, InterruptedException {
+    public List<SizeCost> measure(int size, SizeTrialContext bench) throws IOException, InterruptedException {
         var folder = bench.newFolder();
         var text = content.of(size, folder);
         // Chosen last: while certificates are made somebody else might take it.
-        int port = Ports.free(1).getFirst();
+        int port = BenchPorts.free(1).getFirst();
         var file = Files.writeString(folder.resolve("front.yaml"), at(port, text));
         try (var node = bench.start("run", file.toString())) {
             node.awaitAnswer(port);

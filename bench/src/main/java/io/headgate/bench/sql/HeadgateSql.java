@@ -1,11 +1,11 @@
 package io.headgate.bench.sql;
 
-import io.headgate.bench.harness.Headgate;
-import io.headgate.bench.process.AdminClient;
-import io.headgate.bench.process.Command;
-import io.headgate.bench.process.Launch;
-import io.headgate.bench.process.Ports;
-import io.headgate.bench.process.Server;
+import io.headgate.bench.harness.HeadgateBuild;
+import io.headgate.bench.process.BenchAdminClient;
+import io.headgate.bench.process.BenchPorts;
+import io.headgate.bench.process.ExternalCommand;
+import io.headgate.bench.process.ServerLaunch;
+import io.headgate.bench.process.ServerProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,7 +17,7 @@ import java.util.HexFormat;
 import java.util.List;
 
 /** Headgate as one node that keeps the store alone, on the disk, and answers clients of PostgreSQL. */
-record HeadgateSql(Headgate headgate) implements SqlSubject {
+record HeadgateSql(HeadgateBuild headgate) implements SqlSubject {
     /** Who may look only may not make tables. */
     private static final String TOKEN = "bench-sql";
 
@@ -36,7 +36,7 @@ record HeadgateSql(Headgate headgate) implements SqlSubject {
      *
      * @param port where it answers HTTP
      */
-    record Door(SqlServer sql, int port) implements AutoCloseable {
+    record Door(RunningDatabase sql, int port) implements AutoCloseable {
         @Override
         public void close() {
             sql.close();
@@ -44,14 +44,14 @@ record HeadgateSql(Headgate headgate) implements SqlSubject {
     }
 
     @Override
-    public SqlServer start(Path folder) throws IOException, InterruptedException {
-        return start(folder, Ports.free(1).getFirst()).sql();
+    public RunningDatabase start(Path folder) throws IOException, InterruptedException {
+        return start(folder, BenchPorts.free(1).getFirst()).sql();
     }
 
     /** @param endpoint port of whoever answers the requests that come to it */
     Door start(Path folder, int endpoint) throws IOException, InterruptedException {
         var own = Files.createDirectory(folder.resolve(name()));
-        var ports = Ports.free(5);
+        var ports = BenchPorts.free(5);
         int client = ports.get(0);
         int admin = ports.get(2);
         int sql = ports.get(3);
@@ -70,10 +70,10 @@ record HeadgateSql(Headgate headgate) implements SqlSubject {
         var run = headgate.launch(node);
         var command = new ArrayList<>(run.command());
         command.addAll(List.of("--data", own.resolve("data").toString()));
-        var server = Server.start(name(), new Launch(command, run.environment()), own.resolve("log"));
+        var server = ServerProcess.start(name(), new ServerLaunch(command, run.environment()), own.resolve("log"));
         try {
-            server.awaitWords("serves the store's clients", SqlServer.READY_LIMIT);
-            Command.output(
+            server.awaitWords("serves the store's clients", RunningDatabase.READY_LIMIT);
+            ExternalCommand.output(
                     headgate.launcher().toString(),
                     "apply",
                     front.toString(),
@@ -81,13 +81,13 @@ record HeadgateSql(Headgate headgate) implements SqlSubject {
                     "0s",
                     "--endpoints",
                     "127.0.0.1:" + client);
-            server.awaitWords("ready:", SqlServer.READY_LIMIT);
+            server.awaitWords("ready:", RunningDatabase.READY_LIMIT);
             return new Door(
-                    new SqlServer(
+                    new RunningDatabase(
                             "jdbc:postgresql://127.0.0.1:" + sql + "/headgate?user=bench&sslmode=disable&password="
                                     + TOKEN,
                             server,
-                            AdminClient.of(admin, TOKEN)),
+                            BenchAdminClient.of(admin, TOKEN)),
                     ports.get(4));
         } catch (IOException | InterruptedException | RuntimeException failure) {
             server.close();

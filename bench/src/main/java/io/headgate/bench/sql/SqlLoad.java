@@ -1,6 +1,6 @@
 package io.headgate.bench.sql;
 
-import io.headgate.bench.load.Latencies;
+import io.headgate.bench.load.LatencySamples;
 import io.headgate.bench.load.LoadResult;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,14 +18,14 @@ final class SqlLoad implements AutoCloseable {
     private static final double NANOS_PER_SECOND = 1e9;
 
     private final List<Connection> connections = new ArrayList<>();
-    private final List<SqlRow.Client> clients = new ArrayList<>();
+    private final List<SqlScenario.Client> clients = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
 
     /** What one client has seen. */
-    private record Seen(Latencies latencies, List<String> problems) {}
+    private record Seen(LatencySamples latencies, List<String> problems) {}
 
     /** Connects, and has every client ask once: a driver and a database make much ready then that they keep. */
-    static SqlLoad open(SqlServer server, SqlRow row, SqlContent content) throws SQLException {
+    static SqlLoad open(RunningDatabase server, SqlScenario row, SqlDataset content) throws SQLException {
         var load = new SqlLoad();
         try {
             for (int number = 0; number < row.clients(); number++) {
@@ -47,7 +47,7 @@ final class SqlLoad implements AutoCloseable {
     /** Has all clients ask for so long, each at least once. */
     LoadResult run(long nanos) throws InterruptedException {
         long begin = System.nanoTime();
-        var all = new Latencies();
+        var all = new LatencySamples();
         try (var threads = Executors.newFixedThreadPool(clients.size())) {
             var running = new ArrayList<Future<Seen>>();
             clients.forEach(client -> running.add(threads.submit(() -> ask(client, begin, nanos))));
@@ -69,8 +69,8 @@ final class SqlLoad implements AutoCloseable {
     }
 
     /** A client ends with the first thing that goes wrong, as its round is void then. */
-    private static Seen ask(SqlRow.Client client, long begin, long nanos) {
-        var latencies = new Latencies();
+    private static Seen ask(SqlScenario.Client client, long begin, long nanos) {
+        var latencies = new LatencySamples();
         try {
             long asked;
             do {

@@ -1,9 +1,9 @@
 package io.headgate.bench.sql;
 
-import io.headgate.bench.harness.Measurement;
+import io.headgate.bench.harness.RoundMeasurement;
 import io.headgate.bench.load.LoadResult;
 import io.headgate.bench.process.CpuClock;
-import io.headgate.bench.process.Kernel;
+import io.headgate.bench.process.KernelCounters;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -14,7 +14,8 @@ import java.util.concurrent.TimeUnit;
  */
 record SqlRound(CpuClock clock) {
 
-    Measurement measure(String subject, SqlServer server, SqlRow row, SqlContent content, int number, int seconds)
+    RoundMeasurement measure(
+            String subject, RunningDatabase server, SqlScenario row, SqlDataset content, int number, int seconds)
             throws IOException, InterruptedException {
         var problems = new ArrayList<String>();
         var load = new LoadResult(0, 0, 0, Double.NaN, Double.NaN);
@@ -22,12 +23,12 @@ record SqlRound(CpuClock clock) {
         var after = before;
         try (var clients = SqlLoad.open(server, row, content)) {
             long numbered = content.made().get();
-            long inserted = SqlContent.inserted(server);
+            long inserted = SqlDataset.inserted(server);
             before = clock.sample(server.pids());
             load = clients.run(TimeUnit.SECONDS.toNanos(seconds));
             after = clock.sample(server.pids());
             problems.addAll(clients.problems());
-            long missing = content.made().get() - numbered - (SqlContent.inserted(server) - inserted);
+            long missing = content.made().get() - numbered - (SqlDataset.inserted(server) - inserted);
             if (missing != 0) {
                 problems.add(missing + " rows are not there");
             }
@@ -37,7 +38,7 @@ record SqlRound(CpuClock clock) {
         if (load.completed() == 0) {
             problems.add("nothing completed");
         }
-        long resident = Kernel.residentBytes(server.pids());
-        return new Measurement(row.title(), subject, number, load, before.until(after), resident, problems);
+        long resident = KernelCounters.residentBytes(server.pids());
+        return new RoundMeasurement(row.title(), subject, number, load, before.until(after), resident, problems);
     }
 }

@@ -1,7 +1,7 @@
 package io.headgate.bench.sql;
 
-import io.headgate.bench.harness.Arguments;
-import io.headgate.bench.harness.Contender;
+import io.headgate.bench.harness.BenchArguments;
+import io.headgate.bench.harness.BenchSubject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
@@ -9,17 +9,17 @@ import java.util.List;
 import java.util.Set;
 
 /** A database under measurement: how it is started, so that JDBC reaches it. */
-sealed interface SqlSubject extends Contender permits HeadgateSql, PostgresSql, SqliteSql {
+sealed interface SqlSubject extends BenchSubject permits HeadgateSql, PostgresSubject, SqliteSubject {
 
     /** Starts it with an empty database, and waits until it answers. Every commit has to reach the disk. */
-    SqlServer start(Path folder) throws IOException, InterruptedException;
+    RunningDatabase start(Path folder) throws IOException, InterruptedException;
 
-    /** Those that the command line names; see {@link Contender#select}. */
-    static List<SqlSubject> select(Arguments arguments, Path root) {
-        return Contender.select(
+    /** Those that the command line names; see {@link BenchSubject#select}. */
+    static List<SqlSubject> select(BenchArguments arguments, Path root) {
+        return BenchSubject.select(
                 arguments,
                 root,
-                List.of(new PostgresSql(), new SqliteSql()),
+                List.of(new PostgresSubject(), new SqliteSubject()),
                 "headgate,postgresql,sqlite",
                 HeadgateSql::new);
     }
@@ -29,8 +29,8 @@ sealed interface SqlSubject extends Contender permits HeadgateSql, PostgresSql, 
         var programs = new LinkedHashSet<String>();
         for (var subject : subjects) {
             switch (subject) {
-                case PostgresSql _ -> programs.add("pg_ctlcluster");
-                case HeadgateSql _, SqliteSql _ -> {}
+                case PostgresSubject _ -> programs.add("pg_ctlcluster");
+                case HeadgateSql _, SqliteSubject _ -> {}
             }
         }
         return programs;

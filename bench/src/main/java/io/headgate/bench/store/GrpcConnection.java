@@ -10,31 +10,32 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 
-/** A {@link GrpcCodec} on a socket to a loopback port. Confined to the thread of its {@link GrpcLoop}. */
+/** A {@link GrpcClientCodec} on a socket to a loopback port. Confined to the thread of its {@link GrpcClientLoop}. */
 final class GrpcConnection implements AutoCloseable {
     private static final int INPUT_BYTES = 64 * 1024;
 
     private final SocketChannel channel;
     private final SelectionKey key;
-    private final GrpcCodec codec;
-    private final GrpcCodec.Sink sink;
+    private final GrpcClientCodec codec;
+    private final GrpcClientCodec.Sink sink;
     private final ByteBuffer input = ByteBuffer.allocateDirect(INPUT_BYTES);
 
-    private GrpcConnection(SocketChannel channel, SelectionKey key, GrpcCodec codec, GrpcCodec.Sink sink) {
+    private GrpcConnection(SocketChannel channel, SelectionKey key, GrpcClientCodec codec, GrpcClientCodec.Sink sink) {
         this.channel = channel;
         this.key = key;
         this.codec = codec;
         this.sink = sink;
     }
 
-    static GrpcConnection open(int port, String method, Selector selector, GrpcCodec.Sink sink) throws IOException {
+    static GrpcConnection open(int port, String method, Selector selector, GrpcClientCodec.Sink sink)
+            throws IOException {
         var channel = SocketChannel.open();
         try {
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
             channel.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             channel.configureBlocking(false);
             var key = channel.register(selector, SelectionKey.OP_READ);
-            var connection = new GrpcConnection(channel, key, new GrpcCodec("127.0.0.1:" + port, method), sink);
+            var connection = new GrpcConnection(channel, key, new GrpcClientCodec("127.0.0.1:" + port, method), sink);
             key.attach(connection);
             connection.flush();
             return connection;
@@ -48,7 +49,7 @@ final class GrpcConnection implements AutoCloseable {
         return codec.canSend(messageBytes);
     }
 
-    /** Sends the first message of a new stream; see {@link GrpcCodec#send}. */
+    /** Sends the first message of a new stream; see {@link GrpcClientCodec#send}. */
     int send(byte[] message, boolean last) throws IOException {
         int stream = codec.send(message, last);
         flush();

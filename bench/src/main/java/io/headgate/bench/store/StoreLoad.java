@@ -1,6 +1,6 @@
 package io.headgate.bench.store;
 
-import io.headgate.bench.load.Pace;
+import io.headgate.bench.load.LoadPacing;
 import java.io.IOException;
 import java.util.List;
 
@@ -8,7 +8,7 @@ import java.util.List;
 sealed interface StoreLoad {
 
     /** Connects the clients to a cluster. */
-    LoadSession open(Cluster cluster, KeySpace keys) throws IOException;
+    StoreLoadSession open(StoreCluster cluster, ExpectedKeys keys) throws IOException;
 
     /**
      * The same without pauses, for the time before anything is measured. A row that asks little of a server would
@@ -17,7 +17,7 @@ sealed interface StoreLoad {
     StoreLoad busy();
 
     /** Clients with a connection each, spread over those members. */
-    record Unary(Operation operation, int clients, Place place, Pace pace) implements StoreLoad {
+    record Unary(Operation operation, int clients, Place place, LoadPacing pace) implements StoreLoad {
         /** What each asks. */
         enum Operation {
             PUT,
@@ -34,38 +34,38 @@ sealed interface StoreLoad {
         }
 
         @Override
-        public LoadSession open(Cluster cluster, KeySpace keys) throws IOException {
+        public StoreLoadSession open(StoreCluster cluster, ExpectedKeys keys) throws IOException {
             var ports = switch (place) {
                 case LEADER -> List.of(cluster.leaderPort());
                 case FOLLOWERS -> cluster.followerPorts();
                 case ALL -> cluster.clientPorts();
             };
             var calls = switch (operation) {
-                case PUT -> new Calls.Puts(keys, clients);
-                case TXN -> new Calls.Transactions(keys, clients);
-                case GET -> new Calls.Gets(keys, clients);
-                case RANGE_1000 -> new Calls.Ranges(keys, clients, /* length= */ 1_000);
+                case PUT -> new StoreWorkload.Puts(keys, clients);
+                case TXN -> new StoreWorkload.Transactions(keys, clients);
+                case GET -> new StoreWorkload.Gets(keys, clients);
+                case RANGE_1000 -> new StoreWorkload.Ranges(keys, clients, /* length= */ 1_000);
             };
-            return CallSession.open(ports, clients, calls, pace);
+            return UnaryCallSession.open(ports, clients, calls, pace);
         }
 
         @Override
         public Unary busy() {
-            return new Unary(operation, clients, place, new Pace.Closed());
+            return new Unary(operation, clients, place, new LoadPacing.Closed());
         }
     }
 
     /** Watchers at all members, and puts at the leader. */
-    record FanOut(int watchers, Pace.Fixed puts) implements StoreLoad {
+    record FanOut(int watchers, LoadPacing.Fixed puts) implements StoreLoad {
         @Override
-        public LoadSession open(Cluster cluster, KeySpace keys) throws IOException {
-            return FanOutSession.open(cluster.leaderPort(), cluster.clientPorts(), watchers, keys, puts);
+        public StoreLoadSession open(StoreCluster cluster, ExpectedKeys keys) throws IOException {
+            return WatchFanOutSession.open(cluster.leaderPort(), cluster.clientPorts(), watchers, keys, puts);
         }
 
         /** Twice as many puts: every one is an event for each watcher, and each watcher has to keep up. */
         @Override
         public FanOut busy() {
-            return new FanOut(watchers, new Pace.Fixed(2 * puts.perSecond()));
+            return new FanOut(watchers, new LoadPacing.Fixed(2 * puts.perSecond()));
         }
     }
 }

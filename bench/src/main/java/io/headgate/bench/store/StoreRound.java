@@ -1,9 +1,9 @@
 package io.headgate.bench.store;
 
-import io.headgate.bench.harness.Measurement;
+import io.headgate.bench.harness.RoundMeasurement;
 import io.headgate.bench.load.LoadResult;
 import io.headgate.bench.process.CpuClock;
-import io.headgate.bench.process.Kernel;
+import io.headgate.bench.process.KernelCounters;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  */
 record StoreRound(CpuClock clock) {
 
-    Measurement measure(Cluster cluster, StoreRow row, KeySpace keys, int number, int seconds)
+    RoundMeasurement measure(StoreCluster cluster, StoreScenario row, ExpectedKeys keys, int number, int seconds)
             throws IOException, InterruptedException {
         int leader = cluster.leaderPort();
         long revision = cluster.count().revision();
@@ -29,14 +29,14 @@ record StoreRound(CpuClock clock) {
             problems.add(String.valueOf(failure.getMessage()));
         }
         var cpu = before.until(clock.sample(cluster.pids()));
-        long resident = Kernel.residentBytes(cluster.pids());
+        long resident = KernelCounters.residentBytes(cluster.pids());
         if (load.completed() == 0) {
             problems.add("nothing completed");
         }
         if (load.errors() > 0) {
             problems.add(load.errors() + " errors");
         }
-        problems.addAll(StoreCheck.afterRound(cluster, keys, leader, revision, keys.written() - written));
-        return new Measurement(row.title(), cluster.subject().name(), number, load, cpu, resident, problems);
+        problems.addAll(StoreClusterCheck.afterRound(cluster, keys, leader, revision, keys.written() - written));
+        return new RoundMeasurement(row.title(), cluster.subject().name(), number, load, cpu, resident, problems);
     }
 }

@@ -1,8 +1,8 @@
 package io.headgate.bench.store;
 
-import io.headgate.bench.harness.Arguments;
-import io.headgate.bench.harness.Contender;
-import io.headgate.bench.process.Launch;
+import io.headgate.bench.harness.BenchArguments;
+import io.headgate.bench.harness.BenchSubject;
+import io.headgate.bench.process.ServerLaunch;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,10 +11,10 @@ import java.util.Set;
 /**
  * A replicated store under measurement: how one member of its cluster is started. It serves etcd's v3 API over gRPC.
  */
-sealed interface StoreSubject extends Contender permits EtcdStore, HeadgateStore {
+sealed interface StoreSubject extends BenchSubject permits EtcdSubject, HeadgateStoreSubject {
 
     /** How to start a member in the foreground, the first time or with the data that it left. */
-    Launch launch(Member member, List<Member> cluster);
+    ServerLaunch launch(Member member, List<Member> cluster);
 
     /**
      * A member of a cluster.
@@ -40,14 +40,16 @@ sealed interface StoreSubject extends Contender permits EtcdStore, HeadgateStore
                         .toList());
     }
 
-    /** Those that the command line names; see {@link Contender#select}. */
-    static List<StoreSubject> select(Arguments arguments, Path root) {
-        return Contender.select(
+    /** Those that the command line names; see {@link BenchSubject#select}. */
+    static List<StoreSubject> select(BenchArguments arguments, Path root) {
+        return BenchSubject.select(
                 arguments,
                 root,
-                List.of(new EtcdStore("etcd", /* isPeer= */ true), new EtcdStore("etcd-again", /* isPeer= */ false)),
+                List.of(
+                        new EtcdSubject("etcd", /* isPeer= */ true),
+                        new EtcdSubject("etcd-again", /* isPeer= */ false)),
                 "headgate,etcd",
-                HeadgateStore::new);
+                HeadgateStoreSubject::new);
     }
 
     /** Returns the programs that the subjects need, and etcdctl, which verifies every store. */
@@ -55,8 +57,8 @@ sealed interface StoreSubject extends Contender permits EtcdStore, HeadgateStore
         var programs = new LinkedHashSet<>(List.of("etcdctl"));
         for (var subject : subjects) {
             switch (subject) {
-                case EtcdStore _ -> programs.add("etcd");
-                case HeadgateStore _ -> {}
+                case EtcdSubject _ -> programs.add("etcd");
+                case HeadgateStoreSubject _ -> {}
             }
         }
         return programs;

@@ -2,10 +2,10 @@ package io.headgate.bench.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.bench.dns.DnsContent;
-import io.headgate.bench.dns.Questions;
-import io.headgate.bench.process.Ports;
-import io.headgate.bench.proxy.EchoedDatagrams;
+import io.headgate.bench.dns.DnsDataset;
+import io.headgate.bench.dns.DnsQueryWorkload;
+import io.headgate.bench.process.BenchPorts;
+import io.headgate.bench.proxy.UdpEchoLoad;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -18,11 +18,11 @@ final class DatagramLoadTest {
 
     @Test
     void everyDatagramThatComesBackUnchangedCompletes() throws IOException {
-        int port = Ports.free(1).getFirst();
+        int port = BenchPorts.free(1).getFirst();
         try (var load = DatagramLoad.open(
                 port,
-                new EchoedDatagrams.Payload(),
-                new Pace.Closed(),
+                new UdpEchoLoad.Payload(),
+                new LoadPacing.Closed(),
                 /* clients= */ 3,
                 /* window= */ 7,
                 /* seed= */ 1)) {
@@ -35,7 +35,7 @@ final class DatagramLoadTest {
 
     @Test
     void turnsAddUpAndWhatIsLostCountsOnce() throws IOException {
-        int port = Ports.free(1).getFirst();
+        int port = BenchPorts.free(1).getFirst();
         try (var silent = new DatagramSocket(0, InetAddress.getLoopbackAddress());
                 var answered = open(port);
                 var unanswered = open(silent.getLocalPort())) {
@@ -58,8 +58,8 @@ final class DatagramLoadTest {
     private static DatagramLoad open(int port) throws IOException {
         return DatagramLoad.open(
                 port,
-                new EchoedDatagrams.Payload(),
-                new Pace.Closed(),
+                new UdpEchoLoad.Payload(),
+                new LoadPacing.Closed(),
                 /* clients= */ 1,
                 /* window= */ 7,
                 /* seed= */ 1);
@@ -67,7 +67,7 @@ final class DatagramLoadTest {
 
     @Test
     void twoLoadsTakeTurnsInBeingTheBackend() throws IOException {
-        int port = Ports.free(1).getFirst();
+        int port = BenchPorts.free(1).getFirst();
         try (var one = open(port);
                 var other = open(port)) {
             for (var load : List.of(one, other, one)) {
@@ -89,10 +89,10 @@ final class DatagramLoadTest {
 
     @Test
     void anAnswerWithOtherContentIsAnError() throws IOException {
-        int port = Ports.free(1).getFirst();
-        var questions = new Questions(new DnsContent.Names(10), /* subnet= */ false);
+        int port = BenchPorts.free(1).getFirst();
+        var questions = new DnsQueryWorkload(new DnsDataset.Names(10), /* subnet= */ false);
         try (var load = DatagramLoad.open(
-                port, questions, new Pace.Fixed(1_000), /* clients= */ 1, /* window= */ 1, /* seed= */ 1)) {
+                port, questions, new LoadPacing.Fixed(1_000), /* clients= */ 1, /* window= */ 1, /* seed= */ 1)) {
             load.echo(port);
             var result = afterATurn(load);
             assertThat(result.completed()).isZero();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
-import io.headgate.bench.proxy.PacedRequests;
+import io.headgate.bench.proxy.FixedRateRequests;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -72,7 +72,7 @@ final class RequestLoadTest {
 
     @Test
     void everythingThatIsDueIsAskedAndCounted() throws IOException {
-        try (var load = RequestLoad.napping(url("/right"), CONNECTIONS, new Pace.Fixed(40), /* seed= */ 1)) {
+        try (var load = RequestLoad.napping(url("/right"), CONNECTIONS, new LoadPacing.Fixed(40), /* seed= */ 1)) {
             assertThat(asked).hasValue(CONNECTIONS);
             load.go(LONG_NANOS);
             var result = load.result();
@@ -85,7 +85,7 @@ final class RequestLoadTest {
 
     @Test
     void withoutARateEachConnectionAsksAgainWhenItHasItsAnswer() throws IOException {
-        try (var load = RequestLoad.napping(url("/right"), CONNECTIONS, new Pace.Closed(), /* seed= */ 1)) {
+        try (var load = RequestLoad.napping(url("/right"), CONNECTIONS, new LoadPacing.Closed(), /* seed= */ 1)) {
             load.go(LONG_NANOS);
             var result = load.result();
 
@@ -122,7 +122,7 @@ final class RequestLoadTest {
 
     @Test
     void whatIsNotAnsweredIsAnErrorAndSoIsWhatNoConnectionWasFreeFor() throws IOException {
-        try (var load = RequestLoad.napping(url("/silent"), CONNECTIONS, new Pace.Fixed(500), /* seed= */ 1)) {
+        try (var load = RequestLoad.napping(url("/silent"), CONNECTIONS, new LoadPacing.Fixed(500), /* seed= */ 1)) {
             load.go(SHORT_NANOS);
             var result = load.result();
 
@@ -135,7 +135,7 @@ final class RequestLoadTest {
 
     @Test
     void theRateIsAPartOfWhatTheSlowestTakes() {
-        assertThat(new PacedRequests(CONNECTIONS, /* percent= */ 50, /* perSecond= */ 0)
+        assertThat(new FixedRateRequests(CONNECTIONS, /* percent= */ 50, /* perSecond= */ 0)
                         .of(20_001)
                         .perSecond())
                 .isEqualTo(10_000);
@@ -143,7 +143,8 @@ final class RequestLoadTest {
 
     @Test
     void anAnswerThatIsNoSuccessIsRefused() {
-        assertThatThrownBy(() -> RequestLoad.napping(url("/wrong"), CONNECTIONS, new Pace.Fixed(500), /* seed= */ 1))
+        assertThatThrownBy(
+                        () -> RequestLoad.napping(url("/wrong"), CONNECTIONS, new LoadPacing.Fixed(500), /* seed= */ 1))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("expected: a success");
     }

@@ -3,7 +3,7 @@ package io.headgate.bench.sizes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.headgate.bench.sizes.SizeFigure.Work;
+import io.headgate.bench.sizes.SizeMetric.Work;
 import java.util.List;
 import java.util.function.IntToDoubleFunction;
 import org.junit.jupiter.api.Test;
@@ -46,8 +46,8 @@ final class SizeSeriesTest {
 
     @Test
     void eachOtherFigureIsJudgedToo() {
-        var row = SizeRow.of(
-                "reloads", "changes", Work.LINEAR, Work.CONSTANT, new SizeFigure("descriptors", 5, Work.CONSTANT));
+        var row = SizeScenario.of(
+                "reloads", "changes", Work.LINEAR, Work.CONSTANT, new SizeMetric("descriptors", 5, Work.CONSTANT));
         var costs = SIZES.stream()
                 .map(size -> new SizeCost(size / 1e3, 150, List.of(100.0 + size)))
                 .toList();
@@ -77,7 +77,7 @@ final class SizeSeriesTest {
 
     private static SizeSeries series(Work work, IntToDoubleFunction cpu, IntToDoubleFunction resident) {
         return new SizeSeries(
-                SizeRow.of("row", "things", work, work),
+                SizeScenario.of("row", "things", work, work),
                 SIZES,
                 SIZES.stream()
                         .map(size -> SizeCost.of(cpu.applyAsDouble(size), resident.applyAsDouble(size)))

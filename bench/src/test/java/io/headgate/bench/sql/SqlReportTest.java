@@ -2,8 +2,8 @@ package io.headgate.bench.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.bench.harness.Headgate;
-import io.headgate.bench.harness.Measurement;
+import io.headgate.bench.harness.HeadgateBuild;
+import io.headgate.bench.harness.RoundMeasurement;
 import io.headgate.bench.load.LoadResult;
 import io.headgate.bench.process.CpuTime;
 import java.nio.file.Path;
@@ -11,9 +11,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class SqlReportTest {
-    private static final SqlSubject HEADGATE = new HeadgateSql(new Headgate("headgate", Path.of("/opt/headgate"), ""));
-    private static final SqlSubject POSTGRESQL = new PostgresSql();
-    private static final SqlSubject SQLITE = new SqliteSql();
+    private static final SqlSubject HEADGATE =
+            new HeadgateSql(new HeadgateBuild("headgate", Path.of("/opt/headgate"), ""));
+    private static final SqlSubject POSTGRESQL = new PostgresSubject();
+    private static final SqlSubject SQLITE = new SqliteSubject();
 
     @Test
     void headgateIsComparedWithEachPeerByTheMediansOfRoundsThatAreFigures() {
@@ -52,10 +53,11 @@ final class SqlReportTest {
     }
 
     /** Latencies are two and three times the CPU time. */
-    private static Measurement measurement(SqlSubject subject, long cpuMicros, double perSecond, String... problems) {
+    private static RoundMeasurement measurement(
+            SqlSubject subject, long cpuMicros, double perSecond, String... problems) {
         var load = new LoadResult(100, problems.length, perSecond, 2 * cpuMicros, 3 * cpuMicros);
         long cpuNanos = 100 * cpuMicros * 1_000;
-        return new Measurement(
+        return new RoundMeasurement(
                 "count",
                 subject.name(),
                 /* round= */ 1,

@@ -3,14 +3,14 @@ package io.headgate.bench.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.headgate.bench.harness.Arguments;
-import io.headgate.bench.harness.Headgate;
-import io.headgate.bench.harness.Measurement;
-import io.headgate.bench.harness.UsageException;
-import io.headgate.bench.load.Latencies;
+import io.headgate.bench.harness.BenchArguments;
+import io.headgate.bench.harness.BenchUsageException;
+import io.headgate.bench.harness.HeadgateBuild;
+import io.headgate.bench.harness.RoundMeasurement;
+import io.headgate.bench.load.LatencySamples;
 import io.headgate.bench.load.LoadResult;
 import io.headgate.bench.process.CpuTime;
-import io.headgate.bench.process.Launch;
+import io.headgate.bench.process.ServerLaunch;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 
 final class StoreReportTest {
     private static final StoreSubject HEADGATE =
-            new HeadgateStore(new Headgate("headgate", Path.of("/opt/headgate"), "-Xmx1g"));
-    private static final StoreSubject ETCD = new EtcdStore("etcd", /* isPeer= */ true);
+            new HeadgateStoreSubject(new HeadgateBuild("headgate", Path.of("/opt/headgate"), "-Xmx1g"));
+    private static final StoreSubject ETCD = new EtcdSubject("etcd", /* isPeer= */ true);
     private static final List<StoreSubject.Member> MEMBERS = List.of(
             new StoreSubject.Member("n1", Path.of("/data/n1"), 1, 2),
             new StoreSubject.Member("n2", Path.of("/data/n2"), 3, 4));
@@ -72,7 +72,7 @@ final class StoreReportTest {
     @Test
     void membersKnowEachOther() {
         assertThat(HEADGATE.launch(MEMBERS.getLast(), MEMBERS))
-                .isEqualTo(new Launch(
+                .isEqualTo(new ServerLaunch(
                         List.of(
                                 "/opt/headgate/headgate",
                                 "store",
@@ -95,38 +95,38 @@ final class StoreReportTest {
     @Test
     void subjectsAreChosenByNameAndAnotherEtcdIsNoPeer() {
         var known = Set.of("subjects", "variant");
-        var arguments = Arguments.parse(known, "--subjects", "etcd,etcd-again", "--variant", "small=-Xmx64m");
+        var arguments = BenchArguments.parse(known, "--subjects", "etcd,etcd-again", "--variant", "small=-Xmx64m");
         assertThat(StoreSubject.select(arguments, Path.of("/opt/headgate")))
                 .containsExactly(
                         ETCD,
-                        new EtcdStore("etcd-again", /* isPeer= */ false),
-                        new HeadgateStore(new Headgate("small", Path.of("/opt/headgate"), "-Xmx64m")));
-        assertThatExceptionOfType(UsageException.class)
+                        new EtcdSubject("etcd-again", /* isPeer= */ false),
+                        new HeadgateStoreSubject(new HeadgateBuild("small", Path.of("/opt/headgate"), "-Xmx64m")));
+        assertThatExceptionOfType(BenchUsageException.class)
                 .isThrownBy(() -> StoreSubject.select(
-                        Arguments.parse(known, "--subjects", "etcd,zookeeper"), Path.of("/opt/headgate")))
+                        BenchArguments.parse(known, "--subjects", "etcd,zookeeper"), Path.of("/opt/headgate")))
                 .withMessageContaining("zookeeper (expected: headgate or etcd or etcd-again)");
     }
 
     @Test
     void percentilesAreThoseOfAllLatencies() {
-        var latencies = new Latencies();
+        var latencies = new LatencySamples();
         for (long micros = 10_000; micros > 0; micros--) {
             latencies.add(micros * 1_000);
         }
         assertThat(latencies.count()).isEqualTo(10_000);
         assertThat(latencies.quantileMicros(0.50)).isEqualTo(5_001);
         assertThat(latencies.quantileMicros(0.99)).isEqualTo(9_901);
-        assertThat(new Latencies().quantileMicros(0.99)).isNaN();
+        assertThat(new LatencySamples().quantileMicros(0.99)).isNaN();
     }
 
-    private static StoreReport report(Measurement... measurements) {
+    private static StoreReport report(RoundMeasurement... measurements) {
         return new StoreReport(List.of("put-1"), List.of(HEADGATE, ETCD), List.of(measurements));
     }
 
-    private static Measurement measurement(
+    private static RoundMeasurement measurement(
             StoreSubject subject, int round, long micros, double perSecond, double p99, String... problems) {
         var load = new LoadResult(1_000, problems.length, perSecond, 3, p99);
-        return new Measurement(
+        return new RoundMeasurement(
                 "put-1",
                 subject.name(),
                 round,

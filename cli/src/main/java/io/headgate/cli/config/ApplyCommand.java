@@ -1,14 +1,14 @@
 package io.headgate.cli.config;
 
 import io.headgate.cli.ConfigCommit;
-import io.headgate.configuration.error.ConfigRefused;
+import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.objects.ConfigDiff;
 import io.headgate.configuration.objects.ConfigFiles;
-import io.headgate.configuration.objects.ObjectId;
+import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.fleet.config.ConfigEditor;
+import io.headgate.fleet.config.ConfigEditor.EditRequest;
 import io.headgate.fleet.config.ConfigEditor.Outcome;
-import io.headgate.fleet.config.ConfigEditor.Wish;
-import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.fleet.config.ConfigRepository;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -66,18 +66,18 @@ public final class ApplyCommand implements Callable<Integer> {
             read = files.isEmpty()
                     ? new ConfigFiles(new TreeMap<>(), Path.of("").toAbsolutePath())
                     : ConfigFiles.read(files);
-        } catch (ConfigRefused refused) {
+        } catch (ConfigRejectedException refused) {
             return commit.client().failed(refused.reasons().toArray(String[]::new));
         }
-        Set<ObjectId> gone = new HashSet<>();
-        removed.forEach(name -> gone.add(ObjectId.parse(name)));
-        var wish = new Wish(read.objects(), gone, isWhole, base, commit.force());
+        Set<ConfigObjectId> gone = new HashSet<>();
+        removed.forEach(name -> gone.add(ConfigObjectId.parse(name)));
+        var wish = new EditRequest(read.objects(), gone, isWhole, base, commit.force());
         if (!isPreview) {
             return commit.run(read.folder(), "", (editor, signature) -> editor.apply(wish, signature));
         }
         return commit.client().withStore(store -> {
-            Outcome outcome = new ConfigEditor(new SharedConfiguration(store), ConfigFiles.elsewhere(read.folder()))
-                    .preview(wish);
+            Outcome outcome =
+                    new ConfigEditor(new ConfigRepository(store), ConfigFiles.elsewhere(read.folder())).preview(wish);
             outcome.warnings().forEach(warning -> commit.client().warn(warning.toString()));
             commit.client().print(ConfigDiff.text(outcome.diffs()), outcome.diffs());
             return 0;

@@ -3,12 +3,12 @@ package io.headgate.cli.config;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.compile.SnapshotCompiler;
-import io.headgate.configuration.model.FrontDoor;
-import io.headgate.configuration.yaml.Problem;
-import io.headgate.configuration.yaml.Problem.Severity;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.configuration.yaml.ConfigProblem.Severity;
 import io.headgate.node.config.NodeFile;
-import io.headgate.proxy.io.Descriptors;
-import io.headgate.telemetry.Shown;
+import io.headgate.proxy.io.FileDescriptorGuard;
+import io.headgate.telemetry.DisplayText;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,14 +48,14 @@ public final class CheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<Problem> problems = new ArrayList<>();
+        List<ConfigProblem> problems = new ArrayList<>();
         PrintWriter out = spec.commandLine().getOut();
         for (Path file : files) {
             switch (NodeFile.read(file).orElse(null)) {
                 case NodeFile.Result.Valid(var node, var warnings) -> {
                     problems.addAll(warnings);
                     if (output == Output.TEXT) {
-                        out.println(Shown.text(file + ": " + node.summary()));
+                        out.println(DisplayText.text(file + ": " + node.summary()));
                     }
                     continue;
                 }
@@ -69,11 +69,11 @@ public final class CheckCommand implements Callable<Integer> {
                 case ConfigResult.Valid(var frontDoor, var warnings) -> {
                     problems.addAll(warnings);
                     warnOfShortage(frontDoor, problems);
-                    Problem refusal = SnapshotCompiler.refusal(frontDoor);
+                    ConfigProblem refusal = SnapshotCompiler.refusal(frontDoor);
                     if (refusal != null) {
                         problems.add(refusal);
                     } else if (output == Output.TEXT) {
-                        out.println(Shown.text(file + ": " + frontDoor.summary()));
+                        out.println(DisplayText.text(file + ": " + frontDoor.summary()));
                     }
                 }
                 case ConfigResult.Invalid(var found) -> problems.addAll(found);
@@ -90,16 +90,16 @@ public final class CheckCommand implements Callable<Integer> {
     }
 
     /** Who serves it may have another limit than this process, so it is no error here. */
-    private static void warnOfShortage(FrontDoor frontDoor, List<Problem> problems) {
+    private static void warnOfShortage(Configuration frontDoor, List<ConfigProblem> problems) {
         int listeners = frontDoor.listeners().size();
-        String shortage = Descriptors.shortage(listeners, listeners, Descriptors.allowed());
+        String shortage = FileDescriptorGuard.shortage(listeners, listeners, FileDescriptorGuard.allowed());
         if (shortage != null) {
-            problems.add(new Problem(
-                    Severity.WARNING, Problem.Kind.VALUE, frontDoor.source(), "listeners", shortage, List.of()));
+            problems.add(new ConfigProblem(
+                    Severity.WARNING, ConfigProblem.Kind.VALUE, frontDoor.source(), "listeners", shortage, List.of()));
         }
     }
 
-    private void printText(List<Problem> problems) {
+    private void printText(List<ConfigProblem> problems) {
         if (problems.isEmpty()) {
             return;
         }

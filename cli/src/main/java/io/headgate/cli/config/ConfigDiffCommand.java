@@ -1,11 +1,11 @@
 package io.headgate.cli.config;
 
-import io.headgate.cli.StoreClient;
+import io.headgate.cli.StoreClientOptions;
 import io.headgate.configuration.objects.ConfigDiff;
 import io.headgate.configuration.objects.ConfigFiles;
 import io.headgate.fleet.config.ConfigEditor;
-import io.headgate.fleet.config.ConfigEditor.Wish;
-import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.fleet.config.ConfigEditor.EditRequest;
+import io.headgate.fleet.config.ConfigRepository;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true)
 public final class ConfigDiffCommand implements Callable<Integer> {
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Parameters(arity = "1..*", paramLabel = "REVISION|FILE", description = "One revision, two of them, or files.")
     private List<String> what = List.of();
@@ -38,7 +38,7 @@ public final class ConfigDiffCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         boolean areRevisions = what.size() <= 2 && what.stream().allMatch(each -> each.matches("[0-9]{1,18}"));
         return client.withStore(store -> {
-            var shared = new SharedConfiguration(store);
+            var shared = new ConfigRepository(store);
             List<ConfigDiff> diffs;
             if (areRevisions) {
                 long last = Long.parseLong(what.getLast());
@@ -49,7 +49,7 @@ public final class ConfigDiffCommand implements Callable<Integer> {
             } else {
                 ConfigFiles files = ConfigFiles.read(what.stream().map(Path::of).toList());
                 diffs = new ConfigEditor(shared, ConfigFiles.elsewhere(files.folder()))
-                        .preview(new Wish(files.objects(), Set.of(), isWhole, null, /* force= */ true))
+                        .preview(new EditRequest(files.objects(), Set.of(), isWhole, null, /* force= */ true))
                         .diffs();
             }
             client.print(diffs.isEmpty() ? "no difference\n" : ConfigDiff.text(diffs), diffs);

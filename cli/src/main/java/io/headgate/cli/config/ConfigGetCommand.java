@@ -1,14 +1,14 @@
 package io.headgate.cli.config;
 
-import io.headgate.cli.StoreClient;
-import io.headgate.configuration.error.ConfigRefused;
+import io.headgate.cli.StoreClientOptions;
+import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.objects.ConfigObjects;
-import io.headgate.configuration.objects.ObjectId;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.fleet.config.ConfigEditor;
+import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.config.ConfigRevision;
-import io.headgate.fleet.config.SharedConfiguration;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -33,7 +33,7 @@ public final class ConfigGetCommand implements Callable<Integer> {
     private static final int MAX_NAMED = 50;
 
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Parameters(
             arity = "0..*",
@@ -55,14 +55,14 @@ public final class ConfigGetCommand implements Callable<Integer> {
             return client.failed("nodes are no objects of the configuration (expected: headgate nodes)");
         }
         return client.withStore(store -> {
-            var shared = new SharedConfiguration(store);
+            var shared = new ConfigRepository(store);
             ConfigRevision asked = revision == null
                     ? shared.newest()
                     : shared.revision(revision)
-                            .orElseThrow(() -> new ConfigRefused(
+                            .orElseThrow(() -> new ConfigRejectedException(
                                     List.of("revision " + revision + " (expected: one of headgate history)")));
-            Set<ObjectId> wanted = new HashSet<>();
-            objects.forEach(name -> wanted.add(ObjectId.parse(name)));
+            Set<ConfigObjectId> wanted = new HashSet<>();
+            objects.forEach(name -> wanted.add(ConfigObjectId.parse(name)));
             Mapping document = new ConfigEditor(
                             shared, ConfigFiles.elsewhere(Path.of("").toAbsolutePath()))
                     .document(asked, wanted);

@@ -1,7 +1,7 @@
 package io.headgate.cli.config;
 
-import io.headgate.cli.StoreClient;
-import io.headgate.cli.StoreFormat;
+import io.headgate.cli.StoreClientOptions;
+import io.headgate.cli.StoreOutputFormat;
 import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.secrets.SecretRotation;
 import io.headgate.telemetry.TextTable;
@@ -23,7 +23,7 @@ public final class ConfigHistoryCommand implements Callable<Integer> {
     private static final int MAX_NAMED = 4;
 
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Option(names = "--limit", paramLabel = "N", description = "How many; 20 unless given.")
     private int limit = 20;
@@ -31,7 +31,7 @@ public final class ConfigHistoryCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         return client.withStore(store -> {
-            if (client.format() != StoreFormat.TABLE) {
+            if (client.format() != StoreOutputFormat.TABLE) {
                 client.print("", SecretRotation.<Object>history(store, limit, (_, revision) -> revision, Rotated::of));
                 return CommandLine.ExitCode.OK;
             }

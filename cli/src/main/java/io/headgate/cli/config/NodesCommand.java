@@ -1,15 +1,15 @@
 package io.headgate.cli.config;
 
-import io.headgate.autoscale.control.Order;
-import io.headgate.autoscale.control.ScalingLoop;
-import io.headgate.cli.StoreClient;
+import io.headgate.autoscale.control.ScalingController;
+import io.headgate.autoscale.control.ScalingDecision;
+import io.headgate.cli.StoreClientOptions;
+import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.config.ConfigRevision;
-import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.fleet.membership.NodeRegistry;
 import io.headgate.fleet.membership.NodeReport;
-import io.headgate.fleet.membership.NodeRoster;
 import io.headgate.fleet.membership.NodeRow;
-import io.headgate.telemetry.Cells;
 import io.headgate.telemetry.Relation;
+import io.headgate.telemetry.RowCells;
 import io.headgate.telemetry.TextTable;
 import io.headgate.telemetry.TextTable.Column;
 import java.time.Instant;
@@ -36,23 +36,23 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true)
 public final class NodesCommand implements Callable<Integer> {
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Override
     public Integer call() throws InterruptedException {
         return client.withStore(store -> {
             List<NodeReport> nodes = NodeReport.all(store);
-            List<NodeRoster.Entry> absent = NodeRoster.absent(store);
-            ConfigRevision newest = nodes.isEmpty() ? ConfigRevision.NONE : new SharedConfiguration(store).newest();
+            List<NodeRegistry.Entry> absent = NodeRegistry.absent(store);
+            ConfigRevision newest = nodes.isEmpty() ? ConfigRevision.NONE : new ConfigRepository(store).newest();
             Relation<NodeReport> present = NodeRow.present(newest, Instant.now());
-            List<Cells> rows = new ArrayList<>();
-            nodes.forEach(node -> rows.add(Cells.of(present, present.json(node))));
-            absent.forEach(node -> rows.add(Cells.of(NodeRow.ABSENT, NodeRow.ABSENT.json(node))));
+            List<RowCells> rows = new ArrayList<>();
+            nodes.forEach(node -> rows.add(RowCells.of(present, present.json(node))));
+            absent.forEach(node -> rows.add(RowCells.of(NodeRow.ABSENT, NodeRow.ABSENT.json(node))));
             client.print(
                     rows.isEmpty()
                             ? "no node is there\n"
-                            : TextTable.of(rows).render() + zones(nodes) + scaling(ScalingLoop.orders(store)),
-                    rows.stream().map(Cells::json).toList());
+                            : TextTable.of(rows).render() + zones(nodes) + scaling(ScalingController.orders(store)),
+                    rows.stream().map(RowCells::json).toList());
             return CommandLine.ExitCode.OK;
         });
     }
@@ -64,7 +64,7 @@ public final class NodesCommand implements Callable<Integer> {
             mixinStandardHelpOptions = true)
     static final class Remove implements Callable<Integer> {
         @Mixin
-        private StoreClient client = new StoreClient();
+        private StoreClientOptions client = new StoreClientOptions();
 
         @Parameters(arity = "1..*", paramLabel = "NODE", description = "As headgate nodes names it.")
         private List<String> names = List.of();
@@ -72,9 +72,9 @@ public final class NodesCommand implements Callable<Integer> {
         @Override
         public Integer call() throws InterruptedException {
             return client.withStore(store -> {
-                List<NodeRoster.Entry> removed = new ArrayList<>();
+                List<NodeRegistry.Entry> removed = new ArrayList<>();
                 for (String name : names) {
-                    removed.add(NodeRoster.remove(store, name));
+                    removed.add(NodeRegistry.remove(store, name));
                 }
                 client.print(
                         removed.stream()
@@ -87,7 +87,7 @@ public final class NodesCommand implements Callable<Integer> {
     }
 
     /** How many replicas the nodes have pools have; nothing where none are scaled. */
-    private static String scaling(SortedMap<String, Order> orders) {
+    private static String scaling(SortedMap<String, ScalingDecision> orders) {
         var table = new TextTable(
                 Column.text("SCALING"), Column.number("REPLICAS"), Column.text("STATE"), Column.text("WHY"));
         orders.forEach(

@@ -1,6 +1,6 @@
 package io.headgate.cli.config;
 
-import io.headgate.configuration.yaml.Problem;
+import io.headgate.configuration.yaml.ConfigProblem;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.Locale;
@@ -14,7 +14,7 @@ final class ProblemsJson {
     private ProblemsJson() {}
 
     /** An array, one object per problem, in the given order. */
-    static String render(List<Problem> problems) {
+    static String render(List<ConfigProblem> problems) {
         var text = new StringWriter();
         try (JsonGenerator json = new JsonFactory().createGenerator(ObjectWriteContext.empty(), text)) {
             json.writeStartArray();
@@ -24,7 +24,7 @@ final class ProblemsJson {
         return text.toString();
     }
 
-    private static void write(JsonGenerator json, Problem problem) {
+    private static void write(JsonGenerator json, ConfigProblem problem) {
         json.writeStartObject();
         json.writeStringProperty("file", problem.at().file());
         json.writeNumberProperty("line", problem.at().line());

@@ -2,9 +2,9 @@ package io.headgate.cli.config;
 
 import io.headgate.cli.ConfigCommit;
 import io.headgate.cli.DurationConverter;
-import io.headgate.cli.StoreClient;
-import io.headgate.configuration.yaml.DurationRange;
-import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.cli.StoreClientOptions;
+import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.fleet.config.ConfigRepository;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +19,10 @@ import picocli.CommandLine.Parameters;
         description = "Wait until every node serves a revision of the shared configuration, or a newer one.",
         mixinStandardHelpOptions = true)
 public final class WaitCommand implements Callable<Integer> {
-    private static final DurationRange PATIENCE = new DurationRange(Duration.ofMillis(1), Duration.ofHours(1));
+    private static final DurationBounds PATIENCE = new DurationBounds(Duration.ofMillis(1), Duration.ofHours(1));
 
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "REVISION", description = "The newest unless given.")
     private @Nullable Long revision;
@@ -40,7 +40,7 @@ public final class WaitCommand implements Callable<Integer> {
         return client.withStore(store -> ConfigCommit.await(
                 client,
                 store,
-                revision == null ? new SharedConfiguration(store).newest().number() : revision,
+                revision == null ? new ConfigRepository(store).newest().number() : revision,
                 patience));
     }
 }

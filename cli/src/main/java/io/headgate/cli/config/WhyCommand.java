@@ -1,16 +1,16 @@
 package io.headgate.cli.config;
 
-import io.headgate.autoscale.control.Order;
-import io.headgate.autoscale.control.ScalingLoop;
-import io.headgate.cli.StoreClient;
+import io.headgate.autoscale.control.ScalingController;
+import io.headgate.autoscale.control.ScalingDecision;
+import io.headgate.cli.StoreClientOptions;
 import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.objects.ConfigDiff;
 import io.headgate.configuration.objects.ConfigFiles;
-import io.headgate.configuration.objects.ObjectId;
+import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.fleet.config.ConfigEditor;
 import io.headgate.fleet.config.ConfigEditor.Change;
-import io.headgate.fleet.config.SharedConfiguration;
-import io.headgate.telemetry.Shown;
+import io.headgate.fleet.config.ConfigRepository;
+import io.headgate.telemetry.DisplayText;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -31,17 +31,18 @@ public final class WhyCommand implements Callable<Integer> {
     private static final int MOST = 10;
 
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Parameters(arity = "1..2", paramLabel = "OBJECT", description = "Such as site east, pool api, or pools/api.")
     private List<String> words = List.of();
 
     @Override
     public Integer call() throws InterruptedException {
-        ObjectId id = words.size() == 1 ? ObjectId.parse(words.getFirst()) : named(words.getFirst(), words.getLast());
+        ConfigObjectId id =
+                words.size() == 1 ? ConfigObjectId.parse(words.getFirst()) : named(words.getFirst(), words.getLast());
         return client.withStore(store -> {
             List<Change> changes = new ConfigEditor(
-                            new SharedConfiguration(store),
+                            new ConfigRepository(store),
                             ConfigFiles.elsewhere(Path.of("").toAbsolutePath()))
                     .changes(id, MOST);
             if (changes.isEmpty()) {
@@ -49,13 +50,13 @@ public final class WhyCommand implements Callable<Integer> {
             }
             var text = new StringBuilder();
             for (Change change : changes) {
-                text.append(Shown.text("revision " + change.revision() + ", " + change.time() + ", " + change.author()
-                                + (change.message().isEmpty() ? "" : ": " + change.message())))
+                text.append(DisplayText.text("revision " + change.revision() + ", " + change.time() + ", "
+                                + change.author() + (change.message().isEmpty() ? "" : ": " + change.message())))
                         .append('\n');
                 text.append(ConfigDiff.text(List.of(change.difference())));
             }
-            Order size = id.kind().equals(ObjectKind.SCALING.key())
-                    ? ScalingLoop.orders(store).get(id.name())
+            ScalingDecision size = id.kind().equals(ObjectKind.SCALING.key())
+                    ? ScalingController.orders(store).get(id.name())
                     : null;
             client.print(size == null ? text.toString() : sizes(size) + text, changes);
             return CommandLine.ExitCode.OK;
@@ -63,11 +64,12 @@ public final class WhyCommand implements Callable<Integer> {
     }
 
     /** How the load has changed what there is, newest first. */
-    private static String sizes(Order order) {
-        var text = new StringBuilder(Shown.text(order.size() + " replicas, " + order.state() + ": " + order.words()))
+    private static String sizes(ScalingDecision order) {
+        var text = new StringBuilder(
+                        DisplayText.text(order.size() + " replicas, " + order.state() + ": " + order.words()))
                 .append('\n');
-        for (Order.Past past : order.past()) {
-            text.append(Shown.text(Instant.ofEpochMilli(past.atMillis()).truncatedTo(ChronoUnit.SECONDS) + ", "
+        for (ScalingDecision.Past past : order.past()) {
+            text.append(DisplayText.text(Instant.ofEpochMilli(past.atMillis()).truncatedTo(ChronoUnit.SECONDS) + ", "
                             + past.from() + " to " + past.to() + " replicas: " + past.why()))
                     .append('\n');
         }
@@ -75,7 +77,7 @@ public final class WhyCommand implements Callable<Integer> {
     }
 
     /** People say site, the configuration says sites. */
-    static ObjectId named(String kind, String name) {
-        return new ObjectId(ObjectId.NAMED.contains(kind + "s") ? kind + "s" : kind, name);
+    static ConfigObjectId named(String kind, String name) {
+        return new ConfigObjectId(ConfigObjectId.NAMED.contains(kind + "s") ? kind + "s" : kind, name);
     }
 }

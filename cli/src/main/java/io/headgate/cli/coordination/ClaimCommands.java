@@ -2,10 +2,10 @@ package io.headgate.cli.coordination;
 
 import io.headgate.cli.CommandError;
 import io.headgate.cli.config.CheckCommand;
-import io.headgate.coordination.Diagram;
-import io.headgate.coordination.Promised;
-import io.headgate.coordination.Verdict;
-import io.headgate.telemetry.Shown;
+import io.headgate.coordination.CoordinationVerdict;
+import io.headgate.coordination.NamedGuarantee;
+import io.headgate.coordination.WitnessDiagram;
+import io.headgate.telemetry.DisplayText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -41,11 +41,11 @@ abstract class ClaimCommands implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<Claim> claims;
+        List<CoordinationClaim> claims;
         try {
-            switch (Claim.read(file)) {
-                case Claim.Result.Valid(var read) -> claims = read;
-                case Claim.Result.Invalid(var problems) -> {
+            switch (CoordinationClaim.read(file)) {
+                case CoordinationClaim.Result.Valid(var read) -> claims = read;
+                case CoordinationClaim.Result.Invalid(var problems) -> {
                     return CommandError.say(
                             spec, problems.stream().map(Object::toString).toArray(String[]::new));
                 }
@@ -56,14 +56,16 @@ abstract class ClaimCommands implements Callable<Integer> {
         if (claims.isEmpty()) {
             return CommandError.say(spec, file + ": no claims (expected: at least one)");
         }
-        List<Claim> wanted = claims.stream()
+        List<CoordinationClaim> wanted = claims.stream()
                 .filter(claim -> only == null || claim.name().equals(only))
                 .toList();
         if (wanted.isEmpty()) {
             return CommandError.say(
                     spec,
                     file + ": no claim " + only + " (expected: one of "
-                            + String.join(", ", claims.stream().map(Claim::name).toList()) + ")");
+                            + String.join(
+                                    ", ",
+                                    claims.stream().map(CoordinationClaim::name).toList()) + ")");
         }
         PrintWriter out = spec.commandLine().getOut();
         try {
@@ -76,7 +78,7 @@ abstract class ClaimCommands implements Callable<Integer> {
     }
 
     /** Returns the exit code. */
-    abstract int look(List<Claim> claims, PrintWriter out) throws IOException;
+    abstract int look(List<CoordinationClaim> claims, PrintWriter out) throws IOException;
 
     /** {@code headgate coordination check}. */
     @Command(
@@ -94,13 +96,13 @@ abstract class ClaimCommands implements Callable<Integer> {
         private boolean searchesAlways;
 
         @Override
-        int look(List<Claim> claims, PrintWriter out) {
+        int look(List<CoordinationClaim> claims, PrintWriter out) {
             var found = new ArrayList<ClaimFinding>();
-            for (Claim claim : claims) {
+            for (CoordinationClaim claim : claims) {
                 ClaimFinding finding = searchesAlways ? ClaimFinding.searched(claim) : ClaimFinding.of(claim);
                 found.add(finding);
                 if (output == CheckCommand.Output.TEXT) {
-                    out.println(Shown.text(claim.name() + ": " + finding.summary() + disappointment(finding)));
+                    out.println(DisplayText.text(claim.name() + ": " + finding.summary() + disappointment(finding)));
                     out.flush();
                 }
             }
@@ -113,7 +115,7 @@ abstract class ClaimCommands implements Callable<Integer> {
         }
 
         private static String disappointment(ClaimFinding finding) {
-            Claim.Expectation expected = finding.claim().expect();
+            CoordinationClaim.Expectation expected = finding.claim().expect();
             return finding.isAsExpected() || expected == null ? "" : " (expected by the file: " + expected.word() + ")";
         }
 
@@ -124,11 +126,12 @@ abstract class ClaimCommands implements Callable<Integer> {
                 for (ClaimFinding finding : found) {
                     json.writeStartObject();
                     json.writeStringProperty("claim", finding.claim().name());
-                    json.writeBooleanProperty("needsCoordination", finding.verdict() instanceof Verdict.Needed);
+                    json.writeBooleanProperty(
+                            "needsCoordination", finding.verdict() instanceof CoordinationVerdict.Needed);
                     json.writeBooleanProperty("asExpected", finding.isAsExpected());
                     json.writeStringProperty("found", finding.summary());
                     json.writeNumberProperty("histories", finding.verdict().histories());
-                    if (finding.verdict() instanceof Verdict.Needed<?, ?>(var witness, var _)) {
+                    if (finding.verdict() instanceof CoordinationVerdict.Needed<?, ?>(var witness, var _)) {
                         json.writeArrayPropertyStart("witness");
                         witness.history().events().forEach(event -> json.writeString(event.operation() + ""));
                         json.writeEndArray();
@@ -151,12 +154,12 @@ abstract class ClaimCommands implements Callable<Integer> {
         private @Nullable Path pictures;
 
         @Override
-        int look(List<Claim> claims, PrintWriter out) throws IOException {
-            for (Claim claim : claims) {
+        int look(List<CoordinationClaim> claims, PrintWriter out) throws IOException {
+            for (CoordinationClaim claim : claims) {
                 ClaimFinding finding = ClaimFinding.of(claim);
-                out.println(Shown.text(claim.name() + ": " + finding.summary()));
-                if (finding.verdict() instanceof Verdict.Needed<?, ?>(var witness, var _)) {
-                    var diagram = new Diagram(witness);
+                out.println(DisplayText.text(claim.name() + ": " + finding.summary()));
+                if (finding.verdict() instanceof CoordinationVerdict.Needed<?, ?>(var witness, var _)) {
+                    var diagram = new WitnessDiagram(witness);
                     out.println();
                     diagram.text().lines().forEach(line -> out.println(line.isEmpty() ? "" : "  " + line));
                     out.println("  " + diagram.sentence());
@@ -181,14 +184,14 @@ abstract class ClaimCommands implements Callable<Integer> {
             mixinStandardHelpOptions = true)
     static final class Frontier extends ClaimCommands {
         @Override
-        int look(List<Claim> claims, PrintWriter out) {
-            for (Claim claim : claims) {
-                out.println(Shown.text(claim.name() + ":"));
-                for (Promised promise : claim.piece().promises()) {
+        int look(List<CoordinationClaim> claims, PrintWriter out) {
+            for (CoordinationClaim claim : claims) {
+                out.println(DisplayText.text(claim.name() + ":"));
+                for (NamedGuarantee promise : claim.piece().promises()) {
                     ClaimFinding finding = ClaimFinding.of(claim.promising(promise, claim.help(), claim.ordered()));
                     out.println("  " + promise.word() + ": " + finding.summary());
                     out.flush();
-                    if (!(finding.verdict() instanceof Verdict.Needed)) {
+                    if (!(finding.verdict() instanceof CoordinationVerdict.Needed)) {
                         break;
                     }
                 }

@@ -1,10 +1,10 @@
 package io.headgate.cli.coordination;
 
-import io.headgate.coordination.Call;
-import io.headgate.coordination.Placement;
-import io.headgate.coordination.Search;
+import io.headgate.coordination.CoordinationPlacement;
+import io.headgate.coordination.CoordinationSearch;
+import io.headgate.coordination.CoordinationVerdict;
+import io.headgate.coordination.ObjectCall;
 import io.headgate.coordination.Specification;
-import io.headgate.coordination.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,32 +19,33 @@ import java.util.stream.IntStream;
  *
  * @param verdicts for each size that was searched, the largest last
  */
-record ClaimFinding(Claim claim, List<Verdict<?, ?>> verdicts) {
-    static ClaimFinding of(Claim claim) {
-        return of(claim, Search::run);
+record ClaimFinding(CoordinationClaim claim, List<CoordinationVerdict<?, ?>> verdicts) {
+    static ClaimFinding of(CoordinationClaim claim) {
+        return of(claim, CoordinationSearch::run);
     }
 
     /** Also where there is a proof that nothing will be found. */
-    static ClaimFinding searched(Claim claim) {
+    static ClaimFinding searched(CoordinationClaim claim) {
         return of(claim, search -> search.evenIfProven().run());
     }
 
-    private static ClaimFinding of(Claim claim, Function<Search<?, ?>, Verdict<?, ?>> look) {
+    private static ClaimFinding of(
+            CoordinationClaim claim, Function<CoordinationSearch<?, ?>, CoordinationVerdict<?, ?>> look) {
         return new ClaimFinding(
                 claim,
                 claim.searchedSizes().stream()
-                        .<Verdict<?, ?>>map(size -> look.apply(claim.search(size)))
+                        .<CoordinationVerdict<?, ?>>map(size -> look.apply(claim.search(size)))
                         .toList());
     }
 
-    Verdict<?, ?> verdict() {
+    CoordinationVerdict<?, ?> verdict() {
         return verdicts.get(decisive());
     }
 
     /** A witness for one size is one for all, even where larger ones need longer histories than were searched. */
     private int decisive() {
         return IntStream.range(0, verdicts.size())
-                .filter(i -> verdicts.get(i) instanceof Verdict.Needed)
+                .filter(i -> verdicts.get(i) instanceof CoordinationVerdict.Needed)
                 .max()
                 .orElse(verdicts.size() - 1);
     }
@@ -56,9 +57,9 @@ record ClaimFinding(Claim claim, List<Verdict<?, ?>> verdicts) {
     /** Without the history. */
     String summary() {
         return switch (verdict()) {
-            case Verdict.Needed<?, ?>(var _, var _) -> "needs coordination: " + sizes();
-            case Verdict.Free<?, ?>(var reason) -> "needs none: " + reason;
-            case Verdict.NotFound<?, ?>(var upTo, var histories) ->
+            case CoordinationVerdict.Needed<?, ?>(var _, var _) -> "needs coordination: " + sizes();
+            case CoordinationVerdict.Free<?, ?>(var reason) -> "needs none: " + reason;
+            case CoordinationVerdict.NotFound<?, ?>(var upTo, var histories) ->
                 "nothing found that needs coordination, up to " + upTo + size() + " (" + histories + " histories)"
                         + stricter();
         };
@@ -68,7 +69,7 @@ record ClaimFinding(Claim claim, List<Verdict<?, ?>> verdicts) {
     private String sizes() {
         var said = new ArrayList<String>();
         for (int i = 0; i < verdicts.size(); i++) {
-            if (verdicts.get(i) instanceof Verdict.Needed<?, ?>(var witness, var _)) {
+            if (verdicts.get(i) instanceof CoordinationVerdict.Needed<?, ?>(var witness, var _)) {
                 String operations =
                         said.isEmpty() ? enough(witness.size()) + " to see it" : String.valueOf(witness.size());
                 said.add(operations
@@ -92,10 +93,10 @@ record ClaimFinding(Claim claim, List<Verdict<?, ?>> verdicts) {
 
     /** How far one has to look to refute a little more than was claimed, which says what the search is worth. */
     private String stricter() {
-        Optional<Claim> stricter = claim.stricter();
+        Optional<CoordinationClaim> stricter = claim.stricter();
         if (stricter.isEmpty()
                 || !(stricter.get().search(claim.searchedSizes().getLast()).run()
-                        instanceof Verdict.Needed<?, ?>(var witness, var _))) {
+                        instanceof CoordinationVerdict.Needed<?, ?>(var witness, var _))) {
             return "";
         }
         String what = stricter.get().promise() == claim.promise()
@@ -107,23 +108,23 @@ record ClaimFinding(Claim claim, List<Verdict<?, ?>> verdicts) {
 
     /** Which actions have to be ordered so that the others are free; empty if that is not known. */
     Optional<String> placement() {
-        return claim.question() == Search.Question.COORDINATION
-                        && claim.help() == Claim.Help.NONE
+        return claim.question() == CoordinationSearch.Question.COORDINATION
+                        && claim.help() == CoordinationClaim.Help.NONE
                         && claim.ordered().isEmpty()
                 ? placement(claim.specification(claim.searchedSizes().get(decisive())))
                 : Optional.empty();
     }
 
     private <O> Optional<String> placement(Specification<O, ?> specification) {
-        if (!(specification.operations().getFirst() instanceof Call)) {
+        if (!(specification.operations().getFirst() instanceof ObjectCall)) {
             return Optional.empty();
         }
-        List<Set<String>> enough = Placement.of(specification, Claim::action, claim.bounds());
+        List<Set<String>> enough = CoordinationPlacement.of(specification, CoordinationClaim::action, claim.bounds());
         if (enough.isEmpty()) {
             return Optional.empty();
         }
         var free = new TreeSet<String>();
-        specification.operations().forEach(operation -> free.add(Claim.action(operation)));
+        specification.operations().forEach(operation -> free.add(CoordinationClaim.action(operation)));
         free.removeAll(enough.getFirst());
         String others =
                 enough.stream().skip(1).map(set -> ", or " + listed(set)).collect(Collectors.joining());

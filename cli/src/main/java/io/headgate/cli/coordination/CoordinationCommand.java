@@ -25,7 +25,7 @@ public final class CoordinationCommand implements Callable<Integer> {
     public static String table() {
         var table =
                 new TextTable(Column.text("OPERATION"), Column.text("NEEDS"), Column.text("BY"), Column.text("ALONE"));
-        for (Coordination row : Coordination.values()) {
+        for (CoordinationTable row : CoordinationTable.values()) {
             table.row(row.operation(), row.needs().word(), row.how(), row.alone());
         }
         return table.render();

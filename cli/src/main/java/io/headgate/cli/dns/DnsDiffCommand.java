@@ -9,8 +9,8 @@ import io.headgate.cli.OutputOption;
 import io.headgate.configuration.model.SiteConfig;
 import io.headgate.configuration.yaml.Json;
 import io.headgate.dns.map.MapProblem;
-import io.headgate.dns.steering.SiteHost;
-import io.headgate.node.dns.DnsAnswers;
+import io.headgate.dns.steering.SteeredHost;
+import io.headgate.node.dns.DnsExplainer;
 import io.headgate.telemetry.TextTable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -47,15 +47,15 @@ final class DnsDiffCommand implements Callable<Integer> {
     private Path then = Path.of("");
 
     @Mixin
-    private DnsMeasured measured = new DnsMeasured();
+    private DnsMeasurementOption measured = new DnsMeasurementOption();
 
     @Mixin
     private OutputOption output = new OutputOption();
 
     @Override
     public Integer call() {
-        DnsAnswers answersNow = DnsAnswers.ofFile(AdminOptions.read(spec, now));
-        DnsAnswers answersThen = DnsAnswers.ofFile(AdminOptions.read(spec, then));
+        DnsExplainer answersNow = DnsExplainer.ofFile(AdminOptions.read(spec, now));
+        DnsExplainer answersThen = DnsExplainer.ofFile(AdminOptions.read(spec, then));
         try {
             List<String> sites = answersNow.frontDoor().sites().stream()
                     .map(SiteConfig::name)
@@ -77,9 +77,9 @@ final class DnsDiffCommand implements Callable<Integer> {
 
     /** Of each host that both configurations answer for by site. */
     private static List<DnsMapChange> changes(
-            DnsAnswers now, DnsAnswers then, List<String> sites, List<MapProblem.Network> clients) {
+            DnsExplainer now, DnsExplainer then, List<String> sites, List<MapProblem.Network> clients) {
         var changes = new ArrayList<DnsMapChange>();
-        for (SiteHost host : now.hosts()) {
+        for (SteeredHost host : now.hosts()) {
             then.hosts().stream()
                     .filter(other -> other.name().equals(host.name()))
                     .findFirst()

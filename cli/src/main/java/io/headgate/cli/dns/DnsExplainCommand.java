@@ -3,10 +3,10 @@ package io.headgate.cli.dns;
 import static io.headgate.telemetry.TextTable.Column.number;
 import static io.headgate.telemetry.TextTable.Column.text;
 
-import io.headgate.dns.wire.RecordType;
-import io.headgate.node.dns.DnsAnswers;
-import io.headgate.node.dns.DnsAnswers.Explanation;
-import io.headgate.node.dns.DnsPages;
+import io.headgate.dns.wire.DnsRecordType;
+import io.headgate.node.dns.DnsExplainer;
+import io.headgate.node.dns.DnsExplainer.Explanation;
+import io.headgate.node.dns.DnsReports;
 import io.headgate.telemetry.TextTable;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -34,27 +34,27 @@ final class DnsExplainCommand implements Callable<Integer> {
     private String client = "";
 
     @Mixin
-    private DnsQuestion question = new DnsQuestion();
+    private DnsReportOptions question = new DnsReportOptions();
 
     @Override
     public Integer call() {
         return question.ask(
                 spec,
-                "/dns/explain?host=" + DnsQuestion.encoded(host) + "&client=" + DnsQuestion.encoded(client),
+                "/dns/explain?host=" + DnsReportOptions.encoded(host) + "&client=" + DnsReportOptions.encoded(client),
                 Explanation.class,
-                answers -> DnsPages.explain(answers, host, client),
+                answers -> DnsReports.explain(answers, host, client),
                 DnsExplainCommand::render);
     }
 
     static String render(Explanation explained) {
         var table = new TextTable(
                 text("SITE"), text("STATE"), number("A %"), number("AAAA %"), text("ADDRESSES"), text("WHY"));
-        for (DnsAnswers.Site site : explained.sites()) {
+        for (DnsExplainer.Site site : explained.sites()) {
             table.row(
                     site.site(),
                     site.state(),
-                    percent(site, RecordType.A),
-                    percent(site, RecordType.AAAA),
+                    percent(site, DnsRecordType.A),
+                    percent(site, DnsRecordType.AAAA),
                     String.join(" ", site.addresses()),
                     site.reason());
         }
@@ -66,7 +66,7 @@ final class DnsExplainCommand implements Callable<Integer> {
     }
 
     /** {@code -} if the host has no such address. */
-    private static String percent(DnsAnswers.Site site, RecordType type) {
+    private static String percent(DnsExplainer.Site site, DnsRecordType type) {
         Integer percent = site.percentByType().get(type.name());
         return percent == null ? "-" : percent.toString();
     }

@@ -1,13 +1,13 @@
 package io.headgate.cli.dns;
 
 import io.headgate.dns.map.MapProblem;
-import io.headgate.dns.steering.SiteHost;
 import io.headgate.dns.steering.SiteMap;
-import io.headgate.dns.steering.SitePolicy;
 import io.headgate.dns.steering.SiteStates;
+import io.headgate.dns.steering.SteeredHost;
+import io.headgate.dns.steering.SteeringPolicy;
 import io.headgate.dns.wire.IpAddress;
 import io.headgate.dns.wire.IpPrefix;
-import io.headgate.node.dns.DnsAnswers;
+import io.headgate.node.dns.DnsExplainer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -51,15 +51,15 @@ public record DnsMapChange(
 
     /** A host's answers by the order of sites that the map has for a client. */
     private static final class Answers {
-        private final SiteHost host;
+        private final SteeredHost host;
         private final SiteStates states;
         private final Map<IpPrefix, List<String>> networks;
         private final Map<List<String>, String> byOrder = new HashMap<>();
 
-        Answers(SiteHost host, SiteStates states) {
+        Answers(SteeredHost host, SiteStates states) {
             this.host = host;
             this.states = states;
-            networks = host.policy() instanceof SitePolicy.Nearest(var map, var _) ? map.networks() : Map.of();
+            networks = host.policy() instanceof SteeringPolicy.Nearest(var map, var _) ? map.networks() : Map.of();
         }
 
         /** What clients are answered who are in this network and in none that is narrower and in either map. */
@@ -78,11 +78,11 @@ public record DnsMapChange(
         }
 
         private String answered(List<String> order) {
-            SitePolicy policy = host.policy() instanceof SitePolicy.Nearest(var _, var sites)
-                    ? new SitePolicy.Nearest(SiteMap.of(Map.of(), order), sites)
+            SteeringPolicy policy = host.policy() instanceof SteeringPolicy.Nearest(var _, var sites)
+                    ? new SteeringPolicy.Nearest(SiteMap.of(Map.of(), order), sites)
                     : host.policy();
-            var alike = new SiteHost(host.name(), host.ttlSeconds(), policy, host.whenAllDown(), host.addresses());
-            return DnsAnswers.shown(DnsAnswers.answered(alike, states, new IpAddress.V4(0)));
+            var alike = new SteeredHost(host.name(), host.ttlSeconds(), policy, host.whenAllDown(), host.addresses());
+            return DnsExplainer.shown(DnsExplainer.answered(alike, states, new IpAddress.V4(0)));
         }
     }
 
@@ -93,9 +93,9 @@ public record DnsMapChange(
      * @param measured clients; none if nothing is known of them, and then the networks of the maps are compared
      */
     public static DnsMapChange of(
-            SiteHost now,
+            SteeredHost now,
             SiteStates statesNow,
-            SiteHost then,
+            SteeredHost then,
             SiteStates statesThen,
             List<String> sites,
             List<MapProblem.Network> measured) {

@@ -2,8 +2,8 @@ package io.headgate.cli.dns;
 
 import static io.headgate.telemetry.TextTable.Column.text;
 
-import io.headgate.node.dns.DnsAnswers;
-import io.headgate.node.dns.DnsPages;
+import io.headgate.node.dns.DnsExplainer;
+import io.headgate.node.dns.DnsReports;
 import io.headgate.telemetry.TextTable;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -29,25 +29,25 @@ public final class DnsMapCommand implements Callable<Integer> {
     private String host = "";
 
     @Mixin
-    private DnsQuestion question = new DnsQuestion();
+    private DnsReportOptions question = new DnsReportOptions();
 
     @Override
     public Integer call() {
         return question.ask(
                 spec,
-                "/dns/map?host=" + DnsQuestion.encoded(host),
-                DnsPages.Networks.class,
-                answers -> DnsPages.networks(answers, host, Integer.MAX_VALUE),
+                "/dns/map?host=" + DnsReportOptions.encoded(host),
+                DnsReports.Networks.class,
+                answers -> DnsReports.networks(answers, host, Integer.MAX_VALUE),
                 DnsMapCommand::render);
     }
 
-    public static String render(DnsPages.Networks networks) {
+    public static String render(DnsReports.Networks networks) {
         var table = new TextTable(text("HOST"), text("NETWORK"), text("ANSWERED"), text("ORDER"));
-        for (DnsAnswers.Network network : networks.networks()) {
+        for (DnsExplainer.Network network : networks.networks()) {
             table.row(
                     network.host(),
                     network.network(),
-                    DnsAnswers.shown(network.answeredByType()),
+                    DnsExplainer.shown(network.answeredByType()),
                     String.join(" ", network.order()));
         }
         return table.render() + (networks.more() == 0 ? "" : "and " + networks.more() + " more: --file FILE\n");

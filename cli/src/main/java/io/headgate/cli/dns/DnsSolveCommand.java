@@ -6,19 +6,19 @@ import static io.headgate.telemetry.TextTable.Column.text;
 import io.headgate.cli.AdminOptions;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.OutputOption;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.DnsConfig;
 import io.headgate.configuration.model.DnsMapConfig;
-import io.headgate.configuration.model.FrontDoor;
 import io.headgate.configuration.model.SiteConfig;
 import io.headgate.configuration.read.DnsMapFile;
 import io.headgate.configuration.yaml.Json;
-import io.headgate.configuration.yaml.Problems;
+import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.TextFile;
+import io.headgate.dns.map.FleetRoundTrips;
 import io.headgate.dns.map.MapGoals;
 import io.headgate.dns.map.MapPlan;
 import io.headgate.dns.map.MapProblem;
 import io.headgate.dns.map.MapSolver;
-import io.headgate.dns.map.Measurements;
 import io.headgate.dns.wire.IpPrefix;
 import io.headgate.telemetry.TextTable;
 import java.io.IOException;
@@ -58,7 +58,7 @@ final class DnsSolveCommand implements Callable<Integer> {
     private String name = "";
 
     @Mixin
-    private DnsMeasured measured = new DnsMeasured();
+    private DnsMeasurementOption measured = new DnsMeasurementOption();
 
     @Option(names = "--down", paramLabel = "SITE", description = "A site that serves nobody; repeatable.")
     private List<String> down = List.of();
@@ -73,7 +73,7 @@ final class DnsSolveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        FrontDoor frontDoor = AdminOptions.read(spec, file);
+        Configuration frontDoor = AdminOptions.read(spec, file);
         Path target = target(frontDoor);
         List<MapProblem.Site> sites = sites(frontDoor);
         List<String> names = sites.stream().map(MapProblem.Site::name).toList();
@@ -82,15 +82,15 @@ final class DnsSolveCommand implements Callable<Integer> {
             DnsMapFile.parse(TextFile.read(target), names)
                     .forEach((network, order) -> before.put(network, order.getFirst()));
             long nowSeconds = System.currentTimeMillis() / 1_000;
-            Measurements measurements = measured.read();
+            FleetRoundTrips measurements = measured.read();
             List<MapProblem.Network> clients = measurements.networks(names, nowSeconds);
             if (clients.isEmpty()) {
                 throw new IOException(
                         measurements.hasClients(names, nowSeconds)
-                                ? "too few connections were measured (expected: at least " + Measurements.ENOUGH
+                                ? "too few connections were measured (expected: at least " + FleetRoundTrips.ENOUGH
                                         + " from one network; a node measures some of them only)"
                                 : "no clients are known (expected: --measured with reports of the last 15 minutes from "
-                                        + Problems.listed(names) + ")");
+                                        + ProblemCollector.listed(names) + ")");
             }
             MapPlan plan = MapSolver.solve(new MapProblem(sites, clients, before, MapGoals.DEFAULT));
             if (write) {
@@ -118,7 +118,7 @@ final class DnsSolveCommand implements Callable<Integer> {
         out.flush();
     }
 
-    private Path target(FrontDoor frontDoor) {
+    private Path target(Configuration frontDoor) {
         DnsConfig dns = frontDoor.dns();
         for (DnsMapConfig map : dns == null ? List.<DnsMapConfig>of() : dns.maps()) {
             if (map.name().equals(name) && map.file() != null) {
@@ -129,7 +129,7 @@ final class DnsSolveCommand implements Callable<Integer> {
                 spec.commandLine(), file + ": no dns.maps." + name + ".file (expected: a map with a file of its own)");
     }
 
-    private List<MapProblem.Site> sites(FrontDoor frontDoor) {
+    private List<MapProblem.Site> sites(Configuration frontDoor) {
         var sites = new ArrayList<MapProblem.Site>();
         for (SiteConfig site : frontDoor.sites()) {
             Integer capacity = site.capacity();
@@ -146,7 +146,8 @@ final class DnsSolveCommand implements Callable<Integer> {
         for (String site : down) {
             if (!names.contains(site)) {
                 throw new ParameterException(
-                        spec.commandLine(), "--down: " + site + " (expected: one of " + Problems.listed(names) + ")");
+                        spec.commandLine(),
+                        "--down: " + site + " (expected: one of " + ProblemCollector.listed(names) + ")");
             }
         }
         return sites;

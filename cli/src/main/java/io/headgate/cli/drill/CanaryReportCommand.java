@@ -3,11 +3,11 @@ package io.headgate.cli.drill;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.DurationConverter;
 import io.headgate.cli.OutputOption;
-import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.Json;
 import io.headgate.probe.CanaryLog;
-import io.headgate.probe.Measurement;
-import io.headgate.probe.SiteMove;
+import io.headgate.probe.FailoverFacts;
+import io.headgate.probe.FailoverMeasurement;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -32,8 +32,8 @@ import picocli.CommandLine.Spec;
         description = "Say what a canary's log means, also while it is written: outages, and what a failover cost.",
         mixinStandardHelpOptions = true)
 final class CanaryReportCommand implements Callable<Integer> {
-    private static final DurationRange SLOW = new DurationRange(Duration.ofMillis(1), Duration.ofMinutes(1));
-    private static final DurationRange LAST = new DurationRange(Duration.ofSeconds(1), Duration.ofDays(3_660));
+    private static final DurationBounds SLOW = new DurationBounds(Duration.ofMillis(1), Duration.ofMinutes(1));
+    private static final DurationBounds LAST = new DurationBounds(Duration.ofSeconds(1), Duration.ofDays(3_660));
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -82,9 +82,9 @@ final class CanaryReportCommand implements Callable<Integer> {
         }
         try {
             CanaryLog looked = last == null ? CanaryLog.read(log) : CanaryLog.last(log, last);
-            SiteMove usual = from == null || to == null ? SiteMove.NONE : SiteMove.of(from, to);
-            var move = new SiteMove(usual.from(), usual.to(), sites, usual.ends(), usual.steadyProbes(), slow);
-            Measurement measured = Measurement.of(looked, move);
+            FailoverFacts usual = from == null || to == null ? FailoverFacts.NONE : FailoverFacts.of(from, to);
+            var move = new FailoverFacts(usual.from(), usual.to(), sites, usual.ends(), usual.steadyProbes(), slow);
+            FailoverMeasurement measured = FailoverMeasurement.of(looked, move);
             PrintWriter out = spec.commandLine().getOut();
             out.print(
                     output.format() == OutputOption.Format.JSON

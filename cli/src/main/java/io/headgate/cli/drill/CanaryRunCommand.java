@@ -3,17 +3,17 @@ package io.headgate.cli.drill;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.DurationConverter;
 import io.headgate.configuration.read.AddressReader;
-import io.headgate.configuration.yaml.DurationRange;
-import io.headgate.pki.Authorities;
+import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.pki.TrustedCas;
 import io.headgate.probe.Canary;
 import io.headgate.probe.CanaryLog;
+import io.headgate.probe.CanarySpec;
+import io.headgate.probe.FailoverFacts;
+import io.headgate.probe.FailoverMeasurement;
 import io.headgate.probe.HttpStep;
-import io.headgate.probe.Measurement;
-import io.headgate.probe.Names;
-import io.headgate.probe.Probing;
-import io.headgate.probe.SiteMove;
-import io.headgate.probe.Taking;
-import io.headgate.probe.Vantage;
+import io.headgate.probe.NameResolution;
+import io.headgate.probe.ValueExtractor;
+import io.headgate.probe.VantagePoint;
 import io.headgate.process.Signals;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -50,8 +50,8 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true)
 final class CanaryRunCommand implements Callable<Integer> {
-    private static final DurationRange EVERY = new DurationRange(Duration.ofMillis(100), Duration.ofMinutes(1));
-    private static final DurationRange FOR = new DurationRange(Duration.ofSeconds(1), Duration.ofDays(3_660));
+    private static final DurationBounds EVERY = new DurationBounds(Duration.ofMillis(100), Duration.ofMinutes(1));
+    private static final DurationBounds FOR = new DurationBounds(Duration.ofSeconds(1), Duration.ofDays(3_660));
     private static final Pattern SERVER =
             Pattern.compile("(?<address>[0-9.]+|\\[[0-9a-fA-F:.]+])(:(?<port>[0-9]{1,5}))?");
     private static final int DNS_PORT = 53;
@@ -123,7 +123,7 @@ final class CanaryRunCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description = "The authority that signed the service's certificate; one that this machine trusts unless"
                     + " given.")
-    private Path authority = Authorities.SYSTEM;
+    private Path authority = TrustedCas.SYSTEM;
 
     @Option(
             names = "--keepers",
@@ -139,11 +139,11 @@ final class CanaryRunCommand implements Callable<Integer> {
         if (time != null) {
             DurationConverter.check(spec, "--for", time, FOR);
         }
-        Probing probing;
-        Vantage vantage;
+        CanarySpec probing;
+        VantagePoint vantage;
         try {
             probing = probing();
-            vantage = new Vantage(names(), authority);
+            vantage = new VantagePoint(names(), authority);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
@@ -162,7 +162,7 @@ final class CanaryRunCommand implements Callable<Integer> {
             if (failure != null) {
                 return CommandError.say(spec, failure);
             }
-            out.print(CanaryText.of(Measurement.of(CanaryLog.read(log), SiteMove.NONE)));
+            out.print(CanaryText.of(FailoverMeasurement.of(CanaryLog.read(log), FailoverFacts.NONE)));
             out.flush();
             return CommandLine.ExitCode.OK;
         } catch (IOException e) {
@@ -180,8 +180,8 @@ final class CanaryRunCommand implements Callable<Integer> {
         }
     }
 
-    private Probing probing() {
-        Probing usual = Probing.of("service", url);
+    private CanarySpec probing() {
+        CanarySpec usual = CanarySpec.of("service", url);
         HttpStep write = HttpStep.of("write", method, usual.write().url())
                 .sending(usual.write().body())
                 .within(usual.write().timeout());
@@ -191,16 +191,16 @@ final class CanaryRunCommand implements Callable<Integer> {
             read = read.with(header.getKey(), header.getValue());
         }
         String host = url.replaceFirst("^https?://", "").replaceFirst("[:/?].*", "");
-        return new Probing(
+        return new CanarySpec(
                 name == null ? host : name,
                 write,
                 read,
-                siteHeader == null ? null : new Taking.Field(siteHeader),
+                siteHeader == null ? null : new ValueExtractor.Field(siteHeader),
                 every,
                 keepers);
     }
 
-    private Names names() {
+    private NameResolution names() {
         List<InetSocketAddress> servers = new ArrayList<>();
         for (String text : nameServers) {
             Matcher parts = SERVER.matcher(text);
@@ -213,6 +213,6 @@ final class CanaryRunCommand implements Callable<Integer> {
             }
             servers.add(new InetSocketAddress(address, port));
         }
-        return servers.isEmpty() ? new Names.OfMachine() : new Names.AskedOf(servers);
+        return servers.isEmpty() ? new NameResolution.OfMachine() : new NameResolution.NameServers(servers);
     }
 }

@@ -1,11 +1,11 @@
 package io.headgate.cli.drill;
 
-import io.headgate.probe.Measurement;
-import io.headgate.probe.Measurement.Client;
-import io.headgate.probe.Measurement.Lost;
-import io.headgate.probe.Measurement.Outage;
-import io.headgate.probe.Phase;
-import io.headgate.telemetry.Shown;
+import io.headgate.probe.FailoverMeasurement;
+import io.headgate.probe.FailoverMeasurement.Client;
+import io.headgate.probe.FailoverMeasurement.Lost;
+import io.headgate.probe.FailoverMeasurement.Outage;
+import io.headgate.probe.FailoverPhase;
+import io.headgate.telemetry.DisplayText;
 import io.headgate.telemetry.TextTable;
 import io.headgate.telemetry.TextTable.Column;
 import java.time.Duration;
@@ -22,11 +22,11 @@ final class CanaryText {
 
     private CanaryText() {}
 
-    static String of(Measurement measured) {
+    static String of(FailoverMeasurement measured) {
         return move(measured) + lost(measured.lost()) + served(measured) + outages(measured);
     }
 
-    private static String move(Measurement measured) {
+    private static String move(FailoverMeasurement measured) {
         if (measured.clients().stream().noneMatch(client -> client.lastAtOld() != null)) {
             return "";
         }
@@ -55,7 +55,7 @@ final class CanaryText {
                 + clients.render();
     }
 
-    private static String word(Phase phase) {
+    private static String word(FailoverPhase phase) {
         return phase.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
@@ -68,7 +68,7 @@ final class CanaryText {
                 + (lost.unknown() == 0 ? "" : "; " + lost.unknown() + " were not looked for") + "\n";
     }
 
-    private static String served(Measurement measured) {
+    private static String served(FailoverMeasurement measured) {
         return String.format(
                 Locale.ROOT,
                 "errors in %.1f s, in %.1f s of them reads worked; slow in %.1f s%n",
@@ -77,7 +77,7 @@ final class CanaryText {
                 measured.slowSeconds());
     }
 
-    private static String outages(Measurement measured) {
+    private static String outages(FailoverMeasurement measured) {
         var outages = new TextTable(
                 Column.text("OUTAGE OF"), Column.text("SINCE"), Column.number("FOR"), Column.text("FIRST PROBLEM"));
         for (Outage outage : measured.outages()) {
@@ -88,7 +88,7 @@ final class CanaryText {
                     end == null
                             ? "goes on"
                             : seconds(Duration.between(outage.begin(), end).toMillis()),
-                    Shown.text(outage.problem()));
+                    DisplayText.text(outage.problem()));
         }
         return outages.isEmpty() ? "" : outages.render();
     }

@@ -1,7 +1,7 @@
 package io.headgate.cli.drill;
 
 import io.headgate.cli.CommandError;
-import io.headgate.drill.Drills;
+import io.headgate.drill.DrillCoordinator;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,7 +35,7 @@ final class DrillCleanUpCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         return plan.with(valid -> {
             try {
-                List<String> removed = Drills.cleanUp(valid.plan(), folder);
+                List<String> removed = DrillCoordinator.cleanUp(valid.plan(), folder);
                 removed.forEach(spec.commandLine().getOut()::println);
                 spec.commandLine()
                         .getOut()

@@ -1,18 +1,18 @@
 package io.headgate.cli.drill;
 
 import io.headgate.cli.CommandError;
-import io.headgate.cli.StoreClient;
-import io.headgate.configuration.error.ConfigRefused;
-import io.headgate.configuration.read.TakenAddresses;
+import io.headgate.cli.StoreClientOptions;
+import io.headgate.configuration.error.ConfigRejectedException;
+import io.headgate.configuration.read.BoundAddresses;
 import io.headgate.drill.plan.DrillPlan;
 import io.headgate.drill.plan.PlanReader;
 import io.headgate.drill.plan.PlanResult;
 import io.headgate.etcd.EtcdServerSettings;
-import io.headgate.member.MemberOrigin;
+import io.headgate.member.MemberSelector;
+import io.headgate.member.MemberSettings;
 import io.headgate.member.StoreMember;
-import io.headgate.member.StoreStart;
-import io.headgate.process.Launch;
-import io.headgate.process.OwnProgram;
+import io.headgate.process.LaunchArguments;
+import io.headgate.process.SelfCommand;
 import io.headgate.replica.ReplicaSettings;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
@@ -62,7 +62,7 @@ public final class DrillCommand implements Runnable {
     public static CommandLine commandLine() {
         var command = new CommandLine(new DrillCommand());
         DrillRunCommand.all().forEach(command::addSubcommand);
-        DrillSayCommand.all().forEach(command::addSubcommand);
+        DrillSignalCommand.all().forEach(command::addSubcommand);
         return command;
     }
 
@@ -91,7 +91,7 @@ public final class DrillCommand implements Runnable {
                     yield valid;
                 }
                 case PlanResult.Invalid(var problems) ->
-                    throw new ConfigRefused(
+                    throw new ConfigRejectedException(
                             problems.stream().map(Objects::toString).toList());
             };
         }
@@ -100,7 +100,7 @@ public final class DrillCommand implements Runnable {
         int with(Work work) throws InterruptedException {
             try {
                 return work.with(read());
-            } catch (ConfigRefused refused) {
+            } catch (ConfigRejectedException refused) {
                 return CommandError.say(spec, refused.reasons().toArray(String[]::new));
             }
         }
@@ -116,7 +116,8 @@ public final class DrillCommand implements Runnable {
      * Does something with the store of the nodes that a plan is about. One that names a configuration file is about a
      * node that has no store: then there is one in memory, which forgets what was found.
      */
-    static int withStore(DrillPlan plan, StoreClient client, StoreClient.StoreWork work) throws InterruptedException {
+    static int withStore(DrillPlan plan, StoreClientOptions client, StoreClientOptions.StoreWork work)
+            throws InterruptedException {
         if (plan.configuration() == null) {
             return client.withStore(work);
         }
@@ -132,13 +133,13 @@ public final class DrillCommand implements Runnable {
      *
      * @param folder for copies and logs
      */
-    static int withJournal(DrillPlan plan, Path folder, StoreClient client, StoreClient.StoreWork work)
+    static int withJournal(DrillPlan plan, Path folder, StoreClientOptions client, StoreClientOptions.StoreWork work)
             throws InterruptedException {
         if (plan.configuration() == null) {
             return client.withStore(work);
         }
-        var start = new StoreStart(
-                new MemberOrigin(null, null, null),
+        var start = new MemberSettings(
+                new MemberSelector(null, null, null),
                 ANYWHERE,
                 ANYWHERE,
                 ANYWHERE,
@@ -156,7 +157,7 @@ public final class DrillCommand implements Runnable {
                     Store store = new MemberStore(member.member(), PATIENCE)) {
                 client.warn("the journal is in " + journal
                         + "; headgate drill status, stop and skip find it by --endpoints "
-                        + TakenAddresses.shown(member.clientAddress()));
+                        + BoundAddresses.shown(member.clientAddress()));
                 return work.with(store);
             }
         } catch (IOException e) {
@@ -176,7 +177,7 @@ public final class DrillCommand implements Runnable {
 
     /** The words that run this program anew, with the options that this process has. */
     static List<String> headgate() {
-        String launcher = System.getProperty(Launch.LAUNCHER, "");
-        return launcher.isEmpty() ? OwnProgram.words() : List.of(launcher);
+        String launcher = System.getProperty(LaunchArguments.LAUNCHER, "");
+        return launcher.isEmpty() ? SelfCommand.words() : List.of(launcher);
     }
 }

@@ -1,7 +1,7 @@
 package io.headgate.cli.drill;
 
 import io.headgate.cli.CommandError;
-import io.headgate.sandbox.Bubble;
+import io.headgate.sandbox.Sandbox;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ final class DrillEnterCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try {
-            Map<Path, List<String>> opened = Bubble.opened(folder);
+            Map<Path, List<String>> opened = Sandbox.opened(folder);
             if (opened.size() != 1) {
                 return CommandError.say(
                         spec,

@@ -1,10 +1,10 @@
 package io.headgate.cli.drill;
 
-import io.headgate.cli.StoreClient;
-import io.headgate.failover.Machine;
-import io.headgate.failover.PostgresServer;
-import io.headgate.failover.StoreSpec;
-import io.headgate.failover.fencing.PostgresGuard;
+import io.headgate.cli.StoreClientOptions;
+import io.headgate.failover.CommandHost;
+import io.headgate.failover.DataStoreSpec;
+import io.headgate.failover.PostgresServerSpec;
+import io.headgate.failover.fencing.PostgresFencingAgent;
 import io.headgate.process.Signals;
 import io.headgate.store.Store;
 import java.time.Duration;
@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code headgate drill guard}: a {@link PostgresGuard} as a process, on the machine of its server. */
+/** {@code headgate drill guard}: a {@link PostgresFencingAgent} as a process, on the machine of its server. */
 @Command(
         name = "guard",
         description = {
@@ -30,7 +30,7 @@ final class DrillGuardCommand implements Callable<Integer> {
     private DrillCommand.PlanFile plan = new DrillCommand.PlanFile();
 
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Parameters(index = "1", paramLabel = "STORE", description = "One of the plan's stores, with guard: in it.")
     private String name = "";
@@ -42,13 +42,13 @@ final class DrillGuardCommand implements Callable<Integer> {
     private String user = System.getProperty("user.name", "");
 
     /** What is guarded. */
-    private record Guarded(PostgresServer server, Duration lease) {}
+    private record Guarded(PostgresServerSpec server, Duration lease) {}
 
     @Override
     public Integer call() throws InterruptedException {
         return plan.with(valid -> {
-            StoreSpec spec = valid.plan().stores().get(name);
-            Guarded guarded = spec instanceof StoreSpec.Postgres postgres ? guarded(postgres) : null;
+            DataStoreSpec spec = valid.plan().stores().get(name);
+            Guarded guarded = spec instanceof DataStoreSpec.Postgres postgres ? guarded(postgres) : null;
             return guarded == null
                     ? client.failed(name + " at " + site + " (expected: a PostgreSQL server of the plan's stores, and"
                             + " guard: 10s in its store)")
@@ -56,20 +56,20 @@ final class DrillGuardCommand implements Callable<Integer> {
         });
     }
 
-    private @Nullable Guarded guarded(StoreSpec.Postgres postgres) {
-        PostgresServer its = postgres.servers().get(site);
+    private @Nullable Guarded guarded(DataStoreSpec.Postgres postgres) {
+        PostgresServerSpec its = postgres.servers().get(site);
         Duration lease = postgres.guardLease();
         // The plan says how the server is reached from elsewhere, and who else may start it.
         return its == null || lease == null
                 ? null
                 : new Guarded(
-                        new PostgresServer(
+                        new PostgresServerSpec(
                                 its.host(),
                                 its.port(),
                                 its.data(),
                                 its.configuration(),
                                 its.programs(),
-                                Machine.as(user),
+                                CommandHost.as(user),
                                 List.of(),
                                 List.of()),
                         lease);
@@ -80,7 +80,7 @@ final class DrillGuardCommand implements Callable<Integer> {
         Signals.on("TERM", guard::interrupt);
         Signals.on("INT", guard::interrupt);
         try {
-            PostgresGuard.run(name, site, guarded.server(), guarded.lease(), store, client::warn);
+            PostgresFencingAgent.run(name, site, guarded.server(), guarded.lease(), store, client::warn);
         } catch (InterruptedException _) {
             // It was told to end, and has.
         }

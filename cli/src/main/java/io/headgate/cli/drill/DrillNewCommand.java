@@ -1,7 +1,7 @@
 package io.headgate.cli.drill;
 
-import io.headgate.cli.StoreClient;
-import io.headgate.configuration.error.ConfigRefused;
+import io.headgate.cli.StoreClientOptions;
+import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.drill.draft.PlanDraft;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.postgres.PostgresDiscovery;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true)
 final class DrillNewCommand implements Callable<Integer> {
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Option(
             names = "--file",
@@ -95,7 +95,7 @@ final class DrillNewCommand implements Callable<Integer> {
                             String.valueOf(e.getMessage()),
                             "Use a superuser or a member of pg_monitor, with PGPASSWORD or --password-file.")
                     : client.failed(String.valueOf(e.getMessage()));
-        } catch (ConfigRefused refused) {
+        } catch (ConfigRejectedException refused) {
             return client.failed(refused.reasons().toArray(String[]::new));
         }
     }

@@ -3,8 +3,8 @@ package io.headgate.cli.drill;
 import static io.headgate.telemetry.TextTable.Column.number;
 import static io.headgate.telemetry.TextTable.Column.text;
 
-import io.headgate.cli.StoreClient;
-import io.headgate.drill.Preview;
+import io.headgate.cli.StoreClientOptions;
+import io.headgate.drill.RunPreview;
 import io.headgate.drill.plan.RunKind;
 import io.headgate.drill.report.DrillReport;
 import io.headgate.drill.run.DrillStore;
@@ -29,7 +29,7 @@ final class DrillPreviewCommand implements Callable<Integer> {
     private DrillCommand.PlanFile plan = new DrillCommand.PlanFile();
 
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Option(
             names = "--kind",
@@ -44,16 +44,16 @@ final class DrillPreviewCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         return plan.with(valid -> {
             if (isOffline) {
-                return show(Preview.of(valid.plan(), kind, List.of()));
+                return show(RunPreview.of(valid.plan(), kind, List.of()));
             }
             return DrillCommand.withStore(valid.plan(), client, store -> {
                 List<DrillReport> reports = new DrillStore(store).reports();
-                return show(Preview.of(valid.plan(), kind, reports));
+                return show(RunPreview.of(valid.plan(), kind, reports));
             });
         });
     }
 
-    private int show(Preview preview) {
+    private int show(RunPreview preview) {
         var table = new TextTable(number("GROUP"), text("STEP"), text("DOES"), text("PUT BACK"), number("USUALLY"));
         preview.lines()
                 .forEach(line -> table.row(

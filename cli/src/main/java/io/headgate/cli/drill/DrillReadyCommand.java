@@ -1,12 +1,12 @@
 package io.headgate.cli.drill;
 
 import io.headgate.cli.DurationConverter;
-import io.headgate.cli.StoreClient;
-import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.cli.StoreClientOptions;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.drill.plan.DrillPlan;
-import io.headgate.drill.readiness.Readiness;
-import io.headgate.telemetry.Finding;
-import io.headgate.telemetry.Finding.Severity;
+import io.headgate.drill.readiness.FailoverReadiness;
+import io.headgate.telemetry.ReadinessFinding;
+import io.headgate.telemetry.ReadinessFinding.Severity;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,13 +28,13 @@ import picocli.CommandLine.Option;
         },
         mixinStandardHelpOptions = true)
 final class DrillReadyCommand implements Callable<Integer> {
-    private static final DurationRange EVERY = new DurationRange(Duration.ofSeconds(10), Duration.ofDays(1));
+    private static final DurationBounds EVERY = new DurationBounds(Duration.ofSeconds(10), Duration.ofDays(1));
 
     @Mixin
     private DrillCommand.PlanFile plan = new DrillCommand.PlanFile();
 
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Option(
             names = "--every",
@@ -68,7 +68,8 @@ final class DrillReadyCommand implements Callable<Integer> {
         return plan.with(valid -> withStore(valid.plan(), store -> {
             DrillPlan its = valid.plan();
             Path directory = plan.file().toAbsolutePath().normalize().getParent();
-            List<Finding> found = Readiness.of(its, store, directory == null ? Path.of("/") : directory);
+            List<ReadinessFinding> found =
+                    FailoverReadiness.of(its, store, directory == null ? Path.of("/") : directory);
             boolean isCritical = found.stream().anyMatch(finding -> finding.severity() == Severity.CRITICAL);
             client.print(
                     DrillText.findings(found) + its.to() + (isCritical ? " cannot" : " can") + " take over from "
@@ -82,7 +83,7 @@ final class DrillReadyCommand implements Callable<Integer> {
      * Uses the journal of earlier runs if there is one. Only one process can open a journal, so a repeating check never
      * does: it could keep a real failover from starting.
      */
-    private int withStore(DrillPlan its, StoreClient.StoreWork work) throws InterruptedException {
+    private int withStore(DrillPlan its, StoreClientOptions.StoreWork work) throws InterruptedException {
         return folder != null && every == null && Files.isDirectory(folder.resolve("journal"))
                 ? DrillCommand.withJournal(its, folder, client, work)
                 : DrillCommand.withStore(its, client, work);

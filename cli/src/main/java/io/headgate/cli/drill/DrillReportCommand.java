@@ -1,6 +1,6 @@
 package io.headgate.cli.drill;
 
-import io.headgate.cli.StoreClient;
+import io.headgate.cli.StoreClientOptions;
 import io.headgate.configuration.yaml.TextFile;
 import io.headgate.drill.report.DrillPage;
 import io.headgate.drill.report.DrillReport;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "report", description = "Show a drill's verdict and report.", mixinStandardHelpOptions = true)
 final class DrillReportCommand implements Callable<Integer> {
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Parameters(
             index = "0",
@@ -44,7 +44,7 @@ final class DrillReportCommand implements Callable<Integer> {
             }
             try {
                 if (page != null) {
-                    TextFile.replace(page, DrillPage.html(report.get(), DrillRunner.history(drills, report.get())));
+                    TextFile.replace(page, DrillPage.html(report.get(), DrillConsole.history(drills, report.get())));
                 }
             } catch (IOException e) {
                 return client.failed(e.toString());

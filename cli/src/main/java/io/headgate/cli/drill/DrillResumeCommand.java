@@ -1,7 +1,7 @@
 package io.headgate.cli.drill;
 
-import io.headgate.configuration.yaml.Problem;
-import io.headgate.drill.Drills;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.drill.DrillCoordinator;
 import io.headgate.drill.plan.PlanReader;
 import io.headgate.drill.plan.PlanResult;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true)
 final class DrillResumeCommand implements Callable<Integer> {
     @Mixin
-    private DrillRunner runner = new DrillRunner();
+    private DrillConsole runner = new DrillConsole();
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "PLAN", description = "The plan's file.")
     private @Nullable Path file;
@@ -30,12 +30,13 @@ final class DrillResumeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (file == null) {
-            return runner.runShared(Drills::resume);
+            return runner.runShared(DrillCoordinator::resume);
         }
         return switch (PlanReader.read(file)) {
-            case PlanResult.Valid(var plan, var _, var _) -> runner.runKept(plan, Drills::resume);
+            case PlanResult.Valid(var plan, var _, var _) -> runner.runKept(plan, DrillCoordinator::resume);
             case PlanResult.Invalid(var problems) ->
-                runner.client().failed(problems.stream().map(Problem::toString).toArray(String[]::new));
+                runner.client()
+                        .failed(problems.stream().map(ConfigProblem::toString).toArray(String[]::new));
         };
     }
 }

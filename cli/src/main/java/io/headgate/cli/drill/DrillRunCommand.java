@@ -21,7 +21,7 @@ final class DrillRunCommand implements Callable<Integer> {
     private DrillCommand.PlanFile plan = new DrillCommand.PlanFile();
 
     @Mixin
-    private DrillRunner runner = new DrillRunner();
+    private DrillConsole runner = new DrillConsole();
 
     @Option(
             names = "--force",
@@ -87,7 +87,7 @@ final class DrillRunCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         return plan.with(valid -> {
-            DrillRunner.Work work = drills -> lost.site == null
+            DrillConsole.Work work = drills -> lost.site == null
                     ? drills.run(kind, valid, plan.file(), isForced)
                     : drills.disaster(valid, plan.file(), lost.site, isForced);
             return kind == RunKind.REHEARSAL ? runner.runHere(valid.plan(), work) : runner.runKept(valid.plan(), work);

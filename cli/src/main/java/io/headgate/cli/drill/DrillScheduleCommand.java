@@ -1,6 +1,6 @@
 package io.headgate.cli.drill;
 
-import io.headgate.cli.StoreClient;
+import io.headgate.cli.StoreClientOptions;
 import io.headgate.drill.run.DrillStore;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -21,7 +21,7 @@ final class DrillScheduleCommand implements Callable<Integer> {
     private DrillCommand.PlanFile plan = new DrillCommand.PlanFile();
 
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Option(names = "--remove", description = "Have them do so no more.")
     private boolean isRemoved;

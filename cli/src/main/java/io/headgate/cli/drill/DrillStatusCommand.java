@@ -3,10 +3,10 @@ package io.headgate.cli.drill;
 import static io.headgate.telemetry.TextTable.Column.number;
 import static io.headgate.telemetry.TextTable.Column.text;
 
-import io.headgate.cli.StoreClient;
+import io.headgate.cli.StoreClientOptions;
 import io.headgate.drill.report.RunRecord;
 import io.headgate.drill.run.DrillStore;
-import io.headgate.drill.run.RunStanding;
+import io.headgate.drill.run.RunStatus;
 import io.headgate.telemetry.TextTable;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -24,16 +24,16 @@ final class DrillStatusCommand implements Callable<Integer> {
     private static final int SHOWN = 10;
 
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     /** What programs get. */
-    record Answer(@Nullable RunStanding active, List<RunRecord> runs) {}
+    record Answer(@Nullable RunStatus active, List<RunRecord> runs) {}
 
     @Override
     public Integer call() throws InterruptedException {
         return client.withStore(store -> {
             List<RunRecord> runs = new DrillStore(store).runs();
-            RunStanding active = RunStanding.of(store).orElse(null);
+            RunStatus active = RunStatus.of(store).orElse(null);
             client.print(
                     (active == null ? "no drill is under way\n" : shown(active)) + shown(runs),
                     new Answer(active, runs));
@@ -41,7 +41,7 @@ final class DrillStatusCommand implements Callable<Integer> {
         });
     }
 
-    private static String shown(RunStanding standing) {
+    private static String shown(RunStatus standing) {
         var steps = new TextTable(text("STEP"), text("STATE"), text("SAID"));
         standing.steps().forEach(step -> steps.row(step.step(), step.state(), step.words()));
         String runner = standing.runner();

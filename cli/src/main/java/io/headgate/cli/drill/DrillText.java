@@ -9,7 +9,7 @@ import io.headgate.drill.report.DrillVerdict;
 import io.headgate.drill.report.ReportDetails;
 import io.headgate.drill.report.ReportTime;
 import io.headgate.drill.report.RunRecord;
-import io.headgate.telemetry.Finding;
+import io.headgate.telemetry.ReadinessFinding;
 import io.headgate.telemetry.TextTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ final class DrillText {
                 + ", " + how + (run.why().isEmpty() ? "" : ", as " + run.why());
     }
 
-    static String findings(List<Finding> findings) {
+    static String findings(List<ReadinessFinding> findings) {
         var table = new TextTable(text("SEVERITY"), text("WHERE"), text("WHAT"), text("EXPECTED"));
         findings.forEach(finding -> table.row(
                 finding.severity().name().toLowerCase(Locale.ROOT),
@@ -51,7 +51,7 @@ final class DrillText {
                 checks(report),
                 rehearsedSteps(report),
                 findings(report.findings().stream()
-                        .map(DrillReport.Found::finding)
+                        .map(DrillReport.ReportedFinding::finding)
                         .toList())));
         ReportDetails.notes(report).forEach(note -> sections.add(note + "\n"));
         sections.removeIf(String::isEmpty);

@@ -2,9 +2,9 @@ package io.headgate.cli.limit;
 
 import io.headgate.cli.AdminOptions;
 import io.headgate.cli.CommandError;
-import io.headgate.node.status.Status;
-import io.headgate.telemetry.Cells;
-import io.headgate.telemetry.Shown;
+import io.headgate.node.status.NodeStatus;
+import io.headgate.telemetry.DisplayText;
+import io.headgate.telemetry.RowCells;
 import io.headgate.telemetry.TextTable;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -53,12 +53,12 @@ public final class LimitCommand implements Runnable {
         private AdminOptions options = new AdminOptions();
 
         /** Prints {@code text} of all limits. */
-        int show(Function<List<Cells>, String> text) {
+        int show(Function<List<RowCells>, String> text) {
             return ask(limits -> print(text.apply(limits)));
         }
 
         /** Prints {@code text} of the limit of that name. */
-        int show(String name, Function<Cells, String> text) {
+        int show(String name, Function<RowCells, String> text) {
             return ask(limits -> limits.stream()
                     .filter(limit -> limit.text("name").equals(name))
                     .findFirst()
@@ -66,9 +66,9 @@ public final class LimitCommand implements Runnable {
                     .orElseGet(() -> CommandError.say(spec, unknown(name, limits))));
         }
 
-        private static String unknown(String name, List<Cells> limits) {
+        private static String unknown(String name, List<RowCells> limits) {
             String all = limits.stream().map(limit -> limit.text("name")).collect(Collectors.joining(", "));
-            return "no limit " + Shown.text(name) + " (expected: "
+            return "no limit " + DisplayText.text(name) + " (expected: "
                     + (all.isEmpty() ? "one of the node, which has none" : all) + ")";
         }
 
@@ -79,11 +79,11 @@ public final class LimitCommand implements Runnable {
             return CommandLine.ExitCode.OK;
         }
 
-        private int ask(ToIntFunction<List<Cells>> then) {
+        private int ask(ToIntFunction<List<RowCells>> then) {
             return options.client(spec).status(spec, reply -> {
-                List<Cells> limits = new ArrayList<>();
+                List<RowCells> limits = new ArrayList<>();
                 reply.told(Map.class, status -> {
-                    Cells node = Cells.of(Status.RELATION, status);
+                    RowCells node = RowCells.of(NodeStatus.RELATION, status);
                     limits.addAll(node.rows("limits"));
                     limits.addAll(node.rows("concurrencyLimits"));
                     return "";
@@ -93,14 +93,14 @@ public final class LimitCommand implements Runnable {
         }
     }
 
-    private static boolean isOnConcurrency(Cells limit) {
+    private static boolean isOnConcurrency(RowCells limit) {
         return limit.json().containsKey("concurrency");
     }
 
     /** Who is refused most often: keys, or priorities; empty if nobody is. */
-    private static String top(Cells limit) {
+    private static String top(RowCells limit) {
         if (!isOnConcurrency(limit)) {
-            List<Cells> keys = limit.rows("top");
+            List<RowCells> keys = limit.rows("top");
             return keys.isEmpty() ? "" : TextTable.of(keys).render();
         }
         var table = new TextTable(TextTable.Column.text("PRIORITY"), TextTable.Column.number("REFUSED"));
@@ -151,7 +151,7 @@ public final class LimitCommand implements Runnable {
         public Integer call() {
             return node.show(name, limit -> {
                 String top = top(limit);
-                Cells share = isOnConcurrency(limit) ? null : limit.part("share");
+                RowCells share = isOnConcurrency(limit) ? null : limit.part("share");
                 return TextTable.of(List.of(limit)).render()
                         + (limit.flag("shadow") ? "a shadow: it counts, and refuses nobody\n" : "")
                         + (isOnConcurrency(limit) && limit.flag("resting")
@@ -163,8 +163,8 @@ public final class LimitCommand implements Runnable {
         }
 
         /** Why a node refuses a client that is within the limit: it has a part of that. */
-        private static String share(Cells share) {
-            List<Cells> keys = share.rows("keys");
+        private static String share(RowCells share) {
+            List<RowCells> keys = share.rows("keys");
             return "kept by all nodes: this one has " + TextTable.decimal(share.decimal("partPercent"), 1)
                     + "% of each key's rate"
                     + (share.count("negotiated") == 0

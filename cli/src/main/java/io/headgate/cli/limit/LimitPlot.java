@@ -1,7 +1,7 @@
 package io.headgate.cli.limit;
 
 import io.headgate.fleet.simulation.ShareComparison.Way;
-import io.headgate.fleet.simulation.ShareReport;
+import io.headgate.fleet.simulation.ShareSimulationReport;
 import io.headgate.report.Chart;
 import io.headgate.report.Chart.Axis;
 import java.util.Map;
@@ -13,7 +13,7 @@ final class LimitPlot {
     private LimitPlot() {}
 
     /** @param rate of the limit, in requests a second */
-    static String svg(double rate, Map<Way, ShareReport> reports) {
+    static String svg(double rate, Map<Way, ShareSimulationReport> reports) {
         double most = reports.values().stream()
                 .flatMap(report -> report.perSecond().stream())
                 .mapToDouble(each -> each)

@@ -7,8 +7,8 @@ import io.headgate.cli.CommandError;
 import io.headgate.fleet.simulation.ShareComparison;
 import io.headgate.fleet.simulation.ShareComparison.Load;
 import io.headgate.fleet.simulation.ShareComparison.Way;
-import io.headgate.fleet.simulation.ShareReport;
-import io.headgate.limit.Share;
+import io.headgate.fleet.simulation.ShareSimulationReport;
+import io.headgate.limit.RateShare;
 import io.headgate.telemetry.TextTable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -84,7 +84,7 @@ final class LimitSimulateCommand implements Callable<Integer> {
         ShareComparison comparison;
         try {
             comparison = new ShareComparison(
-                    new Share(rate, burst == null ? Math.max(1, rate) : burst),
+                    new RateShare(rate, burst == null ? Math.max(1, rate) : burst),
                     nodes,
                     Duration.ofMillis(Math.max(0, delay)),
                     loads.stream().map(this::load).toList(),
@@ -92,7 +92,7 @@ final class LimitSimulateCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
-        Map<Way, ShareReport> reports = new EnumMap<>(Way.class);
+        Map<Way, ShareSimulationReport> reports = new EnumMap<>(Way.class);
         for (Way way : Way.values()) {
             reports.put(way, comparison.run(way));
         }
@@ -121,7 +121,7 @@ final class LimitSimulateCommand implements Callable<Integer> {
                 load.group(3) == null ? 0 : Integer.parseInt(load.group(3)));
     }
 
-    private static String table(Map<Way, ShareReport> reports) {
+    private static String table(Map<Way, ShareSimulationReport> reports) {
         var table = new TextTable(
                 text("SHARES"), number("USED %"), number("FAIRNESS"), number("TOO MANY"), number("SETTLED AFTER S"));
         reports.forEach((way, report) -> table.row(

@@ -42,7 +42,7 @@ public final class CertsCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            return ended(spec, folder.resolve("ca.pem").toString(), () -> new Authority(folder).create());
+            return ended(spec, folder.resolve("ca.pem").toString(), () -> new PrivateCa(folder).create());
         }
     }
 
@@ -80,7 +80,7 @@ public final class CertsCommand implements Callable<Integer> {
                         spec.commandLine(), "--days: " + days + " (expected: 1.." + MAX_DAYS + ")");
             }
             String written = folder.resolve(name + ".pem") + ", " + folder.resolve(name + ".key");
-            return ended(spec, written, () -> new Authority(folder).issue(name, hosts, days));
+            return ended(spec, written, () -> new PrivateCa(folder).issue(name, hosts, days));
         }
     }
 

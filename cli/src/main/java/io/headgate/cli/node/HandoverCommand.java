@@ -3,8 +3,8 @@ package io.headgate.cli.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.headgate.cli.CommandError;
-import io.headgate.process.HandoverDesk;
-import io.headgate.process.HandoverPlace;
+import io.headgate.process.HandoverServer;
+import io.headgate.process.HandoverSocket;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -41,16 +41,16 @@ public final class HandoverCommand implements Callable<Integer> {
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
         try {
-            Path desk = HandoverPlace.ofProcess(process);
+            Path desk = HandoverSocket.ofProcess(process);
             try (SocketChannel channel = connect(desk)) {
-                channel.write(ByteBuffer.wrap((HandoverDesk.ASKED + "\n").getBytes(UTF_8)));
+                channel.write(ByteBuffer.wrap((HandoverServer.ASKED + "\n").getBytes(UTF_8)));
                 var lines = new BufferedReader(Channels.newReader(channel, UTF_8));
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                    if (line.equals(HandoverDesk.DONE)) {
+                    if (line.equals(HandoverServer.DONE)) {
                         return CommandLine.ExitCode.OK;
                     }
-                    if (line.startsWith(HandoverDesk.FAILED)) {
-                        return CommandError.say(spec, line.substring(HandoverDesk.FAILED.length()));
+                    if (line.startsWith(HandoverServer.FAILED)) {
+                        return CommandError.say(spec, line.substring(HandoverServer.FAILED.length()));
                     }
                     out.println(line);
                     out.flush();

@@ -3,11 +3,11 @@ package io.headgate.cli.node;
 import io.headgate.cli.CommandError;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
-import io.headgate.configuration.compile.PersistenceSecret;
+import io.headgate.configuration.compile.PersistenceSecretSource;
 import io.headgate.configuration.compile.SnapshotCompiler;
-import io.headgate.configuration.model.FrontDoor;
-import io.headgate.configuration.yaml.Problem;
-import io.headgate.nftables.KernelPlane;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.nftables.KernelDataPlane;
 import io.headgate.node.kernel.KernelListeners;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,21 +51,22 @@ final class L4PlanCommand implements Callable<Integer> {
                 }
             }
             case ConfigResult.Invalid(var problems) ->
-                CommandError.say(spec, problems.stream().map(Problem::toString).toArray(String[]::new));
+                CommandError.say(
+                        spec, problems.stream().map(ConfigProblem::toString).toArray(String[]::new));
         };
     }
 
-    private String plan(FrontDoor frontDoor) throws IOException {
+    private String plan(Configuration frontDoor) throws IOException {
         String site =
                 frontDoor.sites().isEmpty() ? "" : frontDoor.sites().getFirst().name();
         // Cookies of http listeners are signed by nobody here.
-        var compiler = new SnapshotCompiler(site, PersistenceSecret.lasting(new byte[32]));
+        var compiler = new SnapshotCompiler(site, PersistenceSecretSource.lasting(new byte[32]));
         var listeners = KernelListeners.compile(frontDoor, compiler.compile(frontDoor, /* revision= */ 1))
                 .listeners();
         if (listeners.isEmpty()) {
             return "# " + file + ": no listener with data-plane nat, transparent-nat or direct\n";
         }
         String table = KernelListeners.table(file);
-        return slots ? KernelPlane.commands(table, listeners) : KernelPlane.plan(table, listeners);
+        return slots ? KernelDataPlane.commands(table, listeners) : KernelDataPlane.plan(table, listeners);
     }
 }

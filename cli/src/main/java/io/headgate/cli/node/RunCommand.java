@@ -1,34 +1,34 @@
 package io.headgate.cli.node;
 
 import io.headgate.cli.CommandError;
-import io.headgate.cli.Described;
-import io.headgate.configuration.file.SeenFiles;
-import io.headgate.configuration.yaml.Problem;
-import io.headgate.handover.Predecessor;
-import io.headgate.handover.ServiceManager;
-import io.headgate.member.StoreAdmin;
+import io.headgate.cli.CommandSpecs;
+import io.headgate.configuration.file.FileChangeDetector;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.handover.HandoverClient;
+import io.headgate.handover.SystemdNotifier;
+import io.headgate.member.MemberAdmin;
 import io.headgate.member.StoreMember;
-import io.headgate.node.NodeLife;
-import io.headgate.node.RefusalEvents;
-import io.headgate.node.Witness;
+import io.headgate.node.ConfigProblemLogger;
+import io.headgate.node.NodeRuntime;
+import io.headgate.node.WitnessNode;
+import io.headgate.node.config.EmbeddedMember;
+import io.headgate.node.config.MemberConfig;
+import io.headgate.node.config.NodeConfigWatcher;
 import io.headgate.node.config.NodeFile;
-import io.headgate.node.config.NodeMember;
-import io.headgate.node.config.OwnFile;
-import io.headgate.node.config.OwnMember;
 import io.headgate.node.config.SecretFile;
 import io.headgate.pki.PrivateFiles;
+import io.headgate.process.ControlQueue;
+import io.headgate.process.ControlQueue.Order;
 import io.headgate.process.EventFormat;
 import io.headgate.process.EventWriter;
+import io.headgate.process.GracefulShutdown;
 import io.headgate.process.LibraryLog;
-import io.headgate.process.Orders;
-import io.headgate.process.Orders.Order;
-import io.headgate.process.ProcessEnd;
-import io.headgate.process.ServiceSearches;
-import io.headgate.process.ThreadOrder;
-import io.headgate.process.Upkeep;
-import io.headgate.proxy.io.Transport;
-import io.headgate.telemetry.Event;
+import io.headgate.process.MaintenanceThread;
+import io.headgate.process.ServiceLoaderWarmup;
+import io.headgate.process.ThreadPriorities;
+import io.headgate.proxy.io.IoTransport;
 import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,13 +45,13 @@ import picocli.CommandLine.ParseResult;
  * {@code headgate run FILE}: serves until SIGTERM or SIGINT, then drains. Re-reads the file when it, or a certificate
  * or key it names, changes and on SIGHUP: whole or not at all. A file with a {@code store} or a {@code member} in it
  * says only what is the node's own: its configuration is the one that all nodes of that store share. What the node does
- * from then on is {@link NodeLife}, or, where it only keeps the store, {@link Witness}.
+ * from then on is {@link NodeRuntime}, or, where it only keeps the store, {@link WitnessNode}.
  */
 public final class RunCommand {
     private final CommandSpec spec;
-    private final Orders orders = new Orders();
+    private final ControlQueue orders = new ControlQueue();
     private final EventLog events = new EventLog(InstantSource.system());
-    private final ServiceManager manager = ServiceManager.of(System.getenv());
+    private final SystemdNotifier manager = SystemdNotifier.of(System.getenv());
 
     private RunCommand(CommandSpec spec) {
         this.spec = spec;
@@ -59,7 +59,7 @@ public final class RunCommand {
 
     /** Described by calls: see {@code Main}. */
     public static CommandLine commandLine() {
-        CommandSpec spec = Described.command(
+        CommandSpec spec = CommandSpecs.command(
                 "run",
                 "Serve a configuration file until SIGTERM, then drain. The file is read again when it, or a"
                         + " certificate or key that it names, changes, and on SIGHUP.",
@@ -72,29 +72,29 @@ public final class RunCommand {
                 .type(Path.class)
                 .description("The configuration file.")
                 .build());
-        Described.add(
+        CommandSpecs.add(
                 spec,
-                Described.option("--workers", "N", Integer.class, "Event loops; one per processor unless given."),
-                Described.option(
-                        "--transport", "NAME", Transport.class, "auto, epoll, io_uring or nio; auto unless given."),
-                Described.option(
+                CommandSpecs.option("--workers", "N", Integer.class, "Event loops; one per processor unless given."),
+                CommandSpecs.option(
+                        "--transport", "NAME", IoTransport.class, "auto, epoll, io_uring or nio; auto unless given."),
+                CommandSpecs.option(
                         "--site",
                         "SITE",
                         String.class,
                         "The site this node is in: its endpoints are preferred."
                                 + " The first one in the file unless given."),
-                Described.option(
+                CommandSpecs.option(
                         "--round-trips",
                         "FILE",
                         Path.class,
                         "Measure how far away clients are, and write it here every minute for headgate dns"
                                 + " solve. Needs --site."),
-                Described.option(
+                CommandSpecs.option(
                         "--log-format",
                         "FORMAT",
                         EventFormat.class,
                         "How events are written to the standard error: text or json; text unless given."),
-                Described.option(
+                CommandSpecs.option(
                         "--data",
                         "DIR",
                         Path.class,
@@ -105,7 +105,7 @@ public final class RunCommand {
     }
 
     private int call() throws InterruptedException {
-        ServiceSearches.readJars();
+        ServiceLoaderWarmup.readJars();
         ParseResult given = spec.commandLine().getParseResult();
         Path file = given.matchedPositionalValue(0, Path.of(""));
         int workers = given.matchedOptionValue("--workers", Runtime.getRuntime().availableProcessors());
@@ -116,16 +116,16 @@ public final class RunCommand {
                     spec.commandLine(),
                     "--round-trips without --site (expected: both, or it is not known whose they are)");
         }
-        OwnFile own = null;
-        var seen = new SeenFiles();
+        NodeConfigWatcher own = null;
+        var seen = new FileChangeDetector();
         switch (NodeFile.read(file, seen::opening).orElse(null)) {
             case NodeFile.Result.Valid(var node, var warnings) -> {
-                own = new OwnFile(file, node, seen, events);
-                warnings.forEach(new RefusalEvents(file, events)::report);
+                own = new NodeConfigWatcher(file, node, seen, events);
+                warnings.forEach(new ConfigProblemLogger(file, events)::report);
             }
             case NodeFile.Result.Invalid(var problems) -> {
                 return CommandError.say(
-                        spec, problems.stream().map(Problem::toString).toArray(String[]::new));
+                        spec, problems.stream().map(ConfigProblem::toString).toArray(String[]::new));
             }
             case null -> {}
         }
@@ -135,16 +135,16 @@ public final class RunCommand {
         if (workers < 1 || workers > 1024) {
             throw new ParameterException(spec.commandLine(), "--workers: " + workers + " (expected: 1..1024)");
         }
-        var settings = new NodeLife.Settings(
+        var settings = new NodeRuntime.Settings(
                 file,
                 workers,
-                given.matchedOptionValue("--transport", Transport.AUTO),
+                given.matchedOptionValue("--transport", IoTransport.AUTO),
                 site,
                 roundTrips,
                 data,
                 spec.root().commandLine().getParseResult().originalArgs());
         // What is left to say belongs to the end, too, and has to come to one.
-        try (var end = new ProcessEnd(manager, events);
+        try (var end = new GracefulShutdown(manager, events);
                 var _ = new EventWriter(events, spec.commandLine().getErr(), logFormat)) {
             LibraryLog.tellTo(events);
             return run(settings, own, end);
@@ -153,24 +153,25 @@ public final class RunCommand {
         }
     }
 
-    private int run(NodeLife.Settings settings, @Nullable OwnFile own, ProcessEnd end) throws InterruptedException {
-        try (OwnMember member = own == null ? null : member(own.atStart(), settings.data())) {
+    private int run(NodeRuntime.Settings settings, @Nullable NodeConfigWatcher own, GracefulShutdown end)
+            throws InterruptedException {
+        try (EmbeddedMember member = own == null ? null : member(own.atStart(), settings.data())) {
             return own != null && member != null && !own.atStart().isEdge()
                     ? keepStore(settings.file(), own, member, end)
-                    : new NodeLife(settings, own, member, orders, end, manager, events).run();
+                    : new NodeRuntime(settings, own, member, orders, end, manager, events).run();
         } catch (IOException e) {
-            events.publish(Event.Kind.PROBLEM, e.getMessage() == null ? e.toString() : e.getMessage());
+            events.publish(NodeEvent.Kind.PROBLEM, e.getMessage() == null ? e.toString() : e.getMessage());
             return CommandLine.ExitCode.SOFTWARE;
         }
     }
 
-    private @Nullable OwnMember member(NodeFile node, Path data) throws IOException {
-        NodeMember its = node.member();
+    private @Nullable EmbeddedMember member(NodeFile node, Path data) throws IOException {
+        MemberConfig its = node.member();
         if (its == null) {
             return null;
         }
-        OwnMember member = new OwnMember(node, its, data, events, () -> orders.give(Order.CLOSE_MEMBER));
-        if (Predecessor.isNamed(System.getenv())) {
+        EmbeddedMember member = new EmbeddedMember(node, its, data, events, () -> orders.give(Order.CLOSE_MEMBER));
+        if (HandoverClient.isNamed(System.getenv())) {
             // Another process has it.
             return member;
         }
@@ -183,24 +184,24 @@ public final class RunCommand {
     }
 
     /** What a node does that is a member and no edge, until it is told to stop. */
-    private int keepStore(Path file, OwnFile own, OwnMember member, ProcessEnd end)
+    private int keepStore(Path file, NodeConfigWatcher own, EmbeddedMember member, GracefulShutdown end)
             throws IOException, InterruptedException {
         StoreMember running = member.running();
         if (running == null) {
             return CommandLine.ExitCode.SOFTWARE;
         }
-        try (StoreAdmin admin = StoreAdmin.start(own.atStart().admin(), running, events)) {
-            events.publish(Event.Kind.READY, own.atStart().summary());
+        try (MemberAdmin admin = MemberAdmin.start(own.atStart().admin(), running, events)) {
+            events.publish(NodeEvent.Kind.READY, own.atStart().summary());
             manager.ready(own.atStart().summary());
             orders.takeSignals();
-            ThreadOrder.keep();
-            var witness = new Witness(own, file, admin, events);
-            try (var upkeep = new Upkeep(witness::loadIfChanged)) {
+            ThreadPriorities.keep();
+            var witness = new WitnessNode(own, file, admin, events);
+            try (var upkeep = new MaintenanceThread(witness::loadIfChanged)) {
                 while (true) {
                     switch (orders.take()) {
                         case STOP -> {
                             end.begin(Duration.ZERO);
-                            events.publish(Event.Kind.STOPPED, "the other members keep the store");
+                            events.publish(NodeEvent.Kind.STOPPED, "the other members keep the store");
                             return CommandLine.ExitCode.OK;
                         }
                         case CLOSE_MEMBER -> {

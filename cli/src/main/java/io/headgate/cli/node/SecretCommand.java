@@ -1,9 +1,9 @@
 package io.headgate.cli.node;
 
-import io.headgate.cli.StoreClient;
+import io.headgate.cli.StoreClientOptions;
 import io.headgate.fleet.membership.NodeReport;
-import io.headgate.fleet.secrets.NodeSecrets;
-import io.headgate.fleet.secrets.SharedSecrets;
+import io.headgate.fleet.secrets.FleetSecrets;
+import io.headgate.fleet.secrets.SecretRepository;
 import io.headgate.store.Store;
 import io.headgate.telemetry.TextTable;
 import io.headgate.telemetry.TextTable.Column;
@@ -40,20 +40,20 @@ public final class SecretCommand implements Callable<Integer> {
 
     /** A secret for people, without itself. */
     public record Row(long secret, String state, @Nullable String until, String time, String author) {
-        private static Row of(NodeSecrets.Secret secret, String state, @Nullable Instant until) {
+        private static Row of(FleetSecrets.Secret secret, String state, @Nullable Instant until) {
             return new Row(
                     secret.number(), state, until == null ? null : until.toString(), secret.time(), secret.author());
         }
     }
 
     /** A node and its secrets; null: it does not say which. */
-    public record User(String node, NodeSecrets.@Nullable Known secrets) {}
+    public record User(String node, FleetSecrets.@Nullable Known secrets) {}
 
     /** What {@code -o json} prints. */
     public record Overview(List<Row> secrets, List<User> nodes) {
-        public static Overview of(NodeSecrets secrets, List<NodeReport> nodes) {
+        public static Overview of(FleetSecrets secrets, List<NodeReport> nodes) {
             List<Row> rows = new ArrayList<>();
-            NodeSecrets.Next next = secrets.next();
+            FleetSecrets.Next next = secrets.next();
             if (next != null) {
                 rows.add(Row.of(next.secret(), "used next", null));
             }
@@ -88,7 +88,7 @@ public final class SecretCommand implements Callable<Integer> {
             mixinStandardHelpOptions = true)
     static final class Show implements Callable<Integer> {
         @Mixin
-        private StoreClient client = new StoreClient();
+        private StoreClientOptions client = new StoreClientOptions();
 
         @Override
         public Integer call() throws InterruptedException {
@@ -97,8 +97,8 @@ public final class SecretCommand implements Callable<Integer> {
     }
 
     /** Prints what there is; fails if there is nothing. */
-    static int print(StoreClient client, Store store) {
-        Optional<NodeSecrets> secrets = new SharedSecrets(store).find();
+    static int print(StoreClientOptions client, Store store) {
+        Optional<FleetSecrets> secrets = new SecretRepository(store).find();
         if (secrets.isEmpty()) {
             return client.failed(NONE);
         }

@@ -2,16 +2,16 @@ package io.headgate.cli.node;
 
 import io.headgate.cli.ConfigCommit;
 import io.headgate.cli.DurationConverter;
-import io.headgate.cli.StoreClient;
-import io.headgate.configuration.error.ConfigRefused;
+import io.headgate.cli.StoreClientOptions;
+import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.objects.ConfigObjects;
-import io.headgate.configuration.yaml.DurationRange;
-import io.headgate.fleet.config.ConfigEditor.Signature;
+import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.fleet.config.ConfigEditor.Attribution;
+import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.config.ConfigRevision;
-import io.headgate.fleet.config.SharedConfiguration;
 import io.headgate.fleet.membership.NodeReport;
-import io.headgate.fleet.secrets.NodeSecrets;
-import io.headgate.fleet.secrets.SharedSecrets;
+import io.headgate.fleet.secrets.FleetSecrets;
+import io.headgate.fleet.secrets.SecretRepository;
 import io.headgate.node.config.SecretFile;
 import io.headgate.proxy.upstream.Pool.Persistence.SignedCookie;
 import io.headgate.store.Store;
@@ -44,12 +44,12 @@ import picocli.CommandLine.Option;
         },
         mixinStandardHelpOptions = true)
 final class SecretRotateCommand implements Callable<Integer> {
-    private static final DurationRange KEEP = new DurationRange(Duration.ofSeconds(1), Duration.ofDays(365));
-    private static final DurationRange WAIT = new DurationRange(Duration.ZERO, Duration.ofHours(1));
+    private static final DurationBounds KEEP = new DurationBounds(Duration.ofSeconds(1), Duration.ofDays(365));
+    private static final DurationBounds WAIT = new DurationBounds(Duration.ZERO, Duration.ofHours(1));
     private static final int POLL_MILLIS = 50;
 
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Option(
             names = "--keep-old",
@@ -100,10 +100,10 @@ final class SecretRotateCommand implements Callable<Integer> {
     }
 
     private int rotate(Path folder, Duration keepOld) {
-        Signature signature = ConfigCommit.signed("");
-        String drawn = SharedSecrets.drawn(new SecureRandom());
+        Attribution signature = ConfigCommit.signed("");
+        String drawn = SecretRepository.drawn(new SecureRandom());
         try {
-            NodeSecrets now = new SecretFile(folder, _ -> {})
+            FleetSecrets now = new SecretFile(folder, _ -> {})
                     .change(known -> isNow
                             ? known.replace(drawn, signature.time(), signature.author())
                             : withRoom(known)
@@ -111,7 +111,7 @@ final class SecretRotateCommand implements Callable<Integer> {
                                     .useNext(Instant.now()));
             client.print(now.summary() + "\n", SecretCommand.Overview.of(now, List.of()));
             return CommandLine.ExitCode.OK;
-        } catch (ConfigRefused refused) {
+        } catch (ConfigRejectedException refused) {
             return client.failed(refused.reasons().toArray(String[]::new));
         } catch (IOException e) {
             return client.failed(String.valueOf(e.getMessage()));
@@ -119,22 +119,22 @@ final class SecretRotateCommand implements Callable<Integer> {
     }
 
     /** Without those that are over. */
-    private static NodeSecrets withRoom(NodeSecrets known) {
-        NodeSecrets left = known.at(Instant.now());
-        if (left.old().size() >= NodeSecrets.MOST_OLD) {
-            throw new ConfigRefused(List.of(left.summary() + " (expected: at most " + NodeSecrets.MOST_OLD
+    private static FleetSecrets withRoom(FleetSecrets known) {
+        FleetSecrets left = known.at(Instant.now());
+        if (left.old().size() >= FleetSecrets.MOST_OLD) {
+            throw new ConfigRejectedException(List.of(left.summary() + " (expected: at most " + FleetSecrets.MOST_OLD
                     + " old ones; the last ends by itself, --now ends all)"));
         }
         return left;
     }
 
     private int rotate(Store store) throws InterruptedException {
-        var shared = new SharedSecrets(store);
-        Optional<NodeSecrets> there = shared.find();
+        var shared = new SecretRepository(store);
+        Optional<FleetSecrets> there = shared.find();
         if (there.isEmpty()) {
             return client.failed(SecretCommand.NONE);
         }
-        Signature signature = ConfigCommit.signed("");
+        Attribution signature = ConfigCommit.signed("");
         List<String> older = NodeReport.all(store).stream()
                 .filter(node -> node.secrets() == null)
                 .map(NodeReport::node)
@@ -147,8 +147,8 @@ final class SecretRotateCommand implements Callable<Integer> {
             client.warn(why + " (expected: this release there soon: it goes on with the one before)");
         }
         Duration keepOld = keep == null ? longestCookie(store) : keep;
-        String drawn = SharedSecrets.drawn(new SecureRandom());
-        NodeSecrets begun = shared.change(there.get().used().hex(), known -> {
+        String drawn = SecretRepository.drawn(new SecureRandom());
+        FleetSecrets begun = shared.change(there.get().used().hex(), known -> {
             if (isNow) {
                 return known.replace(drawn, signature.time(), signature.author());
             }
@@ -165,18 +165,18 @@ final class SecretRotateCommand implements Callable<Integer> {
      * Takes the steps that are due, as nodes do, and says who has taken which, until all use the newest one or time is
      * up.
      */
-    private int await(Store store, SharedSecrets shared, NodeSecrets begun) throws InterruptedException {
+    private int await(Store store, SecretRepository shared, FleetSecrets begun) throws InterruptedException {
         long number = begun.newest();
         long deadlineNanos = System.nanoTime() + wait.toNanos();
         Set<String> told = new HashSet<>();
-        NodeSecrets known = begun;
+        FleetSecrets known = begun;
         while (true) {
             List<NodeReport> nodes = NodeReport.all(store);
             known = shared.step(known, nodes, Instant.now());
             Set<String> missing = known.missing(nodes);
             boolean isUsedByAll = known.next() == null;
             for (NodeReport node : nodes) {
-                NodeSecrets.Known its = node.secrets();
+                FleetSecrets.Known its = node.secrets();
                 boolean isUsing = its != null && its.uses() == number;
                 isUsedByAll &= isUsing || its == null;
                 if (isUsing && told.add(node.node())) {
@@ -203,7 +203,7 @@ final class SecretRotateCommand implements Callable<Integer> {
 
     /** How long a client may keep a cookie, by the pools that there are. */
     private static Duration longestCookie(Store store) {
-        var shared = new SharedConfiguration(store);
+        var shared = new ConfigRepository(store);
         ConfigRevision newest = shared.newest();
         Duration longest = SignedCookie.SESSION;
         var pools =
@@ -214,7 +214,7 @@ final class SecretRotateCommand implements Callable<Integer> {
             if (pool instanceof Map<?, ?> keys
                     && keys.get("persistence") instanceof Map<?, ?> persistence
                     && persistence.get("ttl") instanceof String ttl) {
-                Duration its = DurationRange.parse(ttl);
+                Duration its = DurationBounds.parse(ttl);
                 longest = its != null && its.compareTo(longest) > 0 ? its : longest;
             }
         }

@@ -1,13 +1,13 @@
 package io.headgate.cli.node;
 
-import io.headgate.admin.CertificateEnd;
+import io.headgate.admin.CertificateExpiry;
 import io.headgate.configuration.filter.FilterTypes;
 import io.headgate.configuration.filter.spi.RouteFilterType;
-import io.headgate.fleet.secrets.NodeSecrets;
+import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.node.status.ListenerRow;
-import io.headgate.node.status.Status;
-import io.headgate.telemetry.Cells;
-import io.headgate.telemetry.Shown;
+import io.headgate.node.status.NodeStatus;
+import io.headgate.telemetry.DisplayText;
+import io.headgate.telemetry.RowCells;
 import io.headgate.telemetry.TextTable;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,14 +22,14 @@ public final class StatusText {
 
     /** The whole of it, each line ended; {@code json} is what the node has answered. */
     public static String render(Map<?, ?> json) {
-        Cells status = Cells.of(Status.RELATION, json);
+        RowCells status = RowCells.of(NodeStatus.RELATION, json);
         var text = new StringBuilder();
         head(text, status);
-        List<Cells> listeners = status.rows("listeners");
+        List<RowCells> listeners = status.rows("listeners");
         section(text, "LISTENERS", TextTable.of(listeners, ListenerRow.LAYER_7));
         section(text, "LAYER 4", TextTable.of(listeners, ListenerRow.LAYER_4));
         section(text, "FORWARDED BY THE KERNEL", TextTable.of(status.rows("forwarded")));
-        List<Cells> endpoints = status.rows("pools").stream()
+        List<RowCells> endpoints = status.rows("pools").stream()
                 .flatMap(pool -> pool.rows("endpoints").stream())
                 .toList();
         section(text, "ENDPOINTS", TextTable.of(endpoints));
@@ -42,7 +42,7 @@ public final class StatusText {
         section(text, "LIMITS ON CONCURRENCY", TextTable.of(status.rows("concurrencyLimits")));
         section(text, "SCALING", TextTable.of(status.rows("scaling")));
         section(text, "DRILLS", TextTable.of(status.rows("drills")));
-        Cells dns = status.part("dns");
+        RowCells dns = status.part("dns");
         if (dns != null) {
             section(text, "DNS", TextTable.of(dns.rows("addresses")));
             section(text, "ZONES", TextTable.of(dns.rows("zones")));
@@ -58,13 +58,13 @@ public final class StatusText {
         }
     }
 
-    private static void head(StringBuilder text, Cells status) {
+    private static void head(StringBuilder text, RowCells status) {
         line(
                 text,
                 "headgate " + status.text("version") + ": " + status.text("state") + ", up "
                         + duration(status.count("uptimeSeconds")) + " since " + seconds(status, "started") + ", "
                         + status.count("workers") + " workers on " + status.text("transport"));
-        Cells inForce = status.part("configuration");
+        RowCells inForce = status.part("configuration");
         line(
                 text,
                 status.text("file") + ": "
@@ -72,29 +72,29 @@ public final class StatusText {
                                 ? "nothing is in force yet"
                                 : "revision " + inForce.count("revision") + " since " + seconds(inForce, "applied")
                                         + ": " + inForce.text("summary")));
-        Cells shared = status.part("shared");
+        RowCells shared = status.part("shared");
         if (shared != null) {
             shared(text, shared);
         }
-        Cells shares = status.part("shares");
+        RowCells shares = status.part("shares");
         if (shares != null) {
             line(text, shares(shares));
         }
-        Cells member = status.part("member");
+        RowCells member = status.part("member");
         if (member != null) {
             line(
                     text,
                     "member " + member.text("name") + " of the store: " + state(member)
                             + (member.has("problem") ? ", PROBLEM: " + member.text("problem") : ""));
         }
-        Cells sql = status.part("sql");
+        RowCells sql = status.part("sql");
         if (sql != null) {
             line(
                     text,
                     "SQL on " + sql.text("bind") + ": " + sql.count("clients") + " clients, " + sql.count("statements")
                             + " statements, of which " + sql.count("refused") + " were refused");
         }
-        Cells before = status.part("predecessor");
+        RowCells before = status.part("predecessor");
         if (before != null) {
             line(
                     text,
@@ -102,21 +102,21 @@ public final class StatusText {
                             + (before.flag("isEnding") ? ", which still ends connections" : ""));
         }
         Instant now = status.time("started").plusSeconds(status.count("uptimeSeconds"));
-        for (Cells each : status.rows("certificates")) {
+        for (RowCells each : status.rows("certificates")) {
             var certificate =
-                    new CertificateEnd(each.text("file"), each.text("use"), each.time("due"), each.time("end"));
+                    new CertificateExpiry(each.text("file"), each.text("use"), each.time("due"), each.time("end"));
             if (certificate.isDue(now)) {
                 line(text, "CERTIFICATE " + certificate.words(now));
             }
         }
-        Cells rejected = status.part("rejected");
+        RowCells rejected = status.part("rejected");
         if (rejected != null) {
             line(text, "REJECTED at " + seconds(rejected, "time") + ":");
             rejected.texts("problems").forEach(problem -> line(text, "  " + problem));
         }
     }
 
-    private static void shared(StringBuilder text, Cells shared) {
+    private static void shared(StringBuilder text, RowCells shared) {
         line(
                 text,
                 "node " + shared.text("node") + (shared.has("site") ? " in " + shared.text("site") : "")
@@ -127,11 +127,11 @@ public final class StatusText {
         if (shared.has("files")) {
             line(text, "its files are in " + shared.text("files"));
         }
-        Cells secrets = shared.part("secrets");
+        RowCells secrets = shared.part("secrets");
         if (secrets != null) {
             List<Long> accepted =
                     secrets.texts("accepts").stream().map(Long::valueOf).toList();
-            line(text, new NodeSecrets.Known(secrets.count("uses"), accepted, null).words());
+            line(text, new FleetSecrets.Known(secrets.count("uses"), accepted, null).words());
         }
         List<String> present = shared.texts("present");
         if (!present.isEmpty()) {
@@ -139,7 +139,7 @@ public final class StatusText {
         }
     }
 
-    private static String shares(Cells shares) {
+    private static String shares(RowCells shares) {
         String parts = shares.decimal("leaseSeconds") > 0
                 ? "this node has its parts"
                 : "THIS NODE'S PARTS HAVE ENDED, as it does not reach the store";
@@ -152,7 +152,7 @@ public final class StatusText {
                 + "; " + parts;
     }
 
-    private static String state(Cells member) {
+    private static String state(RowCells member) {
         if (member.text("id").isEmpty()) {
             return "ended";
         }
@@ -161,10 +161,10 @@ public final class StatusText {
     }
 
     private static void line(StringBuilder text, String line) {
-        text.append(Shown.text(line)).append('\n');
+        text.append(DisplayText.text(line)).append('\n');
     }
 
-    private static Instant seconds(Cells row, String column) {
+    private static Instant seconds(RowCells row, String column) {
         return row.time(column).truncatedTo(ChronoUnit.SECONDS);
     }
 

@@ -11,8 +11,8 @@ import io.headgate.autoscale.backtest.BacktestReport.Outcome;
 import io.headgate.autoscale.backtest.BacktestReport.Service;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.DurationConverter;
-import io.headgate.cli.LongWork;
 import io.headgate.cli.OutputOption;
+import io.headgate.cli.ProgressReporter;
 import io.headgate.configuration.yaml.Json;
 import io.headgate.configuration.yaml.TextFile;
 import io.headgate.telemetry.TextTable;
@@ -94,7 +94,7 @@ final class ScaleBacktestCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (LongWork work = LongWork.on(spec)) {
+        try (ProgressReporter work = ProgressReporter.on(spec)) {
             var backtest = new Backtest(backtestOptions());
             for (Path trace : traces) {
                 work.isAt(() -> String.format(

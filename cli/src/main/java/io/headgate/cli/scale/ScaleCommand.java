@@ -1,8 +1,8 @@
 package io.headgate.cli.scale;
 
-import io.headgate.autoscale.recommend.Settings;
+import io.headgate.autoscale.recommend.RecommenderSettings;
 import io.headgate.cli.DurationConverter;
-import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.DurationBounds;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -60,25 +60,28 @@ public final class ScaleCommand implements Runnable {
                 paramLabel = "DURATION",
                 converter = DurationConverter.class,
                 description = "The window that says when less is enough; 3h unless given.")
-        private Duration small = Settings.DEFAULT.windows().small();
+        private Duration small = RecommenderSettings.DEFAULT.windows().small();
 
         @Option(
                 names = "--large",
                 paramLabel = "DURATION",
                 converter = DurationConverter.class,
                 description = "The window that says how much may be needed again; 30h unless given.")
-        private Duration large = Settings.DEFAULT.windows().large();
+        private Duration large = RecommenderSettings.DEFAULT.windows().large();
 
         @Nullable
         Character decimalMark() {
             return decimal == null ? null : decimal.mark;
         }
 
-        Settings settings() {
+        RecommenderSettings settings() {
             DurationConverter.check(
-                    spec, "--large", large, new DurationRange(Duration.ofMinutes(30), Settings.Windows.LONGEST));
-            DurationConverter.check(spec, "--small", small, new DurationRange(Duration.ofMinutes(10), large));
-            return Settings.DEFAULT.with(small, large);
+                    spec,
+                    "--large",
+                    large,
+                    new DurationBounds(Duration.ofMinutes(30), RecommenderSettings.Windows.LONGEST));
+            DurationConverter.check(spec, "--small", small, new DurationBounds(Duration.ofMinutes(10), large));
+            return RecommenderSettings.DEFAULT.with(small, large);
         }
     }
 }

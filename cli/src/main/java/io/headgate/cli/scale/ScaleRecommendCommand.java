@@ -3,10 +3,10 @@ package io.headgate.cli.scale;
 import static io.headgate.telemetry.TextTable.Column.number;
 import static io.headgate.telemetry.TextTable.Column.text;
 
-import io.headgate.autoscale.backtest.Advice;
-import io.headgate.autoscale.recommend.Resource;
-import io.headgate.autoscale.recommend.Sizes;
-import io.headgate.autoscale.recommend.Target;
+import io.headgate.autoscale.backtest.TraceRecommendation;
+import io.headgate.autoscale.recommend.AllowedSizes;
+import io.headgate.autoscale.recommend.ScalingResource;
+import io.headgate.autoscale.recommend.ScalingTarget;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.OutputOption;
 import io.headgate.configuration.yaml.Json;
@@ -57,7 +57,7 @@ final class ScaleRecommendCommand implements Callable<Integer> {
             names = "--of",
             paramLabel = "RESOURCE",
             description = "What the trace has: cpu, requests or memory; ${DEFAULT-VALUE} unless given.")
-    private Resource resource = Resource.CPU;
+    private ScalingResource resource = ScalingResource.CPU;
 
     @Option(names = "--min", paramLabel = "N", description = "The smallest size; ${DEFAULT-VALUE} unless given.")
     private double least = 1;
@@ -77,9 +77,10 @@ final class ScaleRecommendCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Target target = target();
+        ScalingTarget target = target();
         try {
-            List<Advice> advice = Advice.of(trace, target, resource, options.settings(), size, options.decimalMark());
+            List<TraceRecommendation> advice =
+                    TraceRecommendation.of(trace, target, resource, options.settings(), size, options.decimalMark());
             print(advice);
             return CommandLine.ExitCode.OK;
         } catch (IOException e) {
@@ -89,13 +90,13 @@ final class ScaleRecommendCommand implements Callable<Integer> {
         }
     }
 
-    private Target target() {
+    private ScalingTarget target() {
         try {
-            return new Target(
+            return new ScalingTarget(
                     "",
-                    Target.Shape.REPLICAS,
+                    ScalingTarget.Shape.REPLICAS,
                     Map.of(resource, unit),
-                    sizes.isEmpty() ? new Sizes.Steps(1) : new Sizes.Ladder(sizes),
+                    sizes.isEmpty() ? new AllowedSizes.Steps(1) : new AllowedSizes.Ladder(sizes),
                     least,
                     most);
         } catch (IllegalArgumentException e) {
@@ -103,7 +104,7 @@ final class ScaleRecommendCommand implements Callable<Integer> {
         }
     }
 
-    private void print(List<Advice> advice) {
+    private void print(List<TraceRecommendation> advice) {
         PrintWriter out = spec.commandLine().getOut();
         switch (output.format()) {
             case TABLE -> {

@@ -1,16 +1,16 @@
 package io.headgate.cli.scale;
 
-import io.headgate.autoscale.metrics.Login;
+import io.headgate.autoscale.metrics.ApiCredentials;
+import io.headgate.autoscale.metrics.JsonApiClient;
 import io.headgate.autoscale.metrics.PrometheusExpression;
-import io.headgate.autoscale.metrics.PrometheusTrace;
-import io.headgate.autoscale.metrics.RemoteApi;
-import io.headgate.autoscale.metrics.RemoteException;
-import io.headgate.autoscale.metrics.RemoteTls;
+import io.headgate.autoscale.metrics.PrometheusTraceExporter;
+import io.headgate.autoscale.metrics.RemoteApiException;
+import io.headgate.autoscale.metrics.RemoteApiTls;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.DurationConverter;
-import io.headgate.cli.LongWork;
-import io.headgate.configuration.yaml.DurationRange;
-import io.headgate.pki.Authorities;
+import io.headgate.cli.ProgressReporter;
+import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.pki.TrustedCas;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true)
 final class ScaleRecordCommand implements Callable<Integer> {
-    private static final DurationRange TIME = new DurationRange(Duration.ofMinutes(1), Duration.ofDays(3_660));
+    private static final DurationBounds TIME = new DurationBounds(Duration.ofMinutes(1), Duration.ofDays(3_660));
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -82,7 +82,7 @@ final class ScaleRecordCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description =
                     "The authority that signed the server's certificate; one that this machine trusts unless given.")
-    private Path authority = Authorities.SYSTEM;
+    private Path authority = TrustedCas.SYSTEM;
 
     @Option(names = "--user", paramLabel = "NAME", description = "Whom to log in as, with --password-file.")
     private @Nullable String user;
@@ -99,16 +99,16 @@ final class ScaleRecordCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         DurationConverter.check(spec, "--last", last, TIME);
-        try (LongWork work = LongWork.on(spec);
-                RemoteApi api = RemoteApi.of(address, login(), RemoteTls.ofFiles(authority, null, null))) {
-            var source = new PrometheusTrace(api, new PrometheusExpression(expression, label, interval));
+        try (ProgressReporter work = ProgressReporter.on(spec);
+                JsonApiClient api = JsonApiClient.of(address, login(), RemoteApiTls.ofFiles(authority, null, null))) {
+            var source = new PrometheusTraceExporter(api, new PrometheusExpression(expression, label, interval));
             work.isAt(() -> "written until " + source.reached());
             Instant now = Instant.now();
             CommandError.say(spec, write(source, now.minus(last), now).toArray(String[]::new));
             return CommandLine.ExitCode.OK;
         } catch (IOException e) {
             return CommandError.say(spec, e);
-        } catch (RemoteException e) {
+        } catch (RemoteApiException e) {
             return CommandError.say(spec, String.valueOf(e.getMessage()));
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
@@ -116,7 +116,7 @@ final class ScaleRecordCommand implements Callable<Integer> {
     }
 
     /** The file is there when it is whole. */
-    private List<String> write(PrometheusTrace source, Instant since, Instant until)
+    private List<String> write(PrometheusTraceExporter source, Instant since, Instant until)
             throws IOException, InterruptedException {
         Path beside = trace.resolveSibling(trace.getFileName() + ".new");
         try {
@@ -131,14 +131,14 @@ final class ScaleRecordCommand implements Callable<Integer> {
         }
     }
 
-    private Login login() {
+    private ApiCredentials login() {
         if ((user == null) != (passwordFile == null) || (user != null && tokenFile != null)) {
             throw new ParameterException(
                     spec.commandLine(),
                     "--user, --password-file, --token-file (expected: the first two, the last, or none)");
         }
         return user != null && passwordFile != null
-                ? new Login.Basic(user, passwordFile)
-                : tokenFile != null ? new Login.TokenFile(tokenFile) : new Login.Nobody();
+                ? new ApiCredentials.Basic(user, passwordFile)
+                : tokenFile != null ? new ApiCredentials.TokenFile(tokenFile) : new ApiCredentials.Anonymous();
     }
 }

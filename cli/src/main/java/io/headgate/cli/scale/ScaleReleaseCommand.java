@@ -1,7 +1,7 @@
 package io.headgate.cli.scale;
 
 import io.headgate.admin.AdminServer;
-import io.headgate.autoscale.Capacity;
+import io.headgate.autoscale.Autoscaler;
 import io.headgate.cli.AdminClient;
 import io.headgate.cli.AdminOptions;
 import io.headgate.cli.CommandError;
@@ -50,7 +50,7 @@ final class ScaleReleaseCommand implements Callable<Integer> {
                 return CommandError.say(spec, client.address() + ": " + refusal(reply));
             }
             PrintWriter out = spec.commandLine().getOut();
-            out.println(reply.told(Capacity.Wanted.class, ScaleReleaseCommand::words));
+            out.println(reply.told(Autoscaler.Wanted.class, ScaleReleaseCommand::words));
             out.flush();
             return CommandLine.ExitCode.OK;
         } catch (IOException e) {
@@ -67,7 +67,7 @@ final class ScaleReleaseCommand implements Callable<Integer> {
                                 : " (expected: " + String.join(", ", refused.expected()) + ")"));
     }
 
-    private static String words(Capacity.Wanted wanted) {
+    private static String words(Autoscaler.Wanted wanted) {
         return wanted.size() == null
                 ? wanted.scaling() + ": the load decides"
                 : wanted.scaling() + ": " + wanted.size() + " until " + wanted.until();

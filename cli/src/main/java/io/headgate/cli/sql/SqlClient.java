@@ -1,6 +1,6 @@
 package io.headgate.cli.sql;
 
-import io.headgate.telemetry.Shown;
+import io.headgate.telemetry.DisplayText;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -67,11 +67,11 @@ final class SqlClient {
     static String explained(SQLException e, String sql) {
         ServerErrorMessage said = e instanceof PSQLException its ? its.getServerErrorMessage() : null;
         if (said == null) {
-            return Shown.text(String.valueOf(e.getMessage())) + "\n";
+            return DisplayText.text(String.valueOf(e.getMessage())) + "\n";
         }
         String hint = said.getHint();
         return place(sql, said.getPosition())
-                + Shown.text(String.valueOf(said.getMessage()) + " (" + said.getSQLState() + ")"
+                + DisplayText.text(String.valueOf(said.getMessage()) + " (" + said.getSQLState() + ")"
                         + (hint == null ? "" : "; expected: " + hint.replaceFirst("^Expected: ", "")))
                 + "\n";
     }
@@ -85,6 +85,6 @@ final class SqlClient {
         int from = sql.lastIndexOf('\n', at - 1) + 1;
         int end = sql.indexOf('\n', at);
         String line = sql.substring(from, end < 0 ? sql.length() : end);
-        return Shown.text(line.replace('\t', ' ')) + "\n" + " ".repeat(sql.codePointCount(from, at)) + "^\n";
+        return DisplayText.text(line.replace('\t', ' ')) + "\n" + " ".repeat(sql.codePointCount(from, at)) + "^\n";
     }
 }

@@ -3,8 +3,8 @@ package io.headgate.cli.sql;
 import io.headgate.cli.AdminOptions;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.DurationConverter;
-import io.headgate.cli.StoreTls;
-import io.headgate.configuration.model.FrontDoor;
+import io.headgate.cli.StoreTlsOptions;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.SqlConfig;
 import io.headgate.configuration.yaml.TextFile;
 import io.headgate.member.StoreEndpoint;
@@ -85,7 +85,7 @@ public final class SqlCommand implements Callable<Integer> {
     @Option(names = "--cert", paramLabel = "FILE", description = "The certificate to show to the node.")
     private @Nullable Path certificate;
 
-    @Option(names = "--key", paramLabel = "FILE", description = StoreTls.KEY)
+    @Option(names = "--key", paramLabel = "FILE", description = StoreTlsOptions.KEY)
     private @Nullable Path key;
 
     @Option(
@@ -124,7 +124,7 @@ public final class SqlCommand implements Callable<Integer> {
             String text = given == null
                     ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8)
                     : String.join(";\n", given);
-            for (String statement : SqlText.all(text)) {
+            for (String statement : SqlStatementSplitter.all(text)) {
                 if (!client.run(statement)) {
                     return CommandLine.ExitCode.SOFTWARE;
                 }
@@ -154,7 +154,7 @@ public final class SqlCommand implements Callable<Integer> {
         }
         String address = DEFAULT_ENDPOINT;
         if (file != null) {
-            FrontDoor frontDoor = AdminOptions.read(spec, file);
+            Configuration frontDoor = AdminOptions.read(spec, file);
             SqlConfig there = frontDoor.sql();
             if (there == null) {
                 throw new ParameterException(spec.commandLine(), file + ": no sql.bind (expected: a file that has it)");
@@ -180,10 +180,10 @@ public final class SqlCommand implements Callable<Integer> {
         boolean isTls =
                 authority != null || certificate != null || !asked.stream().allMatch(StoreEndpoint::isOnLoopback);
         properties.setProperty("sslmode", isTls ? "verify-full" : "disable");
-        properties.setProperty("sslfactory", SqlTls.class.getName());
-        set(properties, SqlTls.AUTHORITY, authority);
-        set(properties, SqlTls.CERTIFICATE, certificate);
-        set(properties, SqlTls.KEY, key);
+        properties.setProperty("sslfactory", SqlSocketFactory.class.getName());
+        set(properties, SqlSocketFactory.AUTHORITY, authority);
+        set(properties, SqlSocketFactory.CERTIFICATE, certificate);
+        set(properties, SqlSocketFactory.KEY, key);
         String hosts = asked.stream().map(StoreEndpoint::toString).collect(Collectors.joining(","));
         return Objects.requireNonNull(new Driver().connect("jdbc:postgresql://" + hosts + "/headgate", properties));
     }

@@ -97,7 +97,7 @@ final class SqlConsole {
                     if (begun.isEmpty() && line.strip().matches("(?i)(exit|quit|\\\\q)\\s*;?")) {
                         return;
                     }
-                    SqlText typed = SqlText.of(begun.isEmpty() ? line : begun + "\n" + line);
+                    SqlStatementSplitter typed = SqlStatementSplitter.of(begun.isEmpty() ? line : begun + "\n" + line);
                     typed.statements().forEach(client::run);
                     begun = typed.rest();
                 } catch (UserInterruptException _) {

@@ -1,6 +1,6 @@
 package io.headgate.cli.store;
 
-import io.headgate.cli.StoreClient;
+import io.headgate.cli.StoreClientOptions;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.SnapshotRequest;
 import io.headgate.etcd.EtcdProto.SnapshotResponse;
@@ -41,7 +41,7 @@ final class StoreBackupCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Parameters(index = "0", paramLabel = "FILE", description = "The file, which must not be there.")
     private Path file = Path.of("");

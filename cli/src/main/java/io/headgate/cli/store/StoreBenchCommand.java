@@ -2,7 +2,7 @@ package io.headgate.cli.store;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
-import io.headgate.cli.StoreClient;
+import io.headgate.cli.StoreClientOptions;
 import io.headgate.etcd.EtcdConnection;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.PutRequest;
@@ -52,7 +52,7 @@ final class StoreBenchCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Option(
             names = "--request",

@@ -2,7 +2,7 @@ package io.headgate.cli.store;
 
 import static java.util.Map.entry;
 
-import io.headgate.cli.Described;
+import io.headgate.cli.CommandSpecs;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -47,15 +47,15 @@ public final class StoreCommand {
 
     private static CommandLine with(List<Map.Entry<String, Supplier<CommandLine>>> commands) {
         var store = new CommandLine(
-                Described.group("store", "A replicated, transactional store that speaks the etcd v3 API."));
+                CommandSpecs.group("store", "A replicated, transactional store that speaks the etcd v3 API."));
         commands.forEach(command -> store.addSubcommand(command.getValue().get()));
         return store;
     }
 
-    /** A command with {@link StoreFounders}. */
+    /** A command with {@link ClusterSeeder}. */
     private static CommandLine founding(Object command) {
         var commandLine = new CommandLine(command);
-        StoreFolder.describe(commandLine.getCommandSpec());
+        MemberOptions.describe(commandLine.getCommandSpec());
         return commandLine;
     }
 }

@@ -1,6 +1,6 @@
 package io.headgate.cli.store;
 
-import io.headgate.cli.StoreClient;
+import io.headgate.cli.StoreClientOptions;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.CompactionRequest;
 import java.util.Map;
@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true)
 final class StoreCompactCommand implements Callable<Integer> {
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Parameters(index = "0", paramLabel = "REVISION", description = "Older ones cannot be read any more.")
     private long revision;

@@ -1,7 +1,7 @@
 package io.headgate.cli.store;
 
 import io.grpc.StatusRuntimeException;
-import io.headgate.cli.StoreClient;
+import io.headgate.cli.StoreClientOptions;
 import io.headgate.etcd.EtcdConnection;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.DefragmentRequest;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
         mixinStandardHelpOptions = true)
 final class StoreDefragCommand implements Callable<Integer> {
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Override
     public Integer call() {

@@ -1,6 +1,6 @@
 package io.headgate.cli.store;
 
-import io.headgate.cli.StoreClient;
+import io.headgate.cli.StoreClientOptions;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.DeleteRangeRequest;
 import io.headgate.etcd.EtcdProto.DeleteRangeResponse;
@@ -18,17 +18,17 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true)
 final class StoreDelCommand implements Callable<Integer> {
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Mixin
-    private StoreKeys keys = new StoreKeys();
+    private KeyRangeOptions keys = new KeyRangeOptions();
 
     @Option(names = "--prev", description = "Print what was deleted, too.")
     private boolean withPrevious;
 
     @Override
     public Integer call() throws InterruptedException {
-        StoreKeys.Range range = keys.range();
+        KeyRangeOptions.Range range = keys.range();
         return client.run(session -> {
             DeleteRangeResponse answer = session.call(
                     EtcdMethods.DELETE_RANGE,

@@ -3,7 +3,7 @@ package io.headgate.cli.store;
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.headgate.cli.ConfigCommit;
-import io.headgate.cli.StoreClient;
+import io.headgate.cli.StoreClientOptions;
 import io.headgate.etcd.EtcdConnection;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.DeleteRangeRequest;
@@ -13,7 +13,7 @@ import io.headgate.member.StoreEndpoint;
 import io.headgate.member.StoreStatusRow;
 import io.headgate.member.StoreText;
 import io.headgate.replica.RunningMember;
-import io.headgate.telemetry.Cells;
+import io.headgate.telemetry.RowCells;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ final class StoreFormatCommand implements Callable<Integer> {
     }
 
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Parameters(
             index = "0",
@@ -63,12 +63,12 @@ final class StoreFormatCommand implements Callable<Integer> {
     }
 
     private int show() {
-        List<Cells> rows = new ArrayList<>();
+        List<RowCells> rows = new ArrayList<>();
         int exitCode = CommandLine.ExitCode.OK;
         for (StoreEndpoint endpoint : client.endpoints()) {
             try (EtcdConnection connection = client.connect(endpoint)) {
                 var row = new StoreStatusRow(endpoint, client.status(connection), List.of());
-                rows.add(Cells.of(StoreStatusRow.FORMAT, StoreStatusRow.FORMAT.json(row)));
+                rows.add(RowCells.of(StoreStatusRow.FORMAT, StoreStatusRow.FORMAT.json(row)));
             } catch (StatusRuntimeException e) {
                 exitCode = client.failed(endpoint + ": " + StoreText.reason(e.getStatus()));
             }
@@ -77,7 +77,7 @@ final class StoreFormatCommand implements Callable<Integer> {
         return exitCode;
     }
 
-    private int hold(StoreClient.Session session) {
+    private int hold(StoreClientOptions.Session session) {
         String by = ConfigCommit.user() + ", " + Instant.now().truncatedTo(ChronoUnit.SECONDS);
         session.call(
                 EtcdMethods.PUT,
@@ -95,7 +95,7 @@ final class StoreFormatCommand implements Callable<Integer> {
         return CommandLine.ExitCode.OK;
     }
 
-    private int release(StoreClient.Session session) {
+    private int release(StoreClientOptions.Session session) {
         session.call(
                 EtcdMethods.DELETE_RANGE,
                 DeleteRangeRequest.newBuilder().setKey(HOLD).build());

@@ -1,6 +1,6 @@
 package io.headgate.cli.store;
 
-import io.headgate.cli.StoreClient;
+import io.headgate.cli.StoreClientOptions;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.RangeRequest;
 import io.headgate.etcd.EtcdProto.RangeResponse;
@@ -27,10 +27,10 @@ final class StoreGetCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Mixin
-    private StoreKeys keys = new StoreKeys();
+    private KeyRangeOptions keys = new KeyRangeOptions();
 
     @Option(
             names = "--rev",
@@ -54,7 +54,7 @@ final class StoreGetCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        StoreKeys.Range range = keys.range();
+        KeyRangeOptions.Range range = keys.range();
         if (revision < 0 || limit < 0) {
             throw new ParameterException(
                     spec.commandLine(),

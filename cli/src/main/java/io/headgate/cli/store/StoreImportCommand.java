@@ -1,10 +1,10 @@
 package io.headgate.cli.store;
 
 import io.headgate.cli.CommandError;
-import io.headgate.cli.LongWork;
+import io.headgate.cli.ProgressReporter;
 import io.headgate.etcd.EtcdSnapshot;
 import io.headgate.etcd.EtcdSnapshotException;
-import io.headgate.replica.Restore;
+import io.headgate.replica.BackupRestore;
 import io.headgate.store.KeyRange;
 import io.headgate.store.Keyspace;
 import io.headgate.store.Operation;
@@ -46,7 +46,7 @@ final class StoreImportCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private StoreFounders founders = new StoreFounders();
+    private ClusterSeeder founders = new ClusterSeeder();
 
     @Parameters(
             index = "0",
@@ -59,10 +59,10 @@ final class StoreImportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (LongWork work = LongWork.on(spec)) {
+        try (ProgressReporter work = ProgressReporter.on(spec)) {
             check();
             work.isAt(() -> "reading " + file + ": " + (int) (100 * part) + "%");
-            return switch (EtcdSnapshot.read(file, Restore.mostStoreBytes(), now -> part = now)) {
+            return switch (EtcdSnapshot.read(file, BackupRestore.mostStoreBytes(), now -> part = now)) {
                 case EtcdSnapshot.Contents.Whole whole -> {
                     tell(whole);
                     work.isAt(() -> "making the cluster's id of all that was read");
@@ -74,7 +74,7 @@ final class StoreImportCommand implements Callable<Integer> {
                     yield CommandLine.ExitCode.OK;
                 }
                 case EtcdSnapshot.Contents.TooLarge(var storeBytes) ->
-                    CommandError.say(spec, file + ": " + Restore.tooLarge(storeBytes) + "; nothing was written");
+                    CommandError.say(spec, file + ": " + BackupRestore.tooLarge(storeBytes) + "; nothing was written");
             };
         } catch (EtcdSnapshotException e) {
             return CommandError.say(spec, e.in(file) + "; nothing was written");

@@ -1,7 +1,7 @@
 package io.headgate.cli.store;
 
-import io.headgate.cli.StoreClient;
-import io.headgate.cli.StoreClient.Session;
+import io.headgate.cli.StoreClientOptions;
+import io.headgate.cli.StoreClientOptions.Session;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.LeaseKeepAliveRequest;
 import io.headgate.etcd.EtcdProto.LeaseKeepAliveResponse;
@@ -28,7 +28,7 @@ final class StoreKeepAliveCommand implements Callable<Integer> {
     private static final long MILLIS_PER_SECOND = 1_000;
 
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Parameters(paramLabel = "ID", description = "The lease.", converter = StoreIdConverter.class)
     private long id;
@@ -57,7 +57,7 @@ final class StoreKeepAliveCommand implements Callable<Integer> {
     }
 
     private LeaseKeepAliveResponse renew(Session session) throws InterruptedException {
-        var stream = new StoreStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>(
+        var stream = new BlockingResponseStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>(
                 session.connection().open(EtcdMethods.LEASE_KEEP_ALIVE));
         try (stream) {
             stream.send(LeaseKeepAliveRequest.newBuilder().setID(id).build());

@@ -1,7 +1,7 @@
 package io.headgate.cli.store;
 
 import io.headgate.cli.DurationConverter;
-import io.headgate.cli.StoreClient;
+import io.headgate.cli.StoreClientOptions;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.LeaseGrantRequest;
 import io.headgate.etcd.EtcdProto.LeaseGrantResponse;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
 final class StoreLeaseCommand {
     @Command(name = "grant", description = "Make a lease. Prints its id.", mixinStandardHelpOptions = true)
     int grant(
-            @Mixin StoreClient client,
+            @Mixin StoreClientOptions client,
             @Parameters(
                             paramLabel = "DURATION",
                             converter = DurationConverter.class,
@@ -53,7 +53,7 @@ final class StoreLeaseCommand {
 
     @Command(name = "revoke", description = "End a lease, and delete its keys.", mixinStandardHelpOptions = true)
     int revoke(
-            @Mixin StoreClient client,
+            @Mixin StoreClientOptions client,
             @Parameters(paramLabel = "ID", description = "The lease.", converter = StoreIdConverter.class) long id)
             throws InterruptedException {
         return client.run(session -> {
@@ -70,7 +70,7 @@ final class StoreLeaseCommand {
             description = "Show what a lease has left. Exits with 1 if there is none.",
             mixinStandardHelpOptions = true)
     int ttl(
-            @Mixin StoreClient client,
+            @Mixin StoreClientOptions client,
             @Parameters(paramLabel = "ID", description = "The lease.", converter = StoreIdConverter.class) long id,
             @Option(names = "--keys", description = "Show its keys, too.") boolean withKeys)
             throws InterruptedException {
@@ -106,7 +106,7 @@ final class StoreLeaseCommand {
     }
 
     @Command(name = "list", description = "List the leases.", mixinStandardHelpOptions = true)
-    int list(@Mixin StoreClient client) throws InterruptedException {
+    int list(@Mixin StoreClientOptions client) throws InterruptedException {
         return client.run(session -> {
             List<String> leases =
                     session

@@ -1,7 +1,7 @@
 package io.headgate.cli.store;
 
-import io.headgate.cli.Described;
-import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.cli.CommandSpecs;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.member.MemberValues;
 import io.headgate.replica.ReplicaSettings;
@@ -26,31 +26,31 @@ final class StoreLimits {
         mode = given.matchedOptionValue("--auto-compaction-mode", MemberValues.PERIODIC);
         retention = given.matchedOptionValue("--auto-compaction-retention", "0");
         progressInterval =
-                given.matchedOptionValue(PROGRESS_OPTION, DurationRange.format(EtcdServerSettings.PROGRESS_INTERVAL));
+                given.matchedOptionValue(PROGRESS_OPTION, DurationBounds.format(EtcdServerSettings.PROGRESS_INTERVAL));
     }
 
     /** Adds these options to a command. */
     static void describe(CommandSpec spec) {
-        Described.add(
+        CommandSpecs.add(
                 spec,
-                Described.option(
+                CommandSpecs.option(
                         "--quota-backend-bytes",
                         "BYTES",
                         long.class,
                         "Refuse to write when the store takes more than this; 0, as unless given: more than the heap"
                                 + " has room for."),
-                Described.option(
+                CommandSpecs.option(
                         "--auto-compaction-mode",
                         "MODE",
                         String.class,
                         "What --auto-compaction-retention counts: periodic (time) or revision; periodic unless given."),
-                Described.option(
+                CommandSpecs.option(
                         "--auto-compaction-retention",
                         "HOW_MUCH",
                         String.class,
                         "History to keep, such as 30m, 1 (an hour) or 1000 (revisions); 0, as unless given: all, until"
                                 + " somebody compacts."),
-                Described.option(
+                CommandSpecs.option(
                         PROGRESS_OPTION,
                         "DURATION",
                         String.class,
@@ -82,7 +82,7 @@ final class StoreLimits {
      * @throws IllegalArgumentException if the option is invalid
      */
     Duration progressInterval() {
-        Duration interval = DurationRange.parse(progressInterval);
+        Duration interval = DurationBounds.parse(progressInterval);
         if (interval == null || !MemberValues.PROGRESS_INTERVALS.contains(interval)) {
             throw new IllegalArgumentException(PROGRESS_OPTION + ": " + progressInterval
                     + " (expected: a duration such as 5s, " + MemberValues.PROGRESS_INTERVALS + ")");

@@ -1,7 +1,7 @@
 package io.headgate.cli.store;
 
 import io.grpc.StatusRuntimeException;
-import io.headgate.cli.StoreClient;
+import io.headgate.cli.StoreClientOptions;
 import io.headgate.etcd.EtcdConnection;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.Member;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "member", description = "List and change the members.", mixinStandardHelpOptions = true)
 final class StoreMemberCommand {
     @Command(name = "list", description = "List the members.", mixinStandardHelpOptions = true)
-    int list(@Mixin StoreClient client) throws InterruptedException {
+    int list(@Mixin StoreClientOptions client) throws InterruptedException {
         return client.run(session -> {
             print(client, members(session));
             return CommandLine.ExitCode.OK;
@@ -43,7 +43,7 @@ final class StoreMemberCommand {
             description = "Add a member that is not started yet, and say how to start it.",
             mixinStandardHelpOptions = true)
     int add(
-            @Mixin StoreClient client,
+            @Mixin StoreClientOptions client,
             @Parameters(paramLabel = "URL", description = "Where the others will reach it, http://HOST:PORT.") URI url,
             @Option(names = "--learner", description = "It only follows until it is promoted.") boolean isLearner)
             throws InterruptedException {
@@ -63,7 +63,7 @@ final class StoreMemberCommand {
         });
     }
 
-    private static String url(StoreClient client, StoreClient.Session session) {
+    private static String url(StoreClientOptions client, StoreClientOptions.Session session) {
         return (client.isTls(session.endpoint()) ? "https://" : "http://") + session.endpoint();
     }
 
@@ -72,7 +72,7 @@ final class StoreMemberCommand {
             description = "Put a new member in the place of one that has lost its disk, and say how to start it.",
             mixinStandardHelpOptions = true)
     int replace(
-            @Mixin StoreClient client,
+            @Mixin StoreClientOptions client,
             @Parameters(paramLabel = "MEMBER", description = "The name or the id of the lost one.") String lost)
             throws InterruptedException {
         return client.run(session -> {
@@ -115,7 +115,7 @@ final class StoreMemberCommand {
         });
     }
 
-    private static List<Member> members(StoreClient.Session session) {
+    private static List<Member> members(StoreClientOptions.Session session) {
         return session.call(
                         EtcdMethods.MEMBER_LIST,
                         MemberListRequest.newBuilder().setLinearizable(true).build())
@@ -127,7 +127,7 @@ final class StoreMemberCommand {
             description = "Remove a member. It never comes back under its id.",
             mixinStandardHelpOptions = true)
     int remove(
-            @Mixin StoreClient client,
+            @Mixin StoreClientOptions client,
             @Parameters(paramLabel = "ID", description = "Its id.", converter = StoreIdConverter.class) long id)
             throws InterruptedException {
         return client.run(session -> {
@@ -143,7 +143,7 @@ final class StoreMemberCommand {
             description = "Say where a member is reached from now on.",
             mixinStandardHelpOptions = true)
     int update(
-            @Mixin StoreClient client,
+            @Mixin StoreClientOptions client,
             @Parameters(index = "0", paramLabel = "ID", description = "Its id.", converter = StoreIdConverter.class)
                     long id,
             @Parameters(index = "1", paramLabel = "URL", description = "Its new peer URL.") URI url)
@@ -161,7 +161,7 @@ final class StoreMemberCommand {
 
     @Command(name = "promote", description = "Let a learner vote that has caught up.", mixinStandardHelpOptions = true)
     int promote(
-            @Mixin StoreClient client,
+            @Mixin StoreClientOptions client,
             @Parameters(paramLabel = "ID", description = "Its id.", converter = StoreIdConverter.class) long id)
             throws InterruptedException {
         return client.run(session -> {
@@ -177,7 +177,7 @@ final class StoreMemberCommand {
             description = "Make another voter the leader. Asks whichever endpoint leads.",
             mixinStandardHelpOptions = true)
     int transfer(
-            @Mixin StoreClient client,
+            @Mixin StoreClientOptions client,
             @Parameters(paramLabel = "ID", description = "Its id.", converter = StoreIdConverter.class) long id) {
         String wrong = "";
         for (StoreEndpoint endpoint : client.endpoints()) {
@@ -198,12 +198,12 @@ final class StoreMemberCommand {
         return client.failed(wrong + "nothing was done (expected: the leader among --endpoints)");
     }
 
-    private static int done(StoreClient client, String what, long id) {
+    private static int done(StoreClientOptions client, String what, long id) {
         client.print(what + " " + StoreText.id(id) + "\n", Map.of("member", StoreText.id(id)));
         return CommandLine.ExitCode.OK;
     }
 
-    private static void print(StoreClient client, List<Member> members) {
+    private static void print(StoreClientOptions client, List<Member> members) {
         TextTable table = new TextTable(
                 Column.text("ID"),
                 Column.text("NAME"),

@@ -1,7 +1,7 @@
 package io.headgate.cli.store;
 
 import com.google.protobuf.ByteString;
-import io.headgate.cli.StoreClient;
+import io.headgate.cli.StoreClientOptions;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.PutRequest;
 import io.headgate.etcd.EtcdProto.PutResponse;
@@ -27,7 +27,7 @@ final class StorePutCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
     private String key = "";
@@ -54,7 +54,7 @@ final class StorePutCommand implements Callable<Integer> {
             PutResponse answer = session.call(
                     EtcdMethods.PUT,
                     PutRequest.newBuilder()
-                            .setKey(StoreClient.bytes(key))
+                            .setKey(StoreClientOptions.bytes(key))
                             .setValue(value())
                             .setLease(lease)
                             .setPrevKv(withPrevious)
@@ -72,7 +72,7 @@ final class StorePutCommand implements Callable<Integer> {
 
     private ByteString value() throws IOException {
         if (!value.equals("-")) {
-            return StoreClient.bytes(value);
+            return StoreClientOptions.bytes(value);
         }
         byte[] read = System.in.readNBytes(MOST_VALUE_BYTES + 1);
         if (read.length > MOST_VALUE_BYTES) {

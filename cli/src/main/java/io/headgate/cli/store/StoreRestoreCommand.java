@@ -1,9 +1,9 @@
 package io.headgate.cli.store;
 
 import io.headgate.cli.CommandError;
-import io.headgate.cli.LongWork;
+import io.headgate.cli.ProgressReporter;
 import io.headgate.etcd.EtcdSnapshot;
-import io.headgate.replica.Restore;
+import io.headgate.replica.BackupRestore;
 import io.headgate.store.BackupException;
 import io.headgate.store.BackupReader;
 import java.io.IOException;
@@ -35,20 +35,21 @@ final class StoreRestoreCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private StoreFounders founders = new StoreFounders();
+    private ClusterSeeder founders = new ClusterSeeder();
 
     @Parameters(index = "0", paramLabel = "FILE", description = "The backup.")
     private Path file = Path.of("");
 
     @Override
     public Integer call() {
-        try (LongWork work = LongWork.on(spec)) {
+        try (ProgressReporter work = ProgressReporter.on(spec)) {
             check();
             work.isAt(() -> "reading " + file);
             BackupReader.Backup backup = StoreBackupCommand.read(file);
             long storeBytes = backup.keyspace().storeBytes();
-            if (storeBytes > Restore.mostStoreBytes()) {
-                return CommandError.say(spec, file + ": " + Restore.tooLarge(storeBytes) + "; nothing was restored");
+            if (storeBytes > BackupRestore.mostStoreBytes()) {
+                return CommandError.say(
+                        spec, file + ": " + BackupRestore.tooLarge(storeBytes) + "; nothing was restored");
             }
             founders.write(
                     backup.keyspace(), backup.digest(), work, spec.commandLine().getOut());

@@ -1,24 +1,24 @@
 package io.headgate.cli.store;
 
-import io.headgate.cli.Described;
-import io.headgate.cli.StoreTls;
+import io.headgate.cli.CommandSpecs;
+import io.headgate.cli.StoreTlsOptions;
 import io.headgate.configuration.model.AdminConfig;
-import io.headgate.configuration.yaml.Source;
-import io.headgate.handover.Predecessor;
-import io.headgate.handover.ServiceManager;
+import io.headgate.configuration.yaml.SourcePosition;
+import io.headgate.handover.HandoverClient;
+import io.headgate.handover.SystemdNotifier;
+import io.headgate.member.MemberSettings;
 import io.headgate.member.MemberValues;
-import io.headgate.member.ServedMember;
+import io.headgate.member.StandaloneMember;
 import io.headgate.member.StoreEndpoint;
 import io.headgate.member.StoreMember;
-import io.headgate.member.StoreStart;
 import io.headgate.member.StoreText;
-import io.headgate.process.HandoverDesk;
+import io.headgate.process.HandoverCoordinator;
+import io.headgate.process.HandoverServer;
 import io.headgate.process.Signals;
-import io.headgate.process.Succession;
-import io.headgate.process.ThreadOrder;
+import io.headgate.process.ThreadPriorities;
 import io.headgate.store.MemberStatus;
+import io.headgate.telemetry.DisplayText;
 import io.headgate.telemetry.EventLog;
-import io.headgate.telemetry.Shown;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -37,8 +37,8 @@ import picocli.CommandLine.ParseResult;
 /** {@code headgate store serve}: a member of a store, which may be alone, until SIGTERM. */
 final class StoreServeCommand {
     private final CommandSpec spec;
-    private final StoreFolder folder;
-    private final StoreTls tls;
+    private final MemberOptions folder;
+    private final StoreTlsOptions tls;
     private final StoreLimits limits;
     private final URI client;
     private final @Nullable URI advertised;
@@ -50,8 +50,8 @@ final class StoreServeCommand {
     private StoreServeCommand(CommandSpec spec) {
         this.spec = spec;
         ParseResult given = spec.commandLine().getParseResult();
-        folder = new StoreFolder(given);
-        tls = new StoreTls(given);
+        folder = new MemberOptions(given);
+        tls = new StoreTlsOptions(given);
         limits = new StoreLimits(given);
         client = given.matchedOptionValue("--listen-client", URI.create("http://127.0.0.1:2379"));
         advertised = given.matchedOptionValue("--advertise-client", null);
@@ -63,50 +63,50 @@ final class StoreServeCommand {
 
     /** Described by calls: see {@code Main}. */
     static CommandLine commandLine() {
-        CommandSpec spec = Described.command(
+        CommandSpec spec = CommandSpecs.command(
                 "serve",
                 "Serve a store over the etcd v3 API until SIGTERM. Without options it is a durable store of one member"
                         + " on loopback. Each member of a cluster that begins is given the same --cluster; one that was"
                         + " added to a cluster is given --join.",
                 called -> new StoreServeCommand(called).serve());
-        StoreFolder.describe(spec);
-        StoreTls.describe(spec);
+        MemberOptions.describe(spec);
+        StoreTlsOptions.describe(spec);
         StoreLimits.describe(spec);
-        Described.add(
+        CommandSpecs.add(
                 spec,
-                Described.option(
+                CommandSpecs.option(
                         "--listen-client",
                         "URL",
                         URI.class,
                         "Where clients connect; http://127.0.0.1:2379 unless given. https:// needs --cert and --key."),
-                Described.option(
+                CommandSpecs.option(
                         "--advertise-client",
                         "URL",
                         URI.class,
                         "Where clients are told to connect; as --listen-client unless given."),
-                Described.option(
+                CommandSpecs.option(
                         "--listen-peer",
                         "URL",
                         URI.class,
                         "Where other members connect; http://127.0.0.1:2380 unless given. https:// needs --peer-cert,"
                                 + " --peer-key and --peer-ca."),
-                Described.option(
+                CommandSpecs.option(
                         "--advertise-peer",
                         "URL",
                         URI.class,
                         "Where other members are told to connect; as --listen-peer unless given."),
-                Described.option(
+                CommandSpecs.option(
                         "--join",
                         "URL",
                         URI.class,
                         "Where a member of a cluster that is there serves clients; this one was added before."),
-                Described.option(
+                CommandSpecs.option(
                                 "--listen-metrics",
                                 "HOST:PORT",
                                 StoreEndpoint.class,
                                 "Answer /metrics, /health and /ready there, on loopback only; nowhere unless given.")
                         .converters(new StoreEndpoint.Converter()));
-        return new CommandLine(spec.addOption(Described.version()));
+        return new CommandLine(spec.addOption(CommandSpecs.version()));
     }
 
     private int serve() throws InterruptedException {
@@ -114,7 +114,7 @@ final class StoreServeCommand {
         PrintWriter err = spec.commandLine().getErr();
         CountDownLatch stop = new CountDownLatch(1);
         EventLog events = new EventLog(InstantSource.system());
-        try (var served = new ServedMember(() -> start(err), admin(metrics), events, stop::countDown)) {
+        try (var served = new StandaloneMember(() -> start(err), admin(metrics), events, stop::countDown)) {
             if (!open(served)) {
                 return CommandLine.ExitCode.SOFTWARE;
             }
@@ -127,13 +127,13 @@ final class StoreServeCommand {
                     + (metrics == null ? "" : ", metrics on " + served.url() + "/metrics");
             err.println("ready: " + ready);
             err.flush();
-            ThreadOrder.keep();
-            var manager = ServiceManager.of(System.getenv());
+            ThreadPriorities.keep();
+            var manager = SystemdNotifier.of(System.getenv());
             manager.ready(ready);
             Signals.on("TERM", stop::countDown);
             Signals.on("INT", stop::countDown);
             List<String> arguments = spec.root().commandLine().getParseResult().originalArgs();
-            try (var _ = HandoverDesk.open(new Succession(served, arguments, events, manager))) {
+            try (var _ = HandoverServer.open(new HandoverCoordinator(served, arguments, events, manager))) {
                 stop.await();
             }
             Exception failure = served.failure();
@@ -151,8 +151,8 @@ final class StoreServeCommand {
     }
 
     /** Opens the member, when a process before this one has closed it. False if that one goes on. */
-    private static boolean open(ServedMember served) throws IOException {
-        try (Predecessor before = Predecessor.of(System.getenv())) {
+    private static boolean open(StandaloneMember served) throws IOException {
+        try (HandoverClient before = HandoverClient.of(System.getenv())) {
             if (before != null && !before.serves((_, _) -> {}, served::open)) {
                 return false;
             }
@@ -164,7 +164,9 @@ final class StoreServeCommand {
     }
 
     private static @Nullable AdminConfig admin(@Nullable StoreEndpoint where) {
-        return where == null ? null : AdminConfig.onLoopback(Source.wholeFile("--listen-metrics"), where.address());
+        return where == null
+                ? null
+                : AdminConfig.onLoopback(SourcePosition.wholeFile("--listen-metrics"), where.address());
     }
 
     private String removedFrom(StoreMember member) {
@@ -175,7 +177,7 @@ final class StoreServeCommand {
     }
 
     private StoreMember start(PrintWriter err) throws IOException {
-        var start = new StoreStart(
+        var start = new MemberSettings(
                 folder.origin(),
                 client,
                 advertised == null ? client : advertised,
@@ -204,7 +206,7 @@ final class StoreServeCommand {
     }
 
     private static int failed(PrintWriter err, String why) {
-        err.println(Shown.text("headgate store serve: " + why));
+        err.println(DisplayText.text("headgate store serve: " + why));
         err.flush();
         return CommandLine.ExitCode.SOFTWARE;
     }

@@ -1,14 +1,14 @@
 package io.headgate.cli.store;
 
 import io.grpc.StatusRuntimeException;
-import io.headgate.cli.StoreClient;
+import io.headgate.cli.StoreClientOptions;
 import io.headgate.etcd.EtcdConnection;
 import io.headgate.etcd.EtcdProto.StatusResponse;
-import io.headgate.member.LostMajority;
+import io.headgate.member.QuorumDiagnosis;
 import io.headgate.member.StoreEndpoint;
 import io.headgate.member.StoreStatusRow;
 import io.headgate.member.StoreText;
-import io.headgate.telemetry.Cells;
+import io.headgate.telemetry.RowCells;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -23,17 +23,17 @@ import picocli.CommandLine.Mixin;
         mixinStandardHelpOptions = true)
 final class StoreStatusCommand implements Callable<Integer> {
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Override
     public Integer call() {
-        List<Cells> rows = new ArrayList<>();
+        List<RowCells> rows = new ArrayList<>();
         int exitCode = CommandLine.ExitCode.OK;
         for (StoreEndpoint endpoint : client.endpoints()) {
             try (EtcdConnection connection = client.connect(endpoint)) {
                 StatusResponse status = client.status(connection);
                 var row = new StoreStatusRow(endpoint, status, StoreStatusRow.alarms(connection, client.timeout()));
-                rows.add(Cells.of(StoreStatusRow.RELATION, StoreStatusRow.RELATION.json(row)));
+                rows.add(RowCells.of(StoreStatusRow.RELATION, StoreStatusRow.RELATION.json(row)));
                 if (status.getHeadgateOpenToAnybody()) {
                     client.warn(endpoint + ": warning: " + StoreText.OPEN_TO_ANYBODY);
                 }
@@ -45,7 +45,7 @@ final class StoreStatusCommand implements Callable<Integer> {
             }
         }
         client.printEndpoints(rows);
-        String majority = exitCode == CommandLine.ExitCode.OK ? null : LostMajority.of(client.access());
+        String majority = exitCode == CommandLine.ExitCode.OK ? null : QuorumDiagnosis.of(client.access());
         return majority == null ? exitCode : client.failed(majority);
     }
 }

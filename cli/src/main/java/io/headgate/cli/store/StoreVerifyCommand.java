@@ -1,16 +1,16 @@
 package io.headgate.cli.store;
 
 import io.headgate.cli.CommandError;
-import io.headgate.log.Finding;
-import io.headgate.log.FolderCheck;
 import io.headgate.log.LogFormatException;
 import io.headgate.log.LogIdentity;
+import io.headgate.log.LogProblem;
+import io.headgate.log.LogVerifier;
 import io.headgate.member.MemberFile;
 import io.headgate.member.StoreText;
 import io.headgate.replica.FileDisk;
 import io.headgate.store.BackupException;
 import io.headgate.store.BackupReader;
-import io.headgate.telemetry.Shown;
+import io.headgate.telemetry.DisplayText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -69,7 +69,7 @@ final class StoreVerifyCommand implements Callable<Integer> {
         var whose = new LogIdentity(
                 Long.parseUnsignedLong(member.cluster(), 16), Long.parseUnsignedLong(member.member(), 16));
         try (FileDisk disk = FileDisk.open(path, Runnable::run)) {
-            List<Finding> findings = FolderCheck.verify(disk, whose);
+            List<LogProblem> findings = LogVerifier.verify(disk, whose);
             findings.forEach(finding -> say(path.resolve(finding.file()) + ":" + finding.offset() + ": "
                     + finding.severity() + ": " + finding.text()));
             if (findings.isEmpty()) {
@@ -86,7 +86,7 @@ final class StoreVerifyCommand implements Callable<Integer> {
 
     private void say(String line) {
         PrintWriter out = spec.commandLine().getOut();
-        out.println(Shown.text(line));
+        out.println(DisplayText.text(line));
         out.flush();
     }
 }

@@ -1,7 +1,7 @@
 package io.headgate.cli.store;
 
-import io.headgate.cli.StoreClient;
-import io.headgate.cli.StoreFormat;
+import io.headgate.cli.StoreClientOptions;
+import io.headgate.cli.StoreOutputFormat;
 import io.headgate.configuration.yaml.Json;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.WatchCreateRequest;
@@ -32,10 +32,10 @@ final class StoreWatchCommand implements Callable<Integer> {
     private CommandSpec spec = CommandSpec.create();
 
     @Mixin
-    private StoreClient client = new StoreClient();
+    private StoreClientOptions client = new StoreClientOptions();
 
     @Mixin
-    private StoreKeys keys = new StoreKeys();
+    private KeyRangeOptions keys = new KeyRangeOptions();
 
     @Option(
             names = "--rev",
@@ -48,11 +48,11 @@ final class StoreWatchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        StoreKeys.Range range = keys.range();
+        KeyRangeOptions.Range range = keys.range();
         if (revision < 0) {
             throw new ParameterException(spec.commandLine(), "--rev: " + revision + " (expected: 0 or more)");
         }
-        if (client.format() == StoreFormat.YAML) {
+        if (client.format() == StoreOutputFormat.YAML) {
             throw new ParameterException(
                     spec.commandLine(), "-o: yaml (expected: table or json, as events have no end)");
         }
@@ -64,7 +64,7 @@ final class StoreWatchCommand implements Callable<Integer> {
                         .setPrevKv(withPrevious))
                 .build();
         return client.run(session -> {
-            var stream = new StoreStream<WatchRequest, WatchResponse>(
+            var stream = new BlockingResponseStream<WatchRequest, WatchResponse>(
                     session.connection().open(EtcdMethods.WATCH));
             try (stream) {
                 stream.send(request);
@@ -87,7 +87,7 @@ final class StoreWatchCommand implements Callable<Integer> {
 
     private void print(Event event) {
         boolean isPut = event.getType() == EventType.PUT;
-        if (client.format() == StoreFormat.TABLE) {
+        if (client.format() == StoreOutputFormat.TABLE) {
             client.print((isPut ? "PUT\n" : "DELETE\n")
                     + (event.hasPrevKv() ? StoreDocuments.lines(event.getPrevKv(), true) : "")
                     + StoreDocuments.lines(event.getKv(), isPut));

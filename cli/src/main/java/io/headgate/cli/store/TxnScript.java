@@ -1,7 +1,7 @@
 package io.headgate.cli.store;
 
 import com.google.protobuf.ByteString;
-import io.headgate.cli.StoreClient;
+import io.headgate.cli.StoreClientOptions;
 import io.headgate.etcd.EtcdProto.Compare;
 import io.headgate.etcd.EtcdProto.Compare.CompareResult;
 import io.headgate.etcd.EtcdProto.DeleteRangeRequest;
@@ -131,14 +131,14 @@ public final class TxnScript {
         String form = words.getFirst() + "/" + (words.size() - 1);
         return switch (form) {
             case "get/1", "get/2" -> {
-                StoreKeys.Range range = range(words, isPrefix);
+                KeyRangeOptions.Range range = range(words, isPrefix);
                 yield RequestOp.newBuilder()
                         .setRequestRange(
                                 RangeRequest.newBuilder().setKey(range.key()).setRangeEnd(range.end()))
                         .build();
             }
             case "del/1", "del/2" -> {
-                StoreKeys.Range range = range(words, isPrefix);
+                KeyRangeOptions.Range range = range(words, isPrefix);
                 yield RequestOp.newBuilder()
                         .setRequestDeleteRange(DeleteRangeRequest.newBuilder()
                                 .setKey(range.key())
@@ -148,20 +148,21 @@ public final class TxnScript {
             case "put/2" ->
                 RequestOp.newBuilder()
                         .setRequestPut(PutRequest.newBuilder()
-                                .setKey(StoreClient.bytes(words.get(1)))
-                                .setValue(StoreClient.bytes(words.get(2))))
+                                .setKey(StoreClientOptions.bytes(words.get(1)))
+                                .setValue(StoreClientOptions.bytes(words.get(2))))
                         .build();
             default ->
                 throw new Malformed(lines, line, "get KEY [END|--prefix], put KEY VALUE or del KEY [END|--prefix]");
         };
     }
 
-    private static StoreKeys.Range range(List<String> words, boolean isPrefix) {
-        ByteString key = StoreClient.bytes(words.get(1));
+    private static KeyRangeOptions.Range range(List<String> words, boolean isPrefix) {
+        ByteString key = StoreClientOptions.bytes(words.get(1));
         if (isPrefix) {
-            return new StoreKeys.Range(key, StoreKeys.afterPrefix(key));
+            return new KeyRangeOptions.Range(key, KeyRangeOptions.afterPrefix(key));
         }
-        return new StoreKeys.Range(key, words.size() == 3 ? StoreClient.bytes(words.get(2)) : ByteString.EMPTY);
+        return new KeyRangeOptions.Range(
+                key, words.size() == 3 ? StoreClientOptions.bytes(words.get(2)) : ByteString.EMPTY);
     }
 
     private List<String> words(String line) {
@@ -180,9 +181,9 @@ public final class TxnScript {
 
     private static ByteString unquoted(String word) {
         if (word.length() < 2 || !word.startsWith("\"") || !word.endsWith("\"")) {
-            return StoreClient.bytes(word);
+            return StoreClientOptions.bytes(word);
         }
-        return StoreClient.bytes(word.substring(1, word.length() - 1)
+        return StoreClientOptions.bytes(word.substring(1, word.length() - 1)
                 .replaceAll("(?<!\\\\)((?:\\\\\\\\)*)\\\\n", "$1\n")
                 .replaceAll("\\\\([\"\\\\])", "$1"));
     }

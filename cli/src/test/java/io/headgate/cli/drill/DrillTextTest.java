@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.drill.report.DrillReport;
 import io.headgate.drill.report.DrillReport.PartTime;
 import io.headgate.drill.report.RunRecord;
-import io.headgate.failover.StoreCheck;
+import io.headgate.failover.DataStoreCheck;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class DrillTextTest {
-    private static String text(String kind, String ending, List<PartTime> parts, StoreCheck... checks) {
+    private static String text(String kind, String ending, List<PartTime> parts, DataStoreCheck... checks) {
         var run = new RunRecord(
                 3,
                 kind,
@@ -29,8 +29,8 @@ class DrillTextTest {
 
     @Test
     void theSummaryLineKeepsItsFormAndTheVerdictFollowsIt() {
-        var failed = new StoreCheck("orders", "commit", StoreCheck.Result.FAILED, "a commit hangs");
-        var unknown = new StoreCheck("orders", "archive", StoreCheck.Result.UNKNOWN, "no access");
+        var failed = new DataStoreCheck("orders", "commit", DataStoreCheck.Result.FAILED, "a commit hangs");
+        var unknown = new DataStoreCheck("orders", "archive", DataStoreCheck.Result.UNKNOWN, "no access");
 
         assertThat(text("failover", "done", List.of(), failed, unknown))
                 .startsWith("""

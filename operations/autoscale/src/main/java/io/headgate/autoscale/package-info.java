@@ -2,7 +2,7 @@
  * Capacity that follows demand: {@code scale} says how large a pool should be, and this module has it so.
  *
  * <pre>{@code
- * Capacity capacity = new Capacity(surroundings);
+ * Autoscaler capacity = new Autoscaler(surroundings);
  * FilterProvider filters = capacity.filterProvider();    // holds requests for a pool at zero
  * capacity.connect(proxy);
  *
@@ -15,12 +15,12 @@
  * <h2>How a size comes about</h2>
  *
  * <ol>
- *   <li>A {@code Door} counts the requests of each scaled pool, and a {@code PoolMeter} makes averages of them. Each
- *       node tells the store.
- *   <li>One node has the turn of the {@link io.headgate.autoscale.control.ScalingLoop}. {@code TargetDemand} asks the
- *       recommender what all of that needs, with what replicas use, a person wants, and {@code SiteReserve} keeps.
- *   <li>{@code Steering} makes an {@link io.headgate.autoscale.control.Order} of it, one after the other, which is
- *       written down.
+ *   <li>A {@code Door} counts the requests of each scaled pool, and a {@code PoolLoadMeter} makes averages of them.
+ *       Each node tells the store.
+ *   <li>One node has the turn of the {@link io.headgate.autoscale.control.ScalingController}. {@code TargetSizer} asks
+ *       the recommender what all of that needs, with what replicas use, a person wants, and {@code SiteReserve} keeps.
+ *   <li>{@code Steering} makes an {@link io.headgate.autoscale.control.ScalingDecision} of it, one after the other,
+ *       which is written down.
  *   <li>An {@link io.headgate.autoscale.control.Actuator} carries the order out.
  *   <li>Every node reads which orders are in force and where replicas are, and fills its pools.
  * </ol>

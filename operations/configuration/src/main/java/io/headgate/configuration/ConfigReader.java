@@ -1,17 +1,17 @@
 package io.headgate.configuration;
 
 import io.headgate.configuration.error.Attempt;
-import io.headgate.configuration.model.FrontDoor;
-import io.headgate.configuration.read.AcceptedParts;
-import io.headgate.configuration.read.FileReader;
-import io.headgate.configuration.read.FrontDoorReader;
-import io.headgate.configuration.yaml.Problem.Kind;
-import io.headgate.configuration.yaml.Problems;
-import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.read.ConfigCache;
+import io.headgate.configuration.read.ReferencedFiles;
+import io.headgate.configuration.read.TopLevelReader;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.ProblemCollector;
+import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.configuration.yaml.TextFile;
-import io.headgate.configuration.yaml.Value;
 import io.headgate.configuration.yaml.YamlNode;
 import io.headgate.configuration.yaml.YamlReader;
+import io.headgate.configuration.yaml.YamlValue;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.concurrent.Callable;
@@ -32,7 +32,7 @@ public final class ConfigReader {
 
     /** Reads a {@link TextFile} of at most 128 MiB. */
     public static ConfigResult read(Path file) {
-        return read(file, _ -> {}, new AcceptedParts());
+        return read(file, _ -> {}, new ConfigCache());
     }
 
     /**
@@ -43,21 +43,21 @@ public final class ConfigReader {
      *     day
      * @param accepted of the reading before
      */
-    public static ConfigResult read(Path file, Consumer<Path> opening, AcceptedParts accepted) {
+    public static ConfigResult read(Path file, Consumer<Path> opening, ConfigCache accepted) {
         String name = file.toString();
         opening.accept(file);
         return attempt(name, accepted, () -> readFile(file, opening, accepted));
     }
 
-    private static ConfigResult readFile(Path file, Consumer<Path> opening, AcceptedParts accepted) {
-        var problems = new Problems();
+    private static ConfigResult readFile(Path file, Consumer<Path> opening, ConfigCache accepted) {
+        var problems = new ProblemCollector();
         YamlNode root = YamlReader.read(file, problems);
         Path folder = file.toAbsolutePath().normalize().getParent();
         Path base = folder == null ? Path.of("").toAbsolutePath() : folder;
-        return read(root, new FileReader(base, Instant.now(), opening, accepted), problems);
+        return read(root, new ReferencedFiles(base, Instant.now(), opening, accepted), problems);
     }
 
-    private static ConfigResult attempt(String name, AcceptedParts accepted, Callable<ConfigResult> reading) {
+    private static ConfigResult attempt(String name, ConfigCache accepted, Callable<ConfigResult> reading) {
         return switch (Attempt.at(reading)) {
             case Attempt.Made<ConfigResult>(var result) -> result;
             case Attempt.Failed<ConfigResult>(var why) -> {
@@ -83,25 +83,25 @@ public final class ConfigReader {
      * @param now certificates have to be valid at this time
      */
     public static ConfigResult read(String name, String text, Path folder, Instant now) {
-        return read(name, text, new FileReader(folder, now, _ -> {}, new AcceptedParts()));
+        return read(name, text, new ReferencedFiles(folder, now, _ -> {}, new ConfigCache()));
     }
 
-    private static ConfigResult read(String name, String text, FileReader files) {
-        var problems = new Problems();
+    private static ConfigResult read(String name, String text, ReferencedFiles files) {
+        var problems = new ProblemCollector();
         return read(YamlReader.read(name, text, problems), files, problems);
     }
 
     /** Reads a document whose parts may come from several places. */
-    public static ConfigResult read(YamlNode root, FileReader files) {
-        return attempt(root.at().file(), files.accepted(), () -> read(root, files, new Problems()));
+    public static ConfigResult read(YamlNode root, ReferencedFiles files) {
+        return attempt(root.at().file(), files.accepted(), () -> read(root, files, new ProblemCollector()));
     }
 
     /** @param root null: it could not be read, as the problems say */
-    private static ConfigResult read(@Nullable YamlNode root, FileReader files, Problems problems) {
+    private static ConfigResult read(@Nullable YamlNode root, ReferencedFiles files, ProblemCollector problems) {
         if (root == null) {
             return new ConfigResult.Invalid(problems.sorted());
         }
-        FrontDoor frontDoor = new Value(root, "", problems).object(new FrontDoorReader(files)::read);
+        Configuration frontDoor = new YamlValue(root, "", problems).object(new TopLevelReader(files)::read);
         files.accepted().end(/* valid= */ !problems.refused());
         if (frontDoor == null || problems.refused()) {
             return new ConfigResult.Invalid(problems.sorted());
@@ -111,8 +111,8 @@ public final class ConfigReader {
 
     /** What is said of a file, or of something like it, that cannot be read at all. */
     public static ConfigResult unreadable(String name, String message) {
-        var problems = new Problems();
-        problems.error(Kind.FILE, Source.wholeFile(name), "", message);
+        var problems = new ProblemCollector();
+        problems.error(Kind.FILE, SourcePosition.wholeFile(name), "", message);
         return new ConfigResult.Invalid(problems.sorted());
     }
 }

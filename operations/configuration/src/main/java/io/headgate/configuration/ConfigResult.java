@@ -1,7 +1,7 @@
 package io.headgate.configuration;
 
-import io.headgate.configuration.model.FrontDoor;
-import io.headgate.configuration.yaml.Problem;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.yaml.ConfigProblem;
 import java.util.List;
 
 /** What came of reading a configuration: a whole model or none. */
@@ -13,7 +13,7 @@ public sealed interface ConfigResult {
      * @param frontDoor the model, with every default resolved
      * @param warnings what the author should look at, by place
      */
-    record Valid(FrontDoor frontDoor, List<Problem> warnings) implements ConfigResult {
+    record Valid(Configuration frontDoor, List<ConfigProblem> warnings) implements ConfigResult {
         public Valid {
             warnings = List.copyOf(warnings);
         }
@@ -24,10 +24,10 @@ public sealed interface ConfigResult {
      *
      * @param problems all errors and warnings, by place; at least one error
      */
-    record Invalid(List<Problem> problems) implements ConfigResult {
+    record Invalid(List<ConfigProblem> problems) implements ConfigResult {
         public Invalid {
             problems = List.copyOf(problems);
-            if (problems.stream().noneMatch(problem -> problem.severity() == Problem.Severity.ERROR)) {
+            if (problems.stream().noneMatch(problem -> problem.severity() == ConfigProblem.Severity.ERROR)) {
                 throw new IllegalArgumentException("problems: " + problems + " (expected: at least one error)");
             }
         }

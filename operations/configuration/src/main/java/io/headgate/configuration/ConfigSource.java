@@ -1,6 +1,6 @@
 package io.headgate.configuration;
 
-import io.headgate.configuration.read.AcceptedParts;
+import io.headgate.configuration.read.ConfigCache;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -14,7 +14,7 @@ public interface ConfigSource {
      * @param opening told of each file that matters to what comes of it, before it is looked at
      * @param accepted of the reading before
      */
-    ConfigResult read(Consumer<Path> opening, AcceptedParts accepted);
+    ConfigResult read(Consumer<Path> opening, ConfigCache accepted);
 
     /**
      * What people call the configuration that was read last.
@@ -35,6 +35,6 @@ public interface ConfigSource {
 
     /** A file that is read for the first time at once, on a thread of its own, while the caller goes on. */
     static ConfigSource ahead(Path file) {
-        return new ReadAhead(of(file));
+        return new PrefetchingConfigSource(of(file));
     }
 }

@@ -2,10 +2,10 @@
  * The configuration: what a person writes, read into what the program runs.
  *
  * <p>{@link io.headgate.configuration.ConfigReader} turns one YAML file into a {@link
- * io.headgate.configuration.model.FrontDoor}, an immutable tree of records in which every default is resolved, every
- * name refers to something that exists and every value is in its range; or into the list of all its {@link
- * io.headgate.configuration.yaml.Problem}s. There is nothing in between: whoever holds a {@code FrontDoor} has nothing
- * left to check.
+ * io.headgate.configuration.model.Configuration}, an immutable tree of records in which every default is resolved,
+ * every name refers to something that exists and every value is in its range; or into the list of all its {@link
+ * io.headgate.configuration.yaml.ConfigProblem}s. There is nothing in between: whoever holds a {@code Configuration}
+ * has nothing left to check.
  *
  * <h2>The caller's duties, in order</h2>
  * <ol>

@@ -6,9 +6,9 @@ import static io.headgate.property.Generators.sampledFrom;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.headgate.configuration.compile.PersistenceSecret;
+import io.headgate.configuration.compile.PersistenceSecretSource;
 import io.headgate.configuration.compile.SnapshotCompiler;
-import io.headgate.configuration.read.Places;
+import io.headgate.configuration.read.KeyPositions;
 import io.headgate.property.Generator;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
@@ -66,8 +66,8 @@ class AcceptedCompilesTest {
         List<End> ends = ends();
         assertThat(ends).hasSizeGreaterThan(60);
         for (End end : ends) {
-            for (Places.Place place : Places.of(document())) {
-                if (place.key().equals(end.key()) && Places.matches(place, end.section())) {
+            for (KeyPositions.Place place : KeyPositions.of(document())) {
+                if (place.key().equals(end.key()) && KeyPositions.matches(place, end.section())) {
                     accepted += compilesIfAccepted(with(place, end.json())) ? 1 : 0;
                 }
             }
@@ -76,7 +76,7 @@ class AcceptedCompilesTest {
     }
 
     /** One value in the place of another. */
-    private record Change(Places.Place place, String json) {}
+    private record Change(KeyPositions.Place place, String json) {}
 
     /**
      * A change that is refused is taken back, so that the others pile up. Files of which no change was accepted count
@@ -88,7 +88,7 @@ class AcceptedCompilesTest {
         boolean accepted = false;
         for (var change : tc.draw(lists(changes).minSize(1).maxSize(10), "changes")) {
             JsonNode changed = document.deepCopy();
-            Places.find(changed, change.place()).set(change.place().key(), JSON.readTree(change.json()));
+            KeyPositions.find(changed, change.place()).set(change.place().key(), JSON.readTree(change.json()));
             if (compilesIfAccepted(changed)) {
                 document = changed;
                 accepted = true;
@@ -103,11 +103,11 @@ class AcceptedCompilesTest {
         List<End> ends = ends();
         List<Change> toEnds = new ArrayList<>();
         List<Change> toOdd = new ArrayList<>();
-        for (Places.Place place : Places.of(document)) {
-            if (Places.find(document, place).path(place.key()).isValueNode()) {
+        for (KeyPositions.Place place : KeyPositions.of(document)) {
+            if (KeyPositions.find(document, place).path(place.key()).isValueNode()) {
                 ODD.forEach(json -> toOdd.add(new Change(place, json)));
                 ends.stream()
-                        .filter(end -> end.key().equals(place.key()) && Places.matches(place, end.section()))
+                        .filter(end -> end.key().equals(place.key()) && KeyPositions.matches(place, end.section()))
                         .forEach(end -> toEnds.add(new Change(place, end.json())));
             }
         }
@@ -117,25 +117,25 @@ class AcceptedCompilesTest {
     /** Whether the reader accepts it. */
     private static boolean compilesIfAccepted(JsonNode document) {
         String text = document.toString();
-        if (!(Configurations.read(text) instanceof ConfigResult.Valid(var frontDoor, var _))) {
+        if (!(TestConfigurations.read(text) instanceof ConfigResult.Valid(var frontDoor, var _))) {
             return false;
         }
-        assertThatCode(() ->
-                        new SnapshotCompiler("east", PersistenceSecret.lasting(new byte[32])).compile(frontDoor, 1))
+        assertThatCode(() -> new SnapshotCompiler("east", PersistenceSecretSource.lasting(new byte[32]))
+                        .compile(frontDoor, 1))
                 .as(text)
                 .doesNotThrowAnyException();
         return true;
     }
 
-    private static JsonNode with(Places.Place place, String json) {
+    private static JsonNode with(KeyPositions.Place place, String json) {
         JsonNode document = document();
-        Places.find(document, place).set(place.key(), JSON.readTree(json));
+        KeyPositions.find(document, place).set(place.key(), JSON.readTree(json));
         return document;
     }
 
     /** The full example without names to resolve. */
     private static JsonNode document() {
-        return new YAMLMapper().readTree(Configurations.full().replace("api.internal:9443", "10.0.3.1:9443"));
+        return new YAMLMapper().readTree(TestConfigurations.full().replace("api.internal:9443", "10.0.3.1:9443"));
     }
 
     private static List<End> ends() {

@@ -2,7 +2,7 @@ package io.headgate.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.configuration.yaml.Problem;
+import io.headgate.configuration.yaml.ConfigProblem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ public final class BrokenFilesTest {
     private static final String MARK = "#> ";
 
     static Stream<Path> files() throws IOException {
-        try (Stream<Path> files = Files.list(Configurations.FOLDER.resolve("broken"))) {
+        try (Stream<Path> files = Files.list(TestConfigurations.FOLDER.resolve("broken"))) {
             return files.sorted().toList().stream();
         }
     }
@@ -45,10 +45,11 @@ public final class BrokenFilesTest {
                 .map(line -> line.substring(MARK.length()))
                 .toList();
 
-        List<String> actual = problems(ConfigReader.read("f", text, Configurations.FOLDER, Configurations.NOW)).stream()
-                .map(problem -> problem.toString().replace(Configurations.FOLDER.toString(), "FOLDER"))
-                .map(line -> line.startsWith("f:") ? line.substring(2) : line)
-                .toList();
+        List<String> actual =
+                problems(ConfigReader.read("f", text, TestConfigurations.FOLDER, TestConfigurations.NOW)).stream()
+                        .map(problem -> problem.toString().replace(TestConfigurations.FOLDER.toString(), "FOLDER"))
+                        .map(line -> line.startsWith("f:") ? line.substring(2) : line)
+                        .toList();
 
         if (System.getenv("HEADGATE_REWRITE") != null) {
             Files.writeString(
@@ -59,7 +60,7 @@ public final class BrokenFilesTest {
         assertThat(actual).as("problems of %s", file.getFileName()).isEqualTo(expected);
     }
 
-    public static List<Problem> problems(ConfigResult result) {
+    public static List<ConfigProblem> problems(ConfigResult result) {
         return switch (result) {
             case ConfigResult.Valid(var _, var warnings) -> warnings;
             case ConfigResult.Invalid(var problems) -> problems;

@@ -13,7 +13,7 @@ final class ConfigReaderFuzzTest {
 
     @FuzzTest(maxDuration = "60s")
     void theReaderAnswersWhateverTheText(byte[] bytes) {
-        ConfigResult result = Configurations.read(new String(bytes, StandardCharsets.UTF_8));
+        ConfigResult result = TestConfigurations.read(new String(bytes, StandardCharsets.UTF_8));
         switch (result) {
             case ConfigResult.Valid(var frontDoor, var _) ->
                 assertThat(frontDoor.summary()).isNotEmpty();

@@ -3,20 +3,20 @@ package io.headgate.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.headgate.configuration.model.Action;
-import io.headgate.configuration.model.HealthConfig;
-import io.headgate.configuration.model.HealthConfig.Schedule;
+import io.headgate.configuration.model.ActionConfig;
+import io.headgate.configuration.model.BalancingPolicyConfig;
+import io.headgate.configuration.model.HealthCheckConfig;
+import io.headgate.configuration.model.HealthCheckConfig.Schedule;
 import io.headgate.configuration.model.HostPattern;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.ListenerConfig.Transport;
 import io.headgate.configuration.model.MatchConfig;
 import io.headgate.configuration.model.MatchConfig.PathMatch;
 import io.headgate.configuration.model.PersistenceConfig;
-import io.headgate.configuration.model.PolicyConfig;
 import io.headgate.configuration.model.PoolConfig;
-import io.headgate.configuration.read.TakenAddresses;
-import io.headgate.configuration.yaml.Problem;
-import io.headgate.configuration.yaml.Problems;
+import io.headgate.configuration.read.BoundAddresses;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.configuration.yaml.ProblemCollector;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -43,7 +43,7 @@ final class ConfigReaderTest {
 
     @Test
     void aFileWithEveryKeyIsAcceptedWithoutWarnings() {
-        var valid = Configurations.valid(Configurations.full());
+        var valid = TestConfigurations.valid(TestConfigurations.full());
 
         assertThat(valid.warnings()).isEmpty();
         assertThat(valid.frontDoor().summary())
@@ -52,7 +52,7 @@ final class ConfigReaderTest {
 
     @Test
     void theExampleOfTheDesignIsAccepted() {
-        var valid = Configurations.valid("""
+        var valid = TestConfigurations.valid("""
                 sites:
                   east: {}
                   west: {}
@@ -80,7 +80,7 @@ final class ConfigReaderTest {
 
         assertThat(valid.warnings()).isEmpty();
         var api = valid.frontDoor().pool("api").orElseThrow();
-        assertThat(api.policy()).isEqualTo(new PolicyConfig.LeastRequest());
+        assertThat(api.policy()).isEqualTo(new BalancingPolicyConfig.LeastRequest());
         assertThat(api.persistence()).isEqualTo(new PersistenceConfig.Cookie("hg", null));
         assertThat(api.endpoints())
                 .extracting(endpoint -> endpoint.site() + " " + endpoint.address())
@@ -90,7 +90,7 @@ final class ConfigReaderTest {
 
     @Test
     void whatIsNotWrittenHasItsDefault() {
-        var frontDoor = Configurations.valid(SMALL).frontDoor();
+        var frontDoor = TestConfigurations.valid(SMALL).frontDoor();
 
         assertThat(frontDoor.sites()).isEmpty();
         assertThat(frontDoor.admin()).isNull();
@@ -108,7 +108,7 @@ final class ConfigReaderTest {
         assertThat(route.name()).isEqualTo("*[0]");
         assertThat(route.match()).isEqualTo(new MatchConfig(new PathMatch.Prefix("/"), Set.of(), List.of(), List.of()));
         var pool = frontDoor.pools().getFirst();
-        assertThat(pool.policy()).isEqualTo(new PolicyConfig.RoundRobin());
+        assertThat(pool.policy()).isEqualTo(new BalancingPolicyConfig.RoundRobin());
         assertThat(pool.ejection()).isEqualTo(PoolConfig.Ejection.DEFAULT);
         assertThat(pool.health()).isNull();
         assertThat(pool.slowStart()).isZero();
@@ -117,7 +117,7 @@ final class ConfigReaderTest {
 
     @Test
     void layer4ListenersNameTheirPoolsAndServeNoHosts() {
-        var valid = Configurations.valid("""
+        var valid = TestConfigurations.valid("""
                 listeners:
                   web: { bind: "127.0.0.1:8080" }
                   pg: { bind: "127.0.0.1:5353", protocol: tcp, pool: db }
@@ -152,7 +152,7 @@ final class ConfigReaderTest {
 
     @Test
     void aDefaultNeverBreaksTheBoundThatIsWritten() {
-        var frontDoor = Configurations.valid("""
+        var frontDoor = TestConfigurations.valid("""
                         listeners: { web: { bind: "127.0.0.1:8080", limits: { head: 4KiB } } }
                         hosts: { "*": { routes: [{ pool: api, timeout: 2s }] } }
                         pools: { api: { endpoints: ["127.0.0.1:9000"], health: { http: /, interval: 200ms } } }
@@ -160,46 +160,51 @@ final class ConfigReaderTest {
 
         var listener = (ListenerConfig.Http) frontDoor.listeners().getFirst();
         assertThat(listener.limits().requestLineBytes()).isEqualTo(4_096);
-        var health = (HealthConfig.Http) frontDoor.pools().getFirst().health();
+        var health = (HealthCheckConfig.Http) frontDoor.pools().getFirst().health();
         assertThat(health)
                 .isNotNull()
-                .extracting(HealthConfig::schedule)
+                .extracting(HealthCheckConfig::schedule)
                 .isEqualTo(new Schedule(Duration.ofMillis(200), Duration.ofMillis(200), 3, 2));
     }
 
     @Test
     void aCheckSendsThePoolsProxyHeaderUnlessItHasItsOwnPort() {
-        assertThat(targetOf("/")).isEqualTo(new HealthConfig.Target(null, true));
-        assertThat(targetOf("{ tcp: true }")).isEqualTo(new HealthConfig.Target(null, true));
-        assertThat(targetOf("{ tcp: true, proxy-protocol: false }")).isEqualTo(new HealthConfig.Target(null, false));
-        assertThat(targetOf("{ tcp: true, port: 81 }")).isEqualTo(new HealthConfig.Target(81, false));
+        assertThat(targetOf("/")).isEqualTo(new HealthCheckConfig.Target(null, true));
+        assertThat(targetOf("{ tcp: true }")).isEqualTo(new HealthCheckConfig.Target(null, true));
+        assertThat(targetOf("{ tcp: true, proxy-protocol: false }"))
+                .isEqualTo(new HealthCheckConfig.Target(null, false));
+        assertThat(targetOf("{ tcp: true, port: 81 }")).isEqualTo(new HealthCheckConfig.Target(81, false));
         assertThat(targetOf("{ tcp: true, port: 81, proxy-protocol: true }"))
-                .isEqualTo(new HealthConfig.Target(81, true));
+                .isEqualTo(new HealthCheckConfig.Target(81, true));
     }
 
     @Test
     void theNameOfADnsCheckMayHaveATrailingDot() {
-        PoolConfig pool = Configurations.valid("""
+        PoolConfig pool = TestConfigurations.valid("""
                 listeners: { dns: { bind: "127.0.0.1:5353", protocol: udp, pool: dns } }
                 pools: { dns: { health: { dns: example.com. }, endpoints: ["127.0.0.1:9000"] } }
                 """).frontDoor().pools().getFirst();
         assertThat(pool.health())
-                .isEqualTo(new HealthConfig.Dns("example.com", new HealthConfig.Target(null, false), Schedule.DEFAULT));
+                .isEqualTo(new HealthCheckConfig.Dns(
+                        "example.com", new HealthCheckConfig.Target(null, false), Schedule.DEFAULT));
     }
 
-    private static HealthConfig.Target targetOf(String health) {
-        PoolConfig pool =
-                Configurations.valid("""
+    private static HealthCheckConfig.Target targetOf(String health) {
+        PoolConfig pool = TestConfigurations.valid("""
                 listeners: { db: { bind: "127.0.0.1:5432", protocol: tcp, pool: db } }
                 pools: { db: { proxy-protocol: v2, health: %s, endpoints: ["127.0.0.1:9000"] } }
-                """.formatted(health)).frontDoor().pools().getFirst();
+                """.formatted(health))
+                .frontDoor()
+                .pools()
+                .getFirst();
         return Objects.requireNonNull(pool.health()).target();
     }
 
     /** A try that took too long is repeated only by a route with a time of its own for each. */
     @Test
     void aTimeForEachTryIsThereOnlyIfSomebodyAskedForIt() {
-        var routes = Configurations.valid("""
+        var routes =
+                TestConfigurations.valid("""
                         listeners: { web: { bind: "127.0.0.1:8080" } }
                         hosts: { "*": { routes: [
                           { match: { path: /a }, pool: api },
@@ -209,14 +214,16 @@ final class ConfigReaderTest {
                         """).frontDoor().hosts().getFirst().routes();
 
         assertThat(routes)
-                .extracting(route ->
-                        ((Action.ToPool) route.action()).forwarding().timeouts().perTry())
+                .extracting(route -> ((ActionConfig.ToPool) route.action())
+                        .forwarding()
+                        .timeouts()
+                        .perTry())
                 .containsExactly(null, null, Duration.ofSeconds(60));
     }
 
     @Test
     void aCertificateThatOthersStandBeforeIsAWarning() {
-        var result = Configurations.valid("""
+        var result = TestConfigurations.valid("""
                         listeners:
                           web: { bind: "127.0.0.1:8443", protocol: https, certificates: [
                             { cert: shop.pem, key: shop.key }, { cert: shop.pem, key: shop.key } ] }
@@ -231,7 +238,7 @@ final class ConfigReaderTest {
 
     @Test
     void aKeyBesideItsCertificateNeedsNoNameOfItsOwn() {
-        var frontDoor = Configurations.valid("""
+        var frontDoor = TestConfigurations.valid("""
                         listeners: { web: { bind: "127.0.0.1:8443", protocol: https, certificates: [{ cert: shop-with-key.pem }] } }
                         hosts: { "*": { routes: [{ respond: {} }] } }
                         admin: { bind: "127.0.0.1:9901", cert: shop-with-key.pem }
@@ -247,7 +254,7 @@ final class ConfigReaderTest {
 
     @Test
     void anAliasStandsForTheValueItNames() {
-        var frontDoor = Configurations.valid("""
+        var frontDoor = TestConfigurations.valid("""
                         listeners: { web: { bind: "127.0.0.1:8080" } }
                         hosts: { "*": { routes: [{ split: { a: 1, b: 1 } }] } }
                         pools:
@@ -267,9 +274,9 @@ final class ConfigReaderTest {
                     .formatted(i, i, i - 1));
         }
 
-        assertThat(Configurations.problems(text.toString()))
+        assertThat(TestConfigurations.problems(text.toString()))
                 .singleElement()
-                .extracting(Problem::message)
+                .extracting(ConfigProblem::message)
                 .asString()
                 .startsWith("more than 8000000 values");
     }
@@ -277,7 +284,10 @@ final class ConfigReaderTest {
     @Test
     void anExpiredCertificateIsAWarning() {
         var result = ConfigReader.read(
-                "front.yaml", Configurations.full(), Configurations.FOLDER, Instant.parse("2500-01-01T00:00:00Z"));
+                "front.yaml",
+                TestConfigurations.full(),
+                TestConfigurations.FOLDER,
+                Instant.parse("2500-01-01T00:00:00Z"));
 
         assertThat(((ConfigResult.Valid) result).warnings())
                 .hasSize(4)
@@ -298,19 +308,21 @@ final class ConfigReaderTest {
                         .contains("the certificate ends in 12 days, at " + end + " (expected: another one by then)"));
     }
 
-    private static List<Problem> warningsAt(Instant now) {
-        return ((ConfigResult.Valid) ConfigReader.read("front.yaml", Configurations.full(), Configurations.FOLDER, now))
+    private static List<ConfigProblem> warningsAt(Instant now) {
+        return ((ConfigResult.Valid)
+                        ConfigReader.read("front.yaml", TestConfigurations.full(), TestConfigurations.FOLDER, now))
                 .warnings();
     }
 
     @Test
     void filesAreTakenFromTheFolderOfTheConfiguration() throws IOException {
-        var file = Configurations.FOLDER.resolve("full.yaml");
+        var file = TestConfigurations.FOLDER.resolve("full.yaml");
 
         var frontDoor = ((ConfigResult.Valid) ConfigReader.read(file)).frontDoor();
 
         var tls = (Transport.Tls) ((ListenerConfig.Http) frontDoor.listeners().get(1)).transport();
-        assertThat(Files.isSameFile(tls.certificates().getFirst().cert(), Configurations.FOLDER.resolve("shop.pem")))
+        assertThat(Files.isSameFile(
+                        tls.certificates().getFirst().cert(), TestConfigurations.FOLDER.resolve("shop.pem")))
                 .isTrue();
     }
 
@@ -319,7 +331,7 @@ final class ConfigReaderTest {
         var file = folder.resolve("no.yaml");
 
         assertThat(BrokenFilesTest.problems(ConfigReader.read(file)))
-                .extracting(Problem::toString)
+                .extracting(ConfigProblem::toString)
                 .containsExactly(file + ": no such file (expected: a readable YAML file)");
     }
 
@@ -335,7 +347,7 @@ final class ConfigReaderTest {
             text.append("unknown-").append(i).append(": 1\n");
         }
 
-        assertThat(Configurations.problems(text.toString())).hasSize(Problems.MAX);
+        assertThat(TestConfigurations.problems(text.toString())).hasSize(ProblemCollector.MAX);
     }
 
     @Test
@@ -346,9 +358,9 @@ final class ConfigReaderTest {
             text.append("      - pool: nowhere\n");
         }
 
-        assertThat(Configurations.problems(text.toString()))
-                .hasSize(Problems.MAX)
-                .allSatisfy(problem -> assertThat(problem.kind()).isEqualTo(Problem.Kind.UNKNOWN_NAME));
+        assertThat(TestConfigurations.problems(text.toString()))
+                .hasSize(ProblemCollector.MAX)
+                .allSatisfy(problem -> assertThat(problem.kind()).isEqualTo(ConfigProblem.Kind.UNKNOWN_NAME));
     }
 
     @Test
@@ -358,14 +370,14 @@ final class ConfigReaderTest {
         var other = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.2"), 80);
         var otherPort = new InetSocketAddress(InetAddress.ofLiteral("0.0.0.0"), 81);
 
-        var taken = new TakenAddresses();
+        var taken = new BoundAddresses();
         assertThat(taken.take("a", one)).isNull();
         assertThat(taken.take("b", other)).isNull();
         assertThat(taken.take("c", otherPort)).isNull();
         assertThat(taken.take("d", one)).isEqualTo("a, 127.0.0.1:80");
         assertThat(taken.take("e", any)).isEqualTo("a, 127.0.0.1:80");
 
-        var wildcardFirst = new TakenAddresses();
+        var wildcardFirst = new BoundAddresses();
         assertThat(wildcardFirst.take("a", any)).isNull();
         assertThat(wildcardFirst.take("b", one)).isEqualTo("a, [::]:80");
     }
@@ -376,7 +388,7 @@ final class ConfigReaderTest {
             for (String text : List.of(
                     SMALL.replace("\"127.0.0.1:8080\"", bind),
                     SMALL.replace("{ web: { bind: \"127.0.0.1:8080\" } }", "\n  web:\n    bind: " + bind))) {
-                assertThat(Configurations.valid(text)
+                assertThat(TestConfigurations.valid(text)
                                 .frontDoor()
                                 .listeners()
                                 .getFirst()
@@ -390,8 +402,8 @@ final class ConfigReaderTest {
     @Test
     void aPortWithItsColonNeedsQuotesOnlyInBrackets() {
         String inABlock = SMALL.replace("{ web: { bind: \"127.0.0.1:8080\" } }", "\n  web:\n    bind: :8080");
-        assertThat(Configurations.valid(inABlock).frontDoor().summary()).startsWith("1 listener");
-        assertThat(Configurations.problems(SMALL.replace("\"127.0.0.1:8080\"", ":8080")))
+        assertThat(TestConfigurations.valid(inABlock).frontDoor().summary()).startsWith("1 listener");
+        assertThat(TestConfigurations.problems(SMALL.replace("\"127.0.0.1:8080\"", ":8080")))
                 .singleElement()
                 .asString()
                 .endsWith("text that begins with a colon needs quotes, such as \":8080\"");
@@ -399,8 +411,8 @@ final class ConfigReaderTest {
 
     @Test
     void aPathAloneIsAnHttpCheckWithAllDefaults() {
-        var written = Configurations.valid(SMALL.replace("9000\"]", "9000\"], health: { http: /healthz }"));
-        var brief = Configurations.valid(SMALL.replace("9000\"]", "9000\"], health: /healthz"));
+        var written = TestConfigurations.valid(SMALL.replace("9000\"]", "9000\"], health: { http: /healthz }"));
+        var brief = TestConfigurations.valid(SMALL.replace("9000\"]", "9000\"], health: /healthz"));
         assertThat(brief.frontDoor().pool("api").orElseThrow().health())
                 .isNotNull()
                 .isEqualTo(written.frontDoor().pool("api").orElseThrow().health());
@@ -411,8 +423,8 @@ final class ConfigReaderTest {
         String endpoints = IntStream.rangeClosed(1, 65_536)
                 .mapToObj(i -> "\"10." + i / 65_536 + "." + i / 256 % 256 + "." + i % 256 + ":9000\"")
                 .collect(Collectors.joining(", "));
-        assertThat(Configurations.problems(SMALL.replace("\"127.0.0.1:9000\"", endpoints)))
-                .extracting(Problem::toString)
+        assertThat(TestConfigurations.problems(SMALL.replace("\"127.0.0.1:9000\"", endpoints)))
+                .extracting(ConfigProblem::toString)
                 .containsExactly(
                         "front.yaml:3:28 pools.api.endpoints: 65536 endpoints (expected: at most 65535 in a pool)");
     }
@@ -428,7 +440,7 @@ final class ConfigReaderTest {
                 "# " + line + "\n" + SMALL, SMALL + "x: \"" + line + "\"", SMALL + "x: " + "b ".repeat(1 << 19))) {
             var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
             long before = threads.getCurrentThreadAllocatedBytes();
-            assertThat(Configurations.read(text)).isNotNull();
+            assertThat(TestConfigurations.read(text)).isNotNull();
             assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(200L << 20);
         }
     }

@@ -30,11 +30,11 @@ final class MutatedFilesTest {
     void theReaderAnswersForEveryMutation(TestCase tc) {
         String text = mutated(tc, tc.draw(sampledFrom(GOOD)));
         tc.note(text);
-        assertThatCode(() -> Configurations.read(text)).doesNotThrowAnyException();
+        assertThatCode(() -> TestConfigurations.read(text)).doesNotThrowAnyException();
     }
 
     private static List<String> good() {
-        List<String> files = new ArrayList<>(List.of(Configurations.full()));
+        List<String> files = new ArrayList<>(List.of(TestConfigurations.full()));
         try {
             for (Path file : BrokenFilesTest.files().toList()) {
                 files.add(Files.readString(file));

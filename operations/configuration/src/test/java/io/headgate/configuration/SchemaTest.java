@@ -11,13 +11,13 @@ import com.networknt.schema.SpecificationVersion;
 import com.networknt.schema.dialect.Dialects;
 import io.headgate.configuration.filter.FilterTypes;
 import io.headgate.configuration.filter.spi.RouteFilterType;
-import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.ObjectKind;
-import io.headgate.configuration.read.Places;
-import io.headgate.configuration.yaml.DurationRange;
-import io.headgate.configuration.yaml.Problem;
-import io.headgate.configuration.yaml.Problem.Kind;
-import io.headgate.configuration.yaml.Problem.Severity;
+import io.headgate.configuration.read.KeyPositions;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.ConfigProblem.Severity;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.property.Hegel;
 import io.headgate.property.Settings;
 import io.headgate.property.TestCase;
@@ -83,7 +83,7 @@ final class SchemaTest {
     @Test
     void aDurationIsForTheSchemaWhatItIsForTheReader() {
         assertThat(SOURCE.at("/$defs/duration/anyOf/0/pattern").asString())
-                .isEqualTo("^" + DurationRange.PATTERN + "$");
+                .isEqualTo("^" + DurationBounds.PATTERN + "$");
     }
 
     @Test
@@ -152,13 +152,13 @@ final class SchemaTest {
     @Test
     void theFullExampleOfTheDocumentationIsTheOneThatIsTested() throws IOException {
         assertThat(Files.readString(Path.of("../../docs/configuration.md")))
-                .contains("```yaml\n" + Configurations.full() + "```");
+                .contains("```yaml\n" + TestConfigurations.full() + "```");
     }
 
     @Test
     void everyKeyOfTheSchemaIsInTheFullExample() {
-        Set<String> used = Places.of(YAML.readTree(Configurations.full())).stream()
-                .map(Places.Place::key)
+        Set<String> used = KeyPositions.of(YAML.readTree(TestConfigurations.full())).stream()
+                .map(KeyPositions.Place::key)
                 .collect(Collectors.toSet());
 
         objects()
@@ -170,7 +170,7 @@ final class SchemaTest {
 
     @Test
     void whatTheReaderAcceptsTheSchemaAccepts() {
-        assertThat(SCHEMA.validate(YAML.readTree(Configurations.full()))).isEmpty();
+        assertThat(SCHEMA.validate(YAML.readTree(TestConfigurations.full()))).isEmpty();
     }
 
     @Test
@@ -189,7 +189,7 @@ final class SchemaTest {
         int[] refused = new int[1];
         Hegel.test(
                 tc -> {
-                    JsonNode changed = YAML.readTree(Configurations.full());
+                    JsonNode changed = YAML.readTree(TestConfigurations.full());
                     String change = change(changed, tc);
                     tc.note(change);
                     refused[0] += assertSameVerdictOnForm(changed, change) ? 1 : 0;
@@ -202,18 +202,18 @@ final class SchemaTest {
     @Test
     void everyDefaultInTheSchemaIsTheDefaultOfTheReader() {
         List<String> checked = new ArrayList<>();
-        for (Places.Place place : Places.of(YAML.readTree(Configurations.full()))) {
+        for (KeyPositions.Place place : KeyPositions.of(YAML.readTree(TestConfigurations.full()))) {
             JsonNode otherwise = defaultOf(place);
             if (otherwise == null || isBoundedByANeighbour(place)) {
                 continue;
             }
-            JsonNode without = YAML.readTree(Configurations.full());
-            Places.find(without, place).remove(place.key());
-            JsonNode with = YAML.readTree(Configurations.full());
-            Places.find(with, place).set(place.key(), otherwise);
+            JsonNode without = YAML.readTree(TestConfigurations.full());
+            KeyPositions.find(without, place).remove(place.key());
+            JsonNode with = YAML.readTree(TestConfigurations.full());
+            KeyPositions.find(with, place).set(place.key(), otherwise);
             // What the key was needed for in the example is not under test: a file refused either way says nothing.
-            if (Configurations.read(without.toString()) instanceof ConfigResult.Valid(var absent, var _)
-                    && Configurations.read(with.toString()) instanceof ConfigResult.Valid(var written, var _)) {
+            if (TestConfigurations.read(without.toString()) instanceof ConfigResult.Valid(var absent, var _)
+                    && TestConfigurations.read(with.toString()) instanceof ConfigResult.Valid(var written, var _)) {
                 assertThat(withoutPlaces(absent)).as("%s", place).isEqualTo(withoutPlaces(written));
                 checked.add(place.key());
             }
@@ -222,17 +222,17 @@ final class SchemaTest {
     }
 
     /** These defaults give way to a smaller neighbour, as the documentation says. */
-    private static boolean isBoundedByANeighbour(Places.Place place) {
+    private static boolean isBoundedByANeighbour(KeyPositions.Place place) {
         return place.key().equals("per-try-timeout");
     }
 
-    private static String withoutPlaces(FrontDoor frontDoor) {
+    private static String withoutPlaces(Configuration frontDoor) {
         return frontDoor.toString().replaceAll("front\\.yaml:[0-9]+:[0-9]+", "");
     }
 
-    private static @Nullable JsonNode defaultOf(Places.Place place) {
+    private static @Nullable JsonNode defaultOf(KeyPositions.Place place) {
         for (Map.Entry<String, JsonNode> object : objects().entrySet()) {
-            if (Places.matches(place, object.getKey())) {
+            if (KeyPositions.matches(place, object.getKey())) {
                 return object.getValue().path("properties").path(place.key()).get("default");
             }
         }
@@ -242,7 +242,7 @@ final class SchemaTest {
     /** Whether the schema refuses. */
     private static boolean assertSameVerdictOnForm(JsonNode document, String as) {
         boolean bySchema = !SCHEMA.validate(document).isEmpty();
-        List<Problem> problems = Configurations.problems(document.toString());
+        List<ConfigProblem> problems = TestConfigurations.problems(document.toString());
         if (bySchema) {
             assertThat(problems)
                     .as("refused by the schema, %s: %s", as, SCHEMA.validate(document))
@@ -256,9 +256,9 @@ final class SchemaTest {
     }
 
     private static String change(JsonNode document, TestCase tc) {
-        var places = Places.of(document);
-        Places.Place place = tc.draw(sampledFrom(places));
-        ObjectNode parent = Places.find(document, place);
+        var places = KeyPositions.of(document);
+        KeyPositions.Place place = tc.draw(sampledFrom(places));
+        ObjectNode parent = KeyPositions.find(document, place);
         String how = switch (tc.draw(integers(0, 4))) {
             case 0 -> {
                 parent.remove(place.key());
@@ -270,17 +270,17 @@ final class SchemaTest {
                 yield "renamed";
             }
             case 2 -> {
-                Places.Place other = tc.draw(sampledFrom(places));
+                KeyPositions.Place other = tc.draw(sampledFrom(places));
                 parent.set(
                         other.key(),
-                        Places.find(document, other).path(other.key()).deepCopy());
+                        KeyPositions.find(document, other).path(other.key()).deepCopy());
                 yield "given " + other;
             }
             case 3 -> {
-                Places.Place other = tc.draw(sampledFrom(places));
+                KeyPositions.Place other = tc.draw(sampledFrom(places));
                 parent.set(
                         place.key(),
-                        Places.find(document, other).path(other.key()).deepCopy());
+                        KeyPositions.find(document, other).path(other.key()).deepCopy());
                 yield "set to the value of " + other;
             }
             default -> {

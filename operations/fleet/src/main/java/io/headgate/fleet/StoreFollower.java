@@ -1,11 +1,11 @@
 package io.headgate.fleet;
 
-import io.headgate.fleet.config.SharedConfiguration;
-import io.headgate.fleet.leader.FleetLoop;
+import io.headgate.fleet.config.ConfigRepository;
+import io.headgate.fleet.leader.SingletonController;
+import io.headgate.fleet.membership.LocalConfigCopy;
 import io.headgate.fleet.membership.NodeReport;
-import io.headgate.fleet.membership.SharedCopy;
-import io.headgate.fleet.secrets.NodeSecrets;
-import io.headgate.fleet.secrets.SharedSecrets;
+import io.headgate.fleet.secrets.FleetSecrets;
+import io.headgate.fleet.secrets.SecretRepository;
 import io.headgate.store.AbortedException;
 import io.headgate.store.KeyRange;
 import io.headgate.store.RefusedException;
@@ -14,8 +14,8 @@ import io.headgate.store.Subscription;
 import io.headgate.store.Unavailable;
 import io.headgate.store.Watch;
 import io.headgate.store.WatchRequest;
-import io.headgate.telemetry.Event;
 import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -51,10 +51,10 @@ public final class StoreFollower implements AutoCloseable {
     private final Thread thread;
 
     /** Confined to this thread; they remember whichever store is asked. */
-    private final List<? extends FleetLoop<?>> loops;
+    private final List<? extends SingletonController<?>> loops;
 
     /** What the watch has said of the newest revision, until it is looked at; null for nothing. */
-    private final AtomicReference<SharedConfiguration.@Nullable News> heard = new AtomicReference<>();
+    private final AtomicReference<ConfigRepository.@Nullable WatchUpdate> heard = new AtomicReference<>();
 
     /** Whether the store is to be asked before its time: the secrets are others, or a loop cannot wait. */
     private final AtomicBoolean isCalled = new AtomicBoolean();
@@ -63,7 +63,7 @@ public final class StoreFollower implements AutoCloseable {
     private final Semaphore news = new Semaphore(0);
 
     /** Written by this thread, read by any. */
-    private volatile @Nullable SharedCopy newest;
+    private volatile @Nullable LocalConfigCopy newest;
 
     /** As {@link #newest}; null before the first attempt has ended. */
     private volatile @Nullable Link link;
@@ -79,16 +79,16 @@ public final class StoreFollower implements AutoCloseable {
     /** The node. Called on the follower's thread; must not wait. */
     interface Owner {
         /** There is a newer configuration. */
-        void take(SharedCopy newest);
+        void take(LocalConfigCopy newest);
 
         /** Who the nodes are. */
         void meet(List<NodeReport> nodes);
 
         /** The nodes' secrets, as they are in force here when this returns. */
-        void take(NodeSecrets secrets);
+        void take(FleetSecrets secrets);
 
         /** What is in force here, for the other nodes. */
-        NodeSecrets.Known known();
+        FleetSecrets.Known known();
     }
 
     /** Whether the store answers, and if not why. */
@@ -102,8 +102,8 @@ public final class StoreFollower implements AutoCloseable {
      */
     StoreFollower(
             NodeIdentity node,
-            List<? extends FleetLoop<?>> loops,
-            @Nullable SharedCopy first,
+            List<? extends SingletonController<?>> loops,
+            @Nullable LocalConfigCopy first,
             NodeReport report,
             EventLog events,
             Owner owner) {
@@ -134,7 +134,7 @@ public final class StoreFollower implements AutoCloseable {
 
     /** The newest configuration that is known; null for none. */
     @Nullable
-    SharedCopy newest() {
+    LocalConfigCopy newest() {
         return newest;
     }
 
@@ -189,9 +189,9 @@ public final class StoreFollower implements AutoCloseable {
 
     private void follow(Store store) throws InterruptedException {
         // Watched before it is read, so that no change falls between.
-        try (Subscription changes = store.watch(SharedConfiguration.CHANGES);
-                Subscription secrets = store.watch(SharedSecrets.CHANGES);
-                var visit = new StoreVisit(node.name(), store, loops, new SecureRandom())) {
+        try (Subscription changes = store.watch(ConfigRepository.CHANGES);
+                Subscription secrets = store.watch(SecretRepository.CHANGES);
+                var visit = new ConfigSync(node.name(), store, loops, new SecureRandom())) {
             Thread watching = watching("headgate-configuration-watch", changes, this::hear);
             Thread watchingSecrets = watching("headgate-secret-watch", secrets, _ -> lookAround());
             try (var calls = new Calls(store)) {
@@ -234,7 +234,7 @@ public final class StoreFollower implements AutoCloseable {
         }
     }
 
-    private void follow(StoreVisit visit, Thread watching, Thread watchingSecrets, Calls calls)
+    private void follow(ConfigSync visit, Thread watching, Thread watchingSecrets, Calls calls)
             throws InterruptedException {
         int refusals = 0;
         long dueNanos = System.nanoTime();
@@ -245,7 +245,7 @@ public final class StoreFollower implements AutoCloseable {
             if (isDue) {
                 owner.take(visit.secrets());
             }
-            SharedConfiguration.News told = heard.getAndSet(null);
+            ConfigRepository.WatchUpdate told = heard.getAndSet(null);
             if (isDue || told != null) {
                 take(visit.newest(newest, told));
                 tell(new Link(/* isUp= */ true, ""));
@@ -273,7 +273,7 @@ public final class StoreFollower implements AutoCloseable {
      * If this node is told to stop, and no other process of it is there. A store that does not answer is not waited
      * for.
      */
-    private void leave(StoreVisit visit) {
+    private void leave(ConfigSync visit) {
         Link now = link;
         if (!isClosed || isSilent || now == null || !now.isUp()) {
             return;
@@ -287,18 +287,18 @@ public final class StoreFollower implements AutoCloseable {
         }
     }
 
-    private void runLoops(StoreVisit visit) {
+    private void runLoops(ConfigSync visit) {
         List<NodeReport> all = visit.nodes();
         owner.meet(all);
         visit.keepRoster(all, Instant.now());
         visit.keepSecrets(all, Instant.now());
-        SharedCopy known = newest;
+        LocalConfigCopy known = newest;
         if (known != null) {
             visit.runLoops(known, all, System.nanoTime(), Instant.now());
         }
     }
 
-    private void take(@Nullable SharedCopy found) {
+    private void take(@Nullable LocalConfigCopy found) {
         if (found != null && !found.equals(newest)) {
             newest = found;
             owner.take(found);
@@ -308,14 +308,14 @@ public final class StoreFollower implements AutoCloseable {
     /** Not at once: who has moved a node to another machine has its last report there still. */
     private void tellNameIsTaken() {
         events.publish(
-                Event.Kind.PROBLEM,
+                NodeEvent.Kind.PROBLEM,
                 "another node has the name " + node.name()
                         + " (expected: a node.name of its own); this one is not"
                         + " among headgate nodes, nor does it share health checks");
     }
 
     private void hear(List<io.headgate.store.Event> events) {
-        SharedConfiguration.News told = SharedConfiguration.News.of(events);
+        ConfigRepository.WatchUpdate told = ConfigRepository.WatchUpdate.of(events);
         if (told != null) {
             heard.set(told);
             news.release();
@@ -346,9 +346,9 @@ public final class StoreFollower implements AutoCloseable {
         if (before != null && before.isUp() == now.isUp()) {
             return;
         }
-        SharedCopy found = newest;
+        LocalConfigCopy found = newest;
         events.publish(
-                Event.Kind.STORE,
+                NodeEvent.Kind.STORE,
                 node.store() + (now.isUp() ? " answers" : " cannot be used: " + now.why()) + "; "
                         + (found == null
                                 ? "no configuration yet: headgate apply"

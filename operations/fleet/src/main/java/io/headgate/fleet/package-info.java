@@ -2,19 +2,19 @@
  * Nodes that share a configuration, by way of a {@link io.headgate.store.Store}: what it was at each revision, who the
  * nodes are and what each serves, what one of them does for all, and by which secret they know one another.
  *
- * <p>Two sides stand on it. A node has a {@link io.headgate.fleet.SharedSource}, which follows the store and goes on
- * with what it has when the store is away. Whoever changes the configuration has a {@link
+ * <p>Two sides stand on it. A node has a {@link io.headgate.fleet.SharedConfigSource}, which follows the store and goes
+ * on with what it has when the store is away. Whoever changes the configuration has a {@link
  * io.headgate.fleet.config.ConfigEditor}, which checks the whole of it as a node would.
  *
  * <h2>How to add a loop</h2>
  *
  * <p>Something that one node has to do for all, such as replacing servers that have died, is a {@link
- * io.headgate.fleet.leader.FleetLoop}. Give it a name of its own, and hand it to {@code SharedSource} where a node is
- * put together. Put the decision into a class without I/O, and ask that in {@code look}: {@link
- * io.headgate.fleet.leader.SiteKeeper} is such a loop, and {@code SiteLoop} decides for it.
+ * io.headgate.fleet.leader.SingletonController}. Give it a name of its own, and hand it to {@code SharedConfigSource}
+ * where a node is put together. Put the decision into a class without I/O, and ask that in {@code look}: {@link
+ * io.headgate.fleet.leader.SiteFailoverController} is such a loop, and {@code SiteFailureDetector} decides for it.
  *
  * {@snippet lang=java :
- * public final class Replacement implements FleetLoop<Dead> {
+ * public final class Replacement implements SingletonController<Dead> {
  *     public String name() {
  *         return "replacement";
  *     }
@@ -40,7 +40,7 @@
  *
  * <p>Programs change the configuration by {@link io.headgate.fleet.config.ConfigChange}s: a site is drained, a pool has
  * other endpoints, an object is put or removed. What a change does not name stays as its author wrote it. A new sort of
- * change is one more record there, and one more case in {@code ChangedObject}. Build no YAML elsewhere.
+ * change is one more record there, and one more case in {@code ConfigChangeApplier}. Build no YAML elsewhere.
  *
  * <h2>How to add keys</h2>
  *

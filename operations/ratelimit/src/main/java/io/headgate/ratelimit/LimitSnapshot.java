@@ -1,7 +1,7 @@
 package io.headgate.ratelimit;
 
-import io.headgate.limit.Bans;
-import io.headgate.limit.Tokens;
+import io.headgate.limit.KeyBans;
+import io.headgate.limit.TokenAmounts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -20,8 +20,8 @@ import java.util.zip.CheckedOutputStream;
  * The state of a node's rate limits, as it is saved for the next process. Keys appear only as keyed hashes.
  *
  * <p>Format 1, big-endian: the magic number, the format, the time, both secrets with a length byte, and the number of
- * limits. Each limit has its name, its identity and three {@link Tokens}: a default, a count, and pairs of key and
- * amount. A CRC-32C of all that ends the file.
+ * limits. Each limit has its name, its identity and three {@link TokenAmounts}: a default, a count, and pairs of key
+ * and amount. A CRC-32C of all that ends the file.
  *
  * @param atMillis the wall-clock time
  * @param secret the key of this node's own hash
@@ -38,7 +38,7 @@ record LimitSnapshot(long atMillis, byte[] secret, byte[] sharedSecret, Map<Stri
      * @param identity its scope and key; the state does not apply to a limit with another identity
      * @param tokens of a global limit those that the node owns, of any other those that keys have used
      */
-    record Limit(String identity, Tokens tokens, Bans.Saved bans) {}
+    record Limit(String identity, TokenAmounts tokens, KeyBans.Saved bans) {}
 
     byte[] encode() {
         var bytes = new ByteArrayOutputStream();
@@ -66,7 +66,7 @@ record LimitSnapshot(long atMillis, byte[] secret, byte[] sharedSecret, Map<Stri
         return bytes.toByteArray();
     }
 
-    private static void write(DataOutputStream out, Tokens tokens) throws IOException {
+    private static void write(DataOutputStream out, TokenAmounts tokens) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocate(12 + 16 * tokens.size());
         buffer.putDouble(tokens.others()).putInt(tokens.size());
         tokens.keys().forEach(key -> buffer.putLong(key).putDouble(tokens.get(key)));
@@ -91,12 +91,12 @@ record LimitSnapshot(long atMillis, byte[] secret, byte[] sharedSecret, Map<Stri
         byte[] sharedSecret = in.readNBytes(in.readUnsignedByte());
         Map<String, Limit> limits = new LinkedHashMap<>();
         for (int count = in.readInt(); count > 0; count--) {
-            limits.put(in.readUTF(), new Limit(in.readUTF(), read(in), new Bans.Saved(read(in), read(in))));
+            limits.put(in.readUTF(), new Limit(in.readUTF(), read(in), new KeyBans.Saved(read(in), read(in))));
         }
         return new LimitSnapshot(atMillis, secret, sharedSecret, limits);
     }
 
-    private static Tokens read(DataInputStream in) throws IOException {
+    private static TokenAmounts read(DataInputStream in) throws IOException {
         double others = in.readDouble();
         var keys = new long[in.readInt()];
         var amounts = new double[keys.length];
@@ -104,6 +104,6 @@ record LimitSnapshot(long atMillis, byte[] secret, byte[] sharedSecret, Map<Stri
             keys[i] = in.readLong();
             amounts[i] = in.readDouble();
         }
-        return Tokens.of(others, Arrays.stream(keys), key -> amounts[Arrays.binarySearch(keys, key)]);
+        return TokenAmounts.of(others, Arrays.stream(keys), key -> amounts[Arrays.binarySearch(keys, key)]);
     }
 }

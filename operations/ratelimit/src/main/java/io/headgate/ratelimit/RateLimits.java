@@ -3,16 +3,16 @@ package io.headgate.ratelimit;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.headgate.configuration.filter.spi.FilterProvider;
-import io.headgate.configuration.model.ConcurrencyConfig;
-import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.ConcurrencyLimitConfig;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.HostConfig;
-import io.headgate.configuration.model.Limit;
-import io.headgate.configuration.model.LimitConfig;
+import io.headgate.configuration.model.NamedLimit;
 import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.PoolConfig;
+import io.headgate.configuration.model.RateLimitConfig;
 import io.headgate.configuration.model.RouteConfig;
-import io.headgate.fleet.quota.ShareLimit;
-import io.headgate.fleet.quota.ShareLimits;
+import io.headgate.fleet.quota.GlobalLimit;
+import io.headgate.fleet.quota.GlobalLimits;
 import io.headgate.limit.SecretHash;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.filter.HttpFilter;
@@ -50,10 +50,13 @@ public final class RateLimits implements FilterProvider, AutoCloseable {
     }
 
     /** What all limits hash keys with. */
-    private record Keys(LimitKeeper keeper, SecretHash hash, ThreadLocal<Desk> desks) {
-        private static Keys of(LimitKeeper keeper, ShareLimits shares) {
+    private record Keys(LimitMaintenance keeper, SecretHash hash, ThreadLocal<WorkerLimitContext> desks) {
+        private static Keys of(LimitMaintenance keeper, GlobalLimits shares) {
             byte[] secret = keeper.secret();
-            return new Keys(keeper, new SecretHash(secret), ThreadLocal.withInitial(() -> new Desk(secret, shares)));
+            return new Keys(
+                    keeper,
+                    new SecretHash(secret),
+                    ThreadLocal.withInitial(() -> new WorkerLimitContext(secret, shares)));
         }
     }
 
@@ -62,13 +65,13 @@ public final class RateLimits implements FilterProvider, AutoCloseable {
     /** Null before the first limit. Written by the configuration's thread. */
     private volatile @Nullable Keys keys;
 
-    private final LimitWatch watch = new LimitWatch();
-    private final ShareLimits shares = new ShareLimits();
-    private final GivenQuotas given = new GivenQuotas();
-    private final OpenChecks checks = new OpenChecks();
+    private final LimitMonitor watch = new LimitMonitor();
+    private final GlobalLimits shares = new GlobalLimits();
+    private final CallerQuotas given = new CallerQuotas();
+    private final PendingCostChecks checks = new PendingCostChecks();
 
     /** Null if nothing is saved. Asked when the first limit is compiled. */
-    private volatile @Nullable Supplier<LimitFiles> files;
+    private volatile @Nullable Supplier<LimitStateFiles> files;
 
     private volatile Role role = Role.SERVING;
 
@@ -82,7 +85,7 @@ public final class RateLimits implements FilterProvider, AutoCloseable {
     private volatile Running running = Running.NONE;
 
     /** All limits, by name, in the order of the file. */
-    private record Running(Map<String, RunningLimit> byRate, Map<String, RunningConcurrency> live) {
+    private record Running(Map<String, RunningRateLimit> byRate, Map<String, RunningConcurrencyLimit> live) {
         private static final Running NONE = new Running(Map.of(), Map.of());
     }
 
@@ -101,8 +104,9 @@ public final class RateLimits implements FilterProvider, AutoCloseable {
     private Keys keys() {
         Keys its = keys;
         if (its == null) {
-            Supplier<LimitFiles> saved = files;
-            its = Keys.of(new LimitKeeper(saved == null ? null : saved.get(), role, secret, shares, nanoTime), shares);
+            Supplier<LimitStateFiles> saved = files;
+            its = Keys.of(
+                    new LimitMaintenance(saved == null ? null : saved.get(), role, secret, shares, nanoTime), shares);
             keys = its;
         }
         return its;
@@ -114,29 +118,29 @@ public final class RateLimits implements FilterProvider, AutoCloseable {
     }
 
     @Override
-    public Factory prepare(FrontDoor frontDoor) {
-        List<Limit> limits = frontDoor.all(ObjectKind.LIMITS);
+    public Factory prepare(Configuration frontDoor) {
+        List<NamedLimit> limits = frontDoor.all(ObjectKind.LIMITS);
         if (limits.isEmpty()) {
             return Factory.NONE;
         }
         var all = new Running(new LinkedHashMap<>(known.byRate), new LinkedHashMap<>(known.live));
-        Map<String, Integer> ranks = RequestRank.byLimit(frontDoor);
-        for (Limit limit : limits) {
+        Map<String, Integer> ranks = RequestPrioritizer.byLimit(frontDoor);
+        for (NamedLimit limit : limits) {
             int its = ranks.getOrDefault(limit.name(), 0);
             long nowNanos = nanoTime.getAsLong();
             switch (limit) {
-                case LimitConfig config -> {
+                case RateLimitConfig config -> {
                     all.live.remove(config.name());
                     all.byRate.computeIfAbsent(
-                            config.name(), _ -> new RunningLimit(here(config), its, keys().hash(), nowNanos));
+                            config.name(), _ -> new RunningRateLimit(here(config), its, keys().hash(), nowNanos));
                 }
-                case ConcurrencyConfig config -> {
+                case ConcurrencyLimitConfig config -> {
                     all.byRate.remove(config.name());
-                    all.live.computeIfAbsent(config.name(), _ -> new RunningConcurrency(config, its, nowNanos));
+                    all.live.computeIfAbsent(config.name(), _ -> new RunningConcurrencyLimit(config, its, nowNanos));
                 }
             }
         }
-        List<RunningLimit> added = all.byRate.values().stream()
+        List<RunningRateLimit> added = all.byRate.values().stream()
                 .filter(limit -> !known.byRate.containsKey(limit.name()))
                 .toList();
         known = all;
@@ -147,8 +151,8 @@ public final class RateLimits implements FilterProvider, AutoCloseable {
     }
 
     /** Restores new limits, and waits for a share of the global ones: without one they would reject every request. */
-    private void restore(List<RunningLimit> added, Running all) {
-        Collection<ShareLimit> awaited = shared(added).values();
+    private void restore(List<RunningRateLimit> added, Running all) {
+        Collection<GlobalLimit> awaited = shared(added).values();
         if (!awaited.isEmpty()) {
             shares.set(shared(all.byRate.values()), nanoTime.getAsLong());
         }
@@ -156,7 +160,7 @@ public final class RateLimits implements FilterProvider, AutoCloseable {
         awaitShares(awaited);
     }
 
-    private void awaitShares(Collection<ShareLimit> awaited) {
+    private void awaitShares(Collection<GlobalLimit> awaited) {
         try {
             shares.awaitShares(awaited, FIRST_SHARE_TIMEOUT);
         } catch (InterruptedException _) {
@@ -164,10 +168,10 @@ public final class RateLimits implements FilterProvider, AutoCloseable {
         }
     }
 
-    private static Map<String, ShareLimit> shared(Collection<RunningLimit> limits) {
-        Map<String, ShareLimit> shared = new HashMap<>();
-        for (RunningLimit limit : limits) {
-            ShareLimit its = limit.plan().shared();
+    private static Map<String, GlobalLimit> shared(Collection<RunningRateLimit> limits) {
+        Map<String, GlobalLimit> shared = new HashMap<>();
+        for (RunningRateLimit limit : limits) {
+            GlobalLimit its = limit.plan().shared();
             if (its != null) {
                 shared.put(limit.name(), its);
             }
@@ -177,42 +181,45 @@ public final class RateLimits implements FilterProvider, AutoCloseable {
 
     private @Nullable HttpFilter filter(
             HostConfig host, RouteConfig route, Map<String, PoolConfig> pools, Running all) {
-        Map<String, Door> byPool = new HashMap<>();
+        Map<String, RouteLimiter> byPool = new HashMap<>();
         for (String name : route.pools()) {
             PoolConfig pool = Objects.requireNonNull(pools.get(name), name);
-            Door door = Door.of(all.byRate, all.live, route.limits(), pool.rateLimits());
+            RouteLimiter door = RouteLimiter.of(all.byRate, all.live, route.limits(), pool.rateLimits());
             if (door != null) {
                 byPool.put(name, door);
             }
         }
         return byPool.isEmpty()
                 ? null
-                : filter(host.pattern() + "/" + route.name(), new RequestRank(route.priority()), Map.copyOf(byPool));
+                : filter(
+                        host.pattern() + "/" + route.name(),
+                        new RequestPrioritizer(route.priority()),
+                        Map.copyOf(byPool));
     }
 
-    private HttpFilter filter(String route, RequestRank ranks, Map<String, Door> byPool) {
+    private HttpFilter filter(String route, RequestPrioritizer ranks, Map<String, RouteLimiter> byPool) {
         byte[] name = route.getBytes(ISO_8859_1);
-        ThreadLocal<Desk> desks = keys().desks();
+        ThreadLocal<WorkerLimitContext> desks = keys().desks();
         return request -> {
-            Door door = byPool.get(Objects.requireNonNull(request.poolName()));
+            RouteLimiter door = byPool.get(Objects.requireNonNull(request.poolName()));
             if (door == null) {
                 return FilterResult.CONTINUE;
             }
-            Desk desk = desks.get();
+            WorkerLimitContext desk = desks.get();
             desk.request().set(request.head(), request.path(), request.clientAddress(), name);
             return door.decide(desk, ranks.of(desk.request()), request.nowNanos());
         };
     }
 
     /** A configuration that was compiled last has come into force. */
-    public void adopt(FrontDoor frontDoor) {
+    public void adopt(Configuration frontDoor) {
         var after = new Running(new LinkedHashMap<>(), new LinkedHashMap<>());
-        Map<String, Integer> ranks = RequestRank.byLimit(frontDoor);
-        for (Limit limit : frontDoor.all(ObjectKind.LIMITS)) {
+        Map<String, Integer> ranks = RequestPrioritizer.byLimit(frontDoor);
+        for (NamedLimit limit : frontDoor.all(ObjectKind.LIMITS)) {
             int its = ranks.getOrDefault(limit.name(), 0);
             switch (limit) {
-                case LimitConfig config -> adopt(config, its, after.byRate);
-                case ConcurrencyConfig config -> adopt(config, its, after.live);
+                case RateLimitConfig config -> adopt(config, its, after.byRate);
+                case ConcurrencyLimitConfig config -> adopt(config, its, after.live);
             }
         }
         known = after;
@@ -221,23 +228,23 @@ public final class RateLimits implements FilterProvider, AutoCloseable {
         withKeeper(keeper -> keeper.adopt(after.byRate));
     }
 
-    private void adopt(LimitConfig config, int ranks, Map<String, RunningLimit> after) {
-        RunningLimit limit = known.byRate.get(config.name());
+    private void adopt(RateLimitConfig config, int ranks, Map<String, RunningRateLimit> after) {
+        RunningRateLimit limit = known.byRate.get(config.name());
         if (limit != null) {
             limit.become(here(config), ranks, keys().hash(), nanoTime.getAsLong());
             after.put(config.name(), limit);
         }
     }
 
-    private void adopt(ConcurrencyConfig config, int ranks, Map<String, RunningConcurrency> after) {
-        RunningConcurrency limit = known.live.get(config.name());
+    private void adopt(ConcurrencyLimitConfig config, int ranks, Map<String, RunningConcurrencyLimit> after) {
+        RunningConcurrencyLimit limit = known.live.get(config.name());
         if (limit != null) {
             limit.become(config, ranks);
             after.put(config.name(), limit);
         }
     }
 
-    private LimitConfig here(LimitConfig config) {
+    private RateLimitConfig here(RateLimitConfig config) {
         return isShared ? config : config.alone();
     }
 
@@ -245,13 +252,13 @@ public final class RateLimits implements FilterProvider, AutoCloseable {
      * There are other nodes, with which this one keeps limits whose scope is global. To be called before the first
      * configuration is compiled; whoever does keeps the node's shares of what this returns.
      */
-    public ShareLimits share() {
+    public GlobalLimits share() {
         isShared = true;
         return shares;
     }
 
     /** Keeps buckets and bans in these files. To be called before the first configuration is compiled. */
-    public void keepIn(Supplier<LimitFiles> its) {
+    public void keepIn(Supplier<LimitStateFiles> its) {
         files = its;
     }
 
@@ -263,16 +270,16 @@ public final class RateLimits implements FilterProvider, AutoCloseable {
 
     /** Writes a snapshot now, for a process that is about to take over. */
     public void save() {
-        withKeeper(LimitKeeper::save);
+        withKeeper(LimitMaintenance::save);
     }
 
     /** Saves the final state. No request may be admitted afterwards. */
     @Override
     public void close() {
-        withKeeper(LimitKeeper::close);
+        withKeeper(LimitMaintenance::close);
     }
 
-    private void withKeeper(Consumer<LimitKeeper> action) {
+    private void withKeeper(Consumer<LimitMaintenance> action) {
         Keys its = keys;
         if (its != null) {
             action.accept(its.keeper());
@@ -283,8 +290,8 @@ public final class RateLimits implements FilterProvider, AutoCloseable {
      * Answers somebody who has requests elsewhere. Any thread, once a configuration with limits is in force; what this
      * gives belongs to that thread.
      */
-    public Inquiry inquire(long nowNanos) {
-        return new Inquiry(
+    public ExternalLimitCheck inquire(long nowNanos) {
+        return new ExternalLimitCheck(
                 running.byRate,
                 given,
                 checks,
@@ -293,26 +300,26 @@ public final class RateLimits implements FilterProvider, AutoCloseable {
     }
 
     /** What people should know since the last call. To be called every now and then, by one thread. */
-    public List<LimitNews> news() {
-        Map<String, LimitWatch.Counts> counts = new HashMap<>();
+    public List<LimitAlert> news() {
+        Map<String, LimitMonitor.Counts> counts = new HashMap<>();
         running.byRate.forEach(
-                (name, limit) -> counts.put(name, new LimitWatch.Counts(limit.refused(), limit.crowdedOut())));
+                (name, limit) -> counts.put(name, new LimitMonitor.Counts(limit.refused(), limit.crowdedOut())));
         running.live.forEach(
-                (name, limit) -> counts.put(name, new LimitWatch.Counts(limit.refused(), /* crowdedOut= */ 0)));
+                (name, limit) -> counts.put(name, new LimitMonitor.Counts(limit.refused(), /* crowdedOut= */ 0)));
         return watch.step(counts, nanoTime.getAsLong());
     }
 
     /** What there is to see of those by rate, in the order of the file. */
-    public List<LimitRow> rows() {
+    public List<RateLimitRow> rows() {
         return running.byRate.values().stream()
-                .map(limit -> new LimitRow(limit, limit.plan(), nanoTime.getAsLong()))
+                .map(limit -> new RateLimitRow(limit, limit.plan(), nanoTime.getAsLong()))
                 .toList();
     }
 
     /** What there is to see of those on requests at a time, in the order of the file. */
-    public List<ConcurrencyRow> concurrencyRows() {
+    public List<ConcurrencyLimitRow> concurrencyRows() {
         return running.live.values().stream()
-                .map(limit -> new ConcurrencyRow(limit, nanoTime.getAsLong()))
+                .map(limit -> new ConcurrencyLimitRow(limit, nanoTime.getAsLong()))
                 .toList();
     }
 }

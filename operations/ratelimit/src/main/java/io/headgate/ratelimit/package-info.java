@@ -15,19 +15,21 @@
  *
  * <ol>
  *   <li>The route's {@code HttpFilter} knows the limits of the route and of the chosen pool.
- *   <li>{@code RequestRank} says how important the request is.
- *   <li>It enters the {@code LiveDoor} if there is room, so that it counts as live until it is over. Otherwise it is
- *       refused or held until others are done.
- *   <li>Each limit's {@code Plan} says whether the request counts, and makes its key with the {@code KeyReader}s.
- *   <li>The {@code Desk} of the event loop claims one token of each key's bucket: of all of them or of none.
- *   <li>A refused client is told by {@code Refusals}. One that may wait is held until its tokens are there.
+ *   <li>{@code RequestPrioritizer} says how important the request is.
+ *   <li>It enters the {@code ConcurrencyGate} if there is room, so that it counts as live until it is over. Otherwise
+ *       it is refused or held until others are done.
+ *   <li>Each limit's {@code CompiledRateLimit} says whether the request counts, and makes its key with the {@code
+ *       LimitKeyExtractor}s.
+ *   <li>The {@code WorkerLimitContext} of the event loop claims one token of each key's bucket: of all of them or of
+ *       none.
+ *   <li>A refused client is told by {@code RejectionResponses}. One that may wait is held until its tokens are there.
  * </ol>
  *
  * <h2>Why it is so</h2>
  *
  * <ul>
  *   <li><b>A limit lives longer than its configuration.</b> Otherwise each change would give every client a new burst.
- *       So routes refer to a {@code RunningLimit}, whose {@code Plan} is replaced whole.
+ *       So routes refer to a {@code RunningRateLimit}, whose {@code CompiledRateLimit} is replaced whole.
  *   <li><b>Room comes before tokens.</b> A request gives its place back as if it had never come; a token that is given
  *       back may have been missed by somebody meanwhile.
  *   <li><b>A {@code Retry-After} is the pool's, and no endpoint's.</b> One ill endpoint is ejected in any case. What a

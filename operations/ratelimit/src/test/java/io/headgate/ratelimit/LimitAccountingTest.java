@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LimitAccountingTest {
     /** One HTTP/2 connection stays on one event loop, and so with one queue. */
     @AutoClose
-    private final LimitedFront front = new LimitedFront(HttpClient.Version.HTTP_2);
+    private final RateLimitedProxy front = new RateLimitedProxy(HttpClient.Version.HTTP_2);
 
     LimitAccountingTest() throws Exception {}
 
@@ -84,7 +84,7 @@ class LimitAccountingTest {
     @Test
     void aRequestWithTooManyValuesIsABadRequest() throws Exception {
         front.serve("a: { rate: 1/d, key: \"header:x-key\" }", "limits: [a]", "");
-        String[] headers = IntStream.rangeClosed(0, Plan.MAX_KEYS)
+        String[] headers = IntStream.rangeClosed(0, CompiledRateLimit.MAX_KEYS)
                 .boxed()
                 .flatMap(i -> Stream.of("x-key", "key-" + i))
                 .toArray(String[]::new);
@@ -124,7 +124,7 @@ class LimitAccountingTest {
 
         assertThat(rejected.headers().firstValue("retry-after")).isPresent();
         assertThat(front.shown("a", "admitted")).isEqualTo(1L);
-        LimitedFront.await(
+        RateLimitedProxy.await(
                 "six rejections are counted", () -> front.shown("a", "refused").equals(6L));
         waiting.forEach(request -> request.cancel(true));
     }

@@ -25,25 +25,25 @@ class LimitRestartTest {
         this.directory = directory;
     }
 
-    private LimitedFront start(RateLimits.Role role, String limit) throws Exception {
-        var front = new LimitedFront(HttpClient.Version.HTTP_1_1);
-        front.limits().keepIn(() -> new LimitFiles(directory, "node", problems::add));
+    private RateLimitedProxy start(RateLimits.Role role, String limit) throws Exception {
+        var front = new RateLimitedProxy(HttpClient.Version.HTTP_1_1);
+        front.limits().keepIn(() -> new LimitStateFiles(directory, "node", problems::add));
         front.limits().become(role);
         front.serve(limit, "limits: [a]", "");
         return front;
     }
 
-    private LimitedFront start() throws Exception {
+    private RateLimitedProxy start() throws Exception {
         return start(RateLimits.Role.SERVING, LIMIT);
     }
 
     /** Leaves one token of the key "used", and has the key "banned" banned. */
-    private static void use(LimitedFront front) throws Exception {
+    private static void use(RateLimitedProxy front) throws Exception {
         front.statuses(2, "/", "x-key", "used");
         front.statuses(4, "/", "x-key", "banned");
     }
 
-    private static void assertResumed(LimitedFront front) throws Exception {
+    private static void assertResumed(RateLimitedProxy front) throws Exception {
         assertThat(front.shown("a", "banned")).isEqualTo(1L);
         assertThat(front.statuses(2, "/", "x-key", "used")).isEqualTo(Map.of(200, 1, 429, 1));
         assertThat(front.statuses(3, "/", "x-key", "new")).isEqualTo(Map.of(200, 3));
@@ -51,11 +51,11 @@ class LimitRestartTest {
 
     @Test
     void aNodeResumesAfterACleanStop() throws Exception {
-        try (LimitedFront first = start()) {
+        try (RateLimitedProxy first = start()) {
             use(first);
         }
 
-        try (LimitedFront second = start()) {
+        try (RateLimitedProxy second = start()) {
             assertResumed(second);
         }
         assertThat(problems).isEmpty();
@@ -65,10 +65,10 @@ class LimitRestartTest {
 
     @Test
     void aNodeResumesFromThePeriodicSnapshotAfterACrash() throws Exception {
-        try (LimitedFront crashed = start()) {
+        try (RateLimitedProxy crashed = start()) {
             use(crashed);
             Path file = directory.resolve("node.state");
-            LimitedFront.await(
+            RateLimitedProxy.await(
                     "a snapshot has the ban",
                     () -> Files.exists(file)
                             && requireNonNull(LimitSnapshot.decode(Files.readAllBytes(file))
@@ -79,7 +79,7 @@ class LimitRestartTest {
                                             .size()
                                     == 1);
 
-            try (LimitedFront second = start()) {
+            try (RateLimitedProxy second = start()) {
                 assertResumed(second);
             }
         }
@@ -87,15 +87,15 @@ class LimitRestartTest {
 
     @Test
     void aSuccessorLearnsWhatItsPredecessorAdmitsDuringTheHandover() throws Exception {
-        try (LimitedFront first = start()) {
+        try (RateLimitedProxy first = start()) {
             first.limits().save();
-            try (LimitedFront second = start(RateLimits.Role.SUCCESSOR, LIMIT)) {
+            try (RateLimitedProxy second = start(RateLimits.Role.SUCCESSOR, LIMIT)) {
                 use(first);
 
                 first.limits().become(RateLimits.Role.REPLACED);
                 second.limits().become(RateLimits.Role.SERVING);
 
-                LimitedFront.await(
+                RateLimitedProxy.await(
                         "the ban arrives", () -> second.shown("a", "banned").equals(1L));
                 assertResumed(second);
             }
@@ -104,24 +104,24 @@ class LimitRestartTest {
 
     @Test
     void aLimitWithAnotherKeyStartsFull() throws Exception {
-        try (LimitedFront first = start()) {
+        try (RateLimitedProxy first = start()) {
             use(first);
         }
 
-        try (LimitedFront second = start(RateLimits.Role.SERVING, LIMIT.replace("x-key", "x-other"))) {
+        try (RateLimitedProxy second = start(RateLimits.Role.SERVING, LIMIT.replace("x-key", "x-other"))) {
             assertThat(second.statuses(3, "/", "x-other", "banned")).isEqualTo(Map.of(200, 3));
         }
     }
 
     @Test
     void aSuccessorSavesItsStateAsSoonAsItServes() throws Exception {
-        try (LimitedFront successor = start(RateLimits.Role.SUCCESSOR, LIMIT)) {
+        try (RateLimitedProxy successor = start(RateLimits.Role.SUCCESSOR, LIMIT)) {
             use(successor);
             assertThat(directory.resolve("node.state")).doesNotExist();
 
             successor.limits().become(RateLimits.Role.SERVING);
 
-            try (LimitedFront afterCrash = start()) {
+            try (RateLimitedProxy afterCrash = start()) {
                 assertResumed(afterCrash);
             }
         }
@@ -129,7 +129,7 @@ class LimitRestartTest {
 
     @Test
     void renamingALimitLiftsItsBans() throws Exception {
-        try (LimitedFront front = start()) {
+        try (RateLimitedProxy front = start()) {
             use(front);
 
             front.serve(LIMIT.replace("a: {", "b: {"), "limits: [b]", "");
@@ -140,7 +140,7 @@ class LimitRestartTest {
 
     @Test
     void aSnapshotThatCannotBeWrittenIsReportedOnce() throws Exception {
-        try (LimitedFront front = start()) {
+        try (RateLimitedProxy front = start()) {
             front.limits().save();
             Path file = directory.resolve("node.state");
             Files.delete(file);
@@ -156,14 +156,14 @@ class LimitRestartTest {
 
     @Test
     void aDamagedSnapshotIsReportedAndIgnored() throws Exception {
-        try (LimitedFront first = start()) {
+        try (RateLimitedProxy first = start()) {
             use(first);
         }
         Path file = directory.resolve("node.state");
         byte[] bytes = Files.readAllBytes(file);
         Files.write(file, Arrays.copyOf(bytes, bytes.length / 2));
 
-        try (LimitedFront second = start()) {
+        try (RateLimitedProxy second = start()) {
             assertThat(second.statuses(3, "/", "x-key", "banned")).isEqualTo(Map.of(200, 3));
         }
         assertThat(problems).singleElement().asString().contains(file.toString(), "damaged");

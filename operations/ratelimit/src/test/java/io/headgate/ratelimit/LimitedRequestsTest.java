@@ -13,18 +13,18 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What clients of a proxy with limits get. A limit of one or two a day gives nothing back while a test runs. */
 class LimitedRequestsTest {
-    private static LimitedFront front(HttpClient.Version version) throws Exception {
-        return new LimitedFront(version);
+    private static RateLimitedProxy front(HttpClient.Version version) throws Exception {
+        return new RateLimitedProxy(version);
     }
 
-    private static LimitedFront front() throws Exception {
+    private static RateLimitedProxy front() throws Exception {
         return front(HttpClient.Version.HTTP_1_1);
     }
 
     @ParameterizedTest
     @EnumSource
     void aRejectionHasCorsHeaders(HttpClient.Version version) throws Exception {
-        try (LimitedFront front = front(version)) {
+        try (RateLimitedProxy front = front(version)) {
             front.serve("a: { rate: 1/h, burst: 1 }", "limits: [a], cors: { allow-origins: ['https://a.test'] }", "");
             front.get("/");
             HttpResponse<String> rejected = front.get("/", "Origin", "https://a.test");
@@ -38,7 +38,7 @@ class LimitedRequestsTest {
     @ParameterizedTest
     @EnumSource
     void whoExceedsAQuotaIsToldWhenToComeBack(HttpClient.Version version) throws Exception {
-        try (LimitedFront front = front(version)) {
+        try (RateLimitedProxy front = front(version)) {
             front.serve("a: { rate: 1/h, burst: 3 }", "limits: [a]", "");
             assertThat(front.statuses(3, "/")).isEqualTo(Map.of(200, 3));
             HttpResponse<String> refused = front.get("/");
@@ -57,7 +57,7 @@ class LimitedRequestsTest {
     @ParameterizedTest
     @EnumSource
     void whatAPoolCanTakeIsNobodysQuota(HttpClient.Version version) throws Exception {
-        try (LimitedFront front = front(version)) {
+        try (RateLimitedProxy front = front(version)) {
             front.serve("a: { rate: 1/d, burst: 2, key: all }", "limits: []", "rate-limits: [a]");
             assertThat(front.statuses(2, "/")).isEqualTo(Map.of(200, 2));
             HttpResponse<String> refused = front.get("/");
@@ -68,7 +68,7 @@ class LimitedRequestsTest {
 
     @Test
     void gRpcHasAStatusOfItsOwn() throws Exception {
-        try (LimitedFront front = front(HttpClient.Version.HTTP_2)) {
+        try (RateLimitedProxy front = front(HttpClient.Version.HTTP_2)) {
             front.serve("a: { rate: 1/d }, b: { rate: 1/d, key: all }", "limits: [a]", "rate-limits: [b]");
             String[] call = {"content-type", "application/grpc+proto"};
             assertThat(front.get("/", call).statusCode()).isEqualTo(200);
@@ -81,7 +81,7 @@ class LimitedRequestsTest {
     @ParameterizedTest
     @CsvSource({"x-ratelimit, x-ratelimit-limit, 1", "x-ratelimit, x-ratelimit-remaining, 0", "none, ratelimit, ''"})
     void otherFieldsOrNoneCanBeWanted(String fields, String name, String value) throws Exception {
-        try (LimitedFront front = front()) {
+        try (RateLimitedProxy front = front()) {
             front.serve("a: { rate: 1/d, fields: " + fields + " }", "limits: [a]", "");
             front.get("/");
             HttpResponse<String> refused = front.get("/");
@@ -104,7 +104,7 @@ class LimitedRequestsTest {
             })
     void eachKeyHasItsOwnQuotaHoweverItIsWritten(String key, String path, String first, String same, String other)
             throws Exception {
-        try (LimitedFront front = front()) {
+        try (RateLimitedProxy front = front()) {
             front.serve("a: { rate: 1/d, key: " + quoted(key) + " }", "limits: [a]", "");
             assertThat(front.get(path, first.split(": ", 2)).statusCode()).isEqualTo(200);
             assertThat(front.get(path, same.split(": ", 2)).statusCode()).isEqualTo(429);
@@ -118,7 +118,7 @@ class LimitedRequestsTest {
 
     @Test
     void aTemplateNamesThePartOfThePathThatCounts() throws Exception {
-        try (LimitedFront front = front()) {
+        try (RateLimitedProxy front = front()) {
             front.serve(
                     "a: { rate: 1/d, key: \"path:/users/{user}\", missing: skip, overrides: { eve: { rate: 2/d, burst: 2 } } }",
                     "limits: [a]",
@@ -132,7 +132,7 @@ class LimitedRequestsTest {
 
     @Test
     void somePayForMoreAndSomeAreNotLimited() throws Exception {
-        try (LimitedFront front = front()) {
+        try (RateLimitedProxy front = front()) {
             front.serve(
                     "a: { rate: 1/d, key: \"header:x-key\", overrides: { gold: { rate: 1/d, burst: 3 } }, exempt: [\"192.0.2.0/24\"] }",
                     "limits: [a]",
@@ -146,7 +146,7 @@ class LimitedRequestsTest {
 
     @Test
     void whatOneLimitRefusesUsesUpNoOther() throws Exception {
-        try (LimitedFront front = front()) {
+        try (RateLimitedProxy front = front()) {
             front.serve("few: { rate: 1/d }, many: { rate: 1/d, burst: 3 }", "limits: [many, few]", "");
             assertThat(front.statuses(5, "/")).isEqualTo(Map.of(200, 1, 429, 4));
             front.serve("few: { rate: 1/d }, many: { rate: 1/d, burst: 3 }", "limits: [many]", "");
@@ -156,7 +156,7 @@ class LimitedRequestsTest {
 
     @Test
     void failedLoginsCountAndWhoHasTooManyIsBanned() throws Exception {
-        try (LimitedFront front = front()) {
+        try (RateLimitedProxy front = front()) {
             front.serve("logins: { rate: 1/s, burst: 3, count: [401], ban: 24h }", "limits: [logins]", "");
             assertThat(front.statuses(20, "/login/200")).isEqualTo(Map.of(200, 20));
             int failed = 0;
@@ -174,7 +174,7 @@ class LimitedRequestsTest {
 
     @Test
     void aShadowCountsAndRefusesNobody() throws Exception {
-        try (LimitedFront front = front()) {
+        try (RateLimitedProxy front = front()) {
             front.serve("a: { rate: 1/d, shadow: true }", "limits: [a]", "");
             assertThat(front.statuses(4, "/")).isEqualTo(Map.of(200, 4));
             assertThat(front.shown("a", "refused")).isEqualTo(3L);
@@ -183,7 +183,7 @@ class LimitedRequestsTest {
 
     @Test
     void aChangedConfigurationGivesNobodyANewBurst() throws Exception {
-        try (LimitedFront front = front()) {
+        try (RateLimitedProxy front = front()) {
             front.serve("a: { rate: 1/d, burst: 2 }", "limits: [a]", "");
             assertThat(front.statuses(3, "/")).isEqualTo(Map.of(200, 2, 429, 1));
             front.serve("a: { rate: 2/d, burst: 50 }", "limits: [a]", "");
@@ -199,7 +199,7 @@ class LimitedRequestsTest {
     @ParameterizedTest
     @EnumSource
     void whoMayWaitIsDelayedInsteadOfRefused(HttpClient.Version version) throws Exception {
-        try (LimitedFront front = front(version)) {
+        try (RateLimitedProxy front = front(version)) {
             front.serve("a: { rate: 10/s, burst: 1, max-wait: 1m }", "limits: [a]", "");
             assertThat(front.atOnce(20, "/")).hasSize(20).containsOnly(200);
             assertThat((long) front.shown("a", "delayed")).isPositive();
@@ -209,7 +209,7 @@ class LimitedRequestsTest {
 
     @Test
     void operatorsSeeWhoIsRefusedMostButNoWholeSecret() throws Exception {
-        try (LimitedFront front = front()) {
+        try (RateLimitedProxy front = front()) {
             front.serve("a: { rate: 1/d, key: \"header:x-key\" }", "limits: [a]", "");
             front.statuses(3, "/", "x-key", "0123456789");
             front.statuses(2, "/", "x-key", "abcdefghij");

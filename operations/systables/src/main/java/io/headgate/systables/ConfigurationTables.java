@@ -1,6 +1,6 @@
 package io.headgate.systables;
 
-import io.headgate.configuration.objects.ObjectId;
+import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.yaml.Json;
 import io.headgate.sql.SqlType;
 import io.headgate.sql.SystemTable.Asked;
@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The configuration as it was written: {@code configuration}, and of it {@code sites} and {@code hosts}. */
 public final class ConfigurationTables {
-    private static final KnownColumn CHANGED = new KnownColumn(
+    private static final SystemColumn CHANGED = new SystemColumn(
             "changed", SqlType.BIGINT, "The revision of the configuration since which it is so; null: it is a file.");
-    private static final KnownColumn DEFINITION =
-            new KnownColumn("definition", SqlType.JSON, "What the configuration says of it.");
+    private static final SystemColumn DEFINITION =
+            new SystemColumn("definition", SqlType.JSON, "What the configuration says of it.");
 
     private ConfigurationTables() {}
 
@@ -27,21 +27,21 @@ public final class ConfigurationTables {
      * @param changed the revision since which it is as it is; null: the configuration is a file
      * @param text in JSON
      */
-    public record Written(ObjectId id, @Nullable Long changed, String text) {}
+    public record Written(ConfigObjectId id, @Nullable Long changed, String text) {}
 
     /**
      * All three.
      *
      * @param objects as they were at the revision that is asked for
      */
-    public static List<KnownTable> of(Function<Asked, List<Written>> objects) {
+    public static List<SystemTableDefinition> of(Function<Asked, List<Written>> objects) {
         return List.of(
-                KnownTable.whole(
+                SystemTableDefinition.whole(
                         "configuration",
                         "The objects of the configuration, as they were written.",
                         List.of(
-                                new KnownColumn("kind", SqlType.TEXT, "The top-level key, such as pools."),
-                                new KnownColumn(
+                                new SystemColumn("kind", SqlType.TEXT, "The top-level key, such as pools."),
+                                new SystemColumn(
                                         "name", SqlType.TEXT, "The name; empty for a key of which there is one."),
                                 CHANGED,
                                 DEFINITION),
@@ -49,22 +49,22 @@ public final class ConfigurationTables {
                                 .<List<@Nullable Object>>map(
                                         each -> Arrays.asList(each.id.kind(), each.id.name(), each.changed, each.text))
                                 .toList()),
-                KnownTable.whole(
+                SystemTableDefinition.whole(
                         "sites",
                         "Sites, as they are configured.",
                         List.of(
-                                new KnownColumn("name", SqlType.TEXT, "The name of the site."),
-                                new KnownColumn("drained", SqlType.BOOLEAN, "Whether DNS sends no new clients there."),
+                                new SystemColumn("name", SqlType.TEXT, "The name of the site."),
+                                new SystemColumn("drained", SqlType.BOOLEAN, "Whether DNS sends no new clients there."),
                                 CHANGED,
                                 DEFINITION),
                         asked -> named("sites", objects.apply(asked))
                                 .map(each -> row(each.id.name(), isDrained(each.text), each.changed, each.text))
                                 .toList()),
-                KnownTable.whole(
+                SystemTableDefinition.whole(
                         "hosts",
                         "Hosts, as they are configured.",
                         List.of(
-                                new KnownColumn("name", SqlType.TEXT, "The pattern, as routes.host has it."),
+                                new SystemColumn("name", SqlType.TEXT, "The pattern, as routes.host has it."),
                                 CHANGED,
                                 DEFINITION),
                         asked -> named("hosts", objects.apply(asked))

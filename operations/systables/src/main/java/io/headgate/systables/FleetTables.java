@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 public final class FleetTables {
     private static final String SILENT = "silent_nodes";
 
-    private static final KnownColumn NODE = new KnownColumn("node", SqlType.TEXT, "The node that says so.");
+    private static final SystemColumn NODE = new SystemColumn("node", SqlType.TEXT, "The node that says so.");
 
     private final String self;
-    private final List<KnownTable> own;
-    private final @Nullable OtherNodes others;
-    private final List<Question.Part> wholes;
+    private final List<SystemTableDefinition> own;
+    private final @Nullable PeerQueryClient others;
+    private final List<PeerQuery.Part> wholes;
     private final Replies replies = new Replies();
 
     /**
@@ -38,40 +38,40 @@ public final class FleetTables {
      * @param own its tables
      * @param others null: there are none
      */
-    public FleetTables(String self, List<KnownTable> own, @Nullable OtherNodes others) {
+    public FleetTables(String self, List<SystemTableDefinition> own, @Nullable PeerQueryClient others) {
         this.self = self;
         this.own = List.copyOf(own);
         this.others = others;
         wholes = Stream.concat(
                         Stream.of(SILENT),
-                        own.stream().filter(table -> table.soughtBy().isEmpty()).map(KnownTable::name))
-                .map(name -> Question.Part.of(name, List.of()))
+                        own.stream().filter(table -> table.soughtBy().isEmpty()).map(SystemTableDefinition::name))
+                .map(name -> PeerQuery.Part.of(name, List.of()))
                 .toList();
     }
 
     /** All of them, and one with the nodes that have not answered. */
-    public List<KnownTable> tables() {
-        List<KnownTable> tables = new ArrayList<>();
+    public List<SystemTableDefinition> tables() {
+        List<SystemTableDefinition> tables = new ArrayList<>();
         own.forEach(table -> tables.add(ofAll(table)));
-        tables.add(KnownTable.whole(
+        tables.add(SystemTableDefinition.whole(
                 SILENT,
                 "Nodes that are there, as far as the store knows, and do not answer: other tables lack their rows.",
                 List.of(
-                        new KnownColumn("node", SqlType.TEXT, "The name of the node."),
-                        new KnownColumn("why", SqlType.TEXT, "What came of asking it.")),
-                asked -> replies.to(asked, Question.Part.of(SILENT, List.of())).stream()
-                        .filter(Reply.Silent.class::isInstance)
-                        .map(Reply.Silent.class::cast)
+                        new SystemColumn("node", SqlType.TEXT, "The name of the node."),
+                        new SystemColumn("why", SqlType.TEXT, "What came of asking it.")),
+                asked -> replies.to(asked, PeerQuery.Part.of(SILENT, List.of())).stream()
+                        .filter(PeerQueryResult.Silent.class::isInstance)
+                        .map(PeerQueryResult.Silent.class::cast)
                         .<List<@Nullable Object>>map(silent -> List.of(silent.node(), silent.why()))
                         .toList()));
         return tables;
     }
 
-    private KnownTable ofAll(KnownTable table) {
-        List<KnownColumn> columns = new ArrayList<>();
+    private SystemTableDefinition ofAll(SystemTableDefinition table) {
+        List<SystemColumn> columns = new ArrayList<>();
         columns.add(NODE);
         columns.addAll(table.told());
-        return new KnownTable(table.name(), table.comment(), columns, table.soughtBy(), (asked, bounds) -> {
+        return new SystemTableDefinition(table.name(), table.comment(), columns, table.soughtBy(), (asked, bounds) -> {
             if (asked.revision() != 0) {
                 throw new SqlRefused(
                         SqlState.NOT_SUPPORTED,
@@ -83,15 +83,15 @@ public final class FleetTables {
             List<Bound> its = bounds.stream()
                     .filter(bound -> table.soughtBy().contains(bound.column()))
                     .toList();
-            List<Reply> told = replies.to(asked, Question.Part.of(table.name(), its));
+            List<PeerQueryResult> told = replies.to(asked, PeerQuery.Part.of(table.name(), its));
             return () -> Stream.concat(
                             of(self, table.rowsWithin(asked, its)),
                             told.stream().flatMap(reply -> switch (reply) {
-                                case Reply.Told(var node, var tables) -> {
-                                    TableLines.Sent sent = tables.get(table.name());
+                                case PeerQueryResult.Answered(var node, var tables) -> {
+                                    TableRowCodec.Sent sent = tables.get(table.name());
                                     yield sent == null ? Stream.empty() : of(node, sent.as(table.told()));
                                 }
-                                case Reply.Silent _ -> Stream.empty();
+                                case PeerQueryResult.Silent _ -> Stream.empty();
                             }))
                     .iterator();
         });
@@ -116,7 +116,7 @@ public final class FleetTables {
         /** Guarded by this object's monitor, the newest last. */
         private final Deque<OfQuery> known = new ArrayDeque<>();
 
-        List<Reply> to(SystemTable.Asked asked, Question.Part part) {
+        List<PeerQueryResult> to(SystemTable.Asked asked, PeerQuery.Part part) {
             return others == null ? List.of() : query(asked).to(others, part);
         }
 
@@ -137,9 +137,9 @@ public final class FleetTables {
     }
 
     /** Which nodes were asked. */
-    private static String shown(List<Reply> replies) {
+    private static String shown(List<PeerQueryResult> replies) {
         return replies.stream()
-                .map(reply -> reply instanceof Reply.Silent ? reply.node() + " (silent)" : reply.node())
+                .map(reply -> reply instanceof PeerQueryResult.Silent ? reply.node() + " (silent)" : reply.node())
                 .sorted()
                 .collect(Collectors.joining(", ", "Other Nodes Asked: ", replies.isEmpty() ? "none" : ""));
     }
@@ -151,31 +151,31 @@ public final class FleetTables {
     private static final class OfQuery {
         private final WeakReference<SystemTable.Asked> asked;
         /** All tables of which a query gets every row. */
-        private final List<Question.Part> wholes;
+        private final List<PeerQuery.Part> wholes;
         /** Guarded by this object's monitor. */
-        private final Map<Question.Part, List<Reply>> byPart = new HashMap<>();
+        private final Map<PeerQuery.Part, List<PeerQueryResult>> byPart = new HashMap<>();
         /** Likewise: what was given away. */
-        private final Set<Question.Part> given = new HashSet<>();
+        private final Set<PeerQuery.Part> given = new HashSet<>();
 
-        OfQuery(SystemTable.Asked asked, List<Question.Part> wholes) {
+        OfQuery(SystemTable.Asked asked, List<PeerQuery.Part> wholes) {
             this.asked = new WeakReference<>(asked);
             this.wholes = wholes;
         }
 
-        synchronized List<Reply> to(OtherNodes others, Question.Part part) {
+        synchronized List<PeerQueryResult> to(PeerQueryClient others, PeerQuery.Part part) {
             SystemTable.Asked its = asked.get();
-            List<Reply> known = byPart.remove(part);
+            List<PeerQueryResult> known = byPart.remove(part);
             given.add(part);
             if (known != null || its == null) {
                 return known == null ? List.of() : known;
             }
             // All that the statement names is asked at once, but for what it may want only a part of.
-            List<Question.Part> parts = new ArrayList<>(List.of(part));
+            List<PeerQuery.Part> parts = new ArrayList<>(List.of(part));
             wholes.stream()
                     .filter(whole -> its.named().contains(whole.table()))
                     .filter(whole -> !given.contains(whole) && !byPart.containsKey(whole))
                     .forEach(parts::add);
-            List<Reply> replies = others.ask(its, parts);
+            List<PeerQueryResult> replies = others.ask(its, parts);
             its.remarks().accept(shown(replies));
             parts.stream().skip(1).forEach(each -> byPart.put(each, replies));
             return replies;

@@ -3,9 +3,9 @@ package io.headgate.systables;
 import io.headgate.configuration.yaml.Json;
 import io.headgate.sql.SqlType;
 import io.headgate.sql.SystemTable.Asked;
-import io.headgate.telemetry.Column;
+import io.headgate.telemetry.ColumnValue;
 import io.headgate.telemetry.Relation;
-import io.headgate.telemetry.Value;
+import io.headgate.telemetry.StatusColumn;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class RelationTables {
-    private final List<KnownTable> tables = new ArrayList<>();
+    private final List<SystemTableDefinition> tables = new ArrayList<>();
 
     /** A row, and the keys of what it is in. */
     private record Held<R>(SequencedMap<String, String> keys, R row) {}
@@ -46,7 +46,7 @@ public final class RelationTables {
     }
 
     /** A column, and how a row gives it. */
-    private record Cell<R>(KnownColumn column, Function<R, ? extends @Nullable Object> of) {}
+    private record Cell<R>(SystemColumn column, Function<R, ? extends @Nullable Object> of) {}
 
     private RelationTables() {}
 
@@ -57,7 +57,7 @@ public final class RelationTables {
      * @param comment what it is about
      * @param rows are looked at for each question
      */
-    public static <R> List<KnownTable> of(
+    public static <R> List<SystemTableDefinition> of(
             String name, String comment, Relation<R> relation, Function<Asked, List<R>> rows) {
         var made = new RelationTables();
         made.add(
@@ -74,11 +74,11 @@ public final class RelationTables {
         List<Cell<R>> cells = cells("", relation);
         List<String> own = cells.stream().map(cell -> cell.column.name()).toList();
         List<String> brought = keys.stream()
-                .filter(key -> !own.contains(KnownColumn.named(key)))
+                .filter(key -> !own.contains(SystemColumn.named(key)))
                 .toList();
-        List<KnownColumn> columns = new ArrayList<>(keyColumns(brought));
+        List<SystemColumn> columns = new ArrayList<>(keyColumns(brought));
         cells.forEach(cell -> columns.add(cell.column));
-        tables.add(KnownTable.whole(
+        tables.add(SystemTableDefinition.whole(
                 name,
                 comment,
                 columns,
@@ -114,22 +114,22 @@ public final class RelationTables {
 
     /** @param isFirst whether the names of lists in it say enough by themselves */
     private <R> void addInside(String name, boolean isFirst, Relation<R> relation, List<String> keys, Rows<R> rows) {
-        for (Column<R> column : relation.inJson()) {
+        for (StatusColumn<R> column : relation.inJson()) {
             switch (column.value()) {
-                case Value.Rows<R, ?> its -> addRows(isFirst, column, its, keys, rows);
-                case Value.Part<R, ?> part -> addPart(name, column, part, keys, rows);
-                case Value.Counts<R>(var of, var _) ->
-                    addCounts(name + "_" + KnownColumn.snake(column.name()), column.help(), keys, rows, of);
+                case ColumnValue.Rows<R, ?> its -> addRows(isFirst, column, its, keys, rows);
+                case ColumnValue.Part<R, ?> part -> addPart(name, column, part, keys, rows);
+                case ColumnValue.Counts<R>(var of, var _) ->
+                    addCounts(name + "_" + SystemColumn.snake(column.name()), column.help(), keys, rows, of);
                 default -> {}
             }
         }
     }
 
     private <R, P> void addRows(
-            boolean isFirst, Column<R> column, Value.Rows<R, P> its, List<String> keys, Rows<R> rows) {
+            boolean isFirst, StatusColumn<R> column, ColumnValue.Rows<R, P> its, List<String> keys, Rows<R> rows) {
         String name = isFirst
-                ? KnownColumn.snake(column.name())
-                : plural(KnownColumn.snake(its.relation().name()));
+                ? SystemColumn.snake(column.name())
+                : plural(SystemColumn.snake(its.relation().name()));
         add(
                 name,
                 column.help(),
@@ -138,9 +138,10 @@ public final class RelationTables {
                 rows.inside(held -> its.of().apply(held.row).stream().map(row -> new Held<>(held.keys, row))));
     }
 
-    private <R, P> void addPart(String name, Column<R> column, Value.Part<R, P> part, List<String> keys, Rows<R> rows) {
+    private <R, P> void addPart(
+            String name, StatusColumn<R> column, ColumnValue.Part<R, P> part, List<String> keys, Rows<R> rows) {
         addInside(
-                name + "_" + KnownColumn.snake(column.name()),
+                name + "_" + SystemColumn.snake(column.name()),
                 /* isFirst= */ false,
                 part.relation(),
                 keys,
@@ -152,10 +153,10 @@ public final class RelationTables {
 
     private <R> void addCounts(
             String name, String comment, List<String> keys, Rows<R> rows, Function<R, java.util.Map<String, Long>> of) {
-        List<KnownColumn> columns = new ArrayList<>(keyColumns(keys));
-        columns.add(new KnownColumn("what", SqlType.TEXT, "What is counted."));
-        columns.add(new KnownColumn("count", SqlType.BIGINT, "How often it has happened."));
-        tables.add(KnownTable.whole(
+        List<SystemColumn> columns = new ArrayList<>(keyColumns(keys));
+        columns.add(new SystemColumn("what", SqlType.TEXT, "What is counted."));
+        columns.add(new SystemColumn("count", SqlType.BIGINT, "How often it has happened."));
+        tables.add(SystemTableDefinition.whole(
                 name,
                 comment,
                 columns,
@@ -174,10 +175,10 @@ public final class RelationTables {
         return noun.endsWith("s") ? noun + "es" : noun + "s";
     }
 
-    private static List<KnownColumn> keyColumns(List<String> keys) {
+    private static List<SystemColumn> keyColumns(List<String> keys) {
         return keys.stream()
                 .map(key ->
-                        new KnownColumn(KnownColumn.named(key), SqlType.TEXT, "The " + key + " that it belongs to."))
+                        new SystemColumn(SystemColumn.named(key), SqlType.TEXT, "The " + key + " that it belongs to."))
                 .toList();
     }
 
@@ -186,12 +187,12 @@ public final class RelationTables {
 
     private static <R> List<Cell<R>> cells(String before, Relation<R> relation) {
         List<Cell<R>> cells = new ArrayList<>();
-        for (Column<R> column : relation.inJson()) {
-            String name = before + KnownColumn.snake(column.name());
-            if (column.value() instanceof Value.Part<R, ?> part) {
+        for (StatusColumn<R> column : relation.inJson()) {
+            String name = before + SystemColumn.snake(column.name());
+            if (column.value() instanceof ColumnValue.Part<R, ?> part) {
                 cells.addAll(cellsInside(name + "_", column.help(), part));
             } else {
-                Cell<R> cell = cell(KnownColumn.named(name), column);
+                Cell<R> cell = cell(SystemColumn.named(name), column);
                 if (cell != null) {
                     cells.add(cell);
                 }
@@ -201,11 +202,11 @@ public final class RelationTables {
     }
 
     /** @param help of the object inside the row, without which its figures may say little */
-    private static <R, P> List<Cell<R>> cellsInside(String before, String help, Value.Part<R, P> part) {
+    private static <R, P> List<Cell<R>> cellsInside(String before, String help, ColumnValue.Part<R, P> part) {
         List<Cell<R>> cells = new ArrayList<>();
         for (Cell<P> cell : cells(before, part.relation())) {
-            KnownColumn inside = cell.column;
-            cells.add(new Cell<>(new KnownColumn(inside.name(), inside.type(), help + " " + inside.help()), row -> {
+            SystemColumn inside = cell.column;
+            cells.add(new Cell<>(new SystemColumn(inside.name(), inside.type(), help + " " + inside.help()), row -> {
                 P its = part.of().apply(row);
                 return its == null ? null : cell.of.apply(its);
             }));
@@ -214,28 +215,28 @@ public final class RelationTables {
     }
 
     /** Null for what is a table of its own. */
-    private static <R> @Nullable Cell<R> cell(String name, Column<R> column) {
+    private static <R> @Nullable Cell<R> cell(String name, StatusColumn<R> column) {
         return switch (column.value()) {
-            case Value.Text<R>(var of, var _, var _) -> cell(name, SqlType.TEXT, column, of);
-            case Value.Flag<R>(var of) -> cell(name, SqlType.BOOLEAN, column, of::test);
-            case Value.Count<R>(var of, var _) -> cell(name, SqlType.BIGINT, column, of::applyAsLong);
-            case Value.OptionalCount<R>(var of, var _) -> cell(name, SqlType.BIGINT, column, of);
-            case Value.Decimal<R>(var of, var _) -> cell(name, SqlType.DOUBLE, column, of::applyAsDouble);
-            case Value.Time<R>(var of) -> cell(name, SqlType.TIMESTAMPTZ, column, row -> moment(of.apply(row)));
-            case Value.Items<R, ?>(var item, var of, var _) ->
+            case ColumnValue.Text<R>(var of, var _, var _) -> cell(name, SqlType.TEXT, column, of);
+            case ColumnValue.Flag<R>(var of) -> cell(name, SqlType.BOOLEAN, column, of::test);
+            case ColumnValue.Count<R>(var of, var _) -> cell(name, SqlType.BIGINT, column, of::applyAsLong);
+            case ColumnValue.OptionalCount<R>(var of, var _) -> cell(name, SqlType.BIGINT, column, of);
+            case ColumnValue.Decimal<R>(var of, var _) -> cell(name, SqlType.DOUBLE, column, of::applyAsDouble);
+            case ColumnValue.Time<R>(var of) -> cell(name, SqlType.TIMESTAMPTZ, column, row -> moment(of.apply(row)));
+            case ColumnValue.Items<R, ?>(var item, var of, var _) ->
                 isPlain(item)
                         ? cell(name, SqlType.TEXT_ARRAY, column, row -> texts(of.apply(row)))
                         : cell(name, SqlType.JSON, column, row -> json(of.apply(row)));
-            case Value.Fields<R>(var of) -> cell(name, SqlType.JSON, column, row -> json(of.apply(row)));
-            case Value.Part<R, ?> _, Value.Rows<R, ?> _, Value.Counts<R> _ -> null;
-            case Value.Distribution<R> _, Value.Words<R> _ ->
+            case ColumnValue.Fields<R>(var of) -> cell(name, SqlType.JSON, column, row -> json(of.apply(row)));
+            case ColumnValue.Part<R, ?> _, ColumnValue.Rows<R, ?> _, ColumnValue.Counts<R> _ -> null;
+            case ColumnValue.Distribution<R> _, ColumnValue.Words<R> _ ->
                 throw new IllegalArgumentException(column.name() + " (expected: a column that JSON has)");
         };
     }
 
     private static <R> Cell<R> cell(
-            String name, SqlType type, Column<R> column, Function<R, ? extends @Nullable Object> of) {
-        return new Cell<>(new KnownColumn(name, type, column.help()), of);
+            String name, SqlType type, StatusColumn<R> column, Function<R, ? extends @Nullable Object> of) {
+        return new Cell<>(new SystemColumn(name, type, column.help()), of);
     }
 
     private static boolean isPlain(Class<?> item) {

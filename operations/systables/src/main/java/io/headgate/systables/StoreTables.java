@@ -1,10 +1,10 @@
 package io.headgate.systables;
 
-import io.headgate.configuration.objects.ObjectId;
+import io.headgate.configuration.objects.ConfigObjectId;
+import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.config.ConfigRevision;
-import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.fleet.membership.NodeRegistry;
 import io.headgate.fleet.membership.NodeReport;
-import io.headgate.fleet.membership.NodeRoster;
 import io.headgate.fleet.membership.NodeRow;
 import io.headgate.sql.SqlRefused;
 import io.headgate.sql.SqlState;
@@ -48,9 +48,9 @@ public final class StoreTables {
      *
      * @param store one that stays open
      */
-    public static List<KnownTable> of(Supplier<Store> store) {
+    public static List<SystemTableDefinition> of(Supplier<Store> store) {
         var its = new StoreTables(store);
-        List<KnownTable> tables = new ArrayList<>();
+        List<SystemTableDefinition> tables = new ArrayList<>();
         tables.add(its.keys());
         tables.add(its.leases());
         tables.addAll(ConfigurationTables.of(asked -> its.read(asked, StoreTables::objects)));
@@ -64,7 +64,7 @@ public final class StoreTables {
                 "absent_nodes",
                 "Nodes that are lost or stopped, and that nobody has removed.",
                 NodeRow.ABSENT,
-                asked -> its.read(asked, NodeRoster::absent)));
+                asked -> its.read(asked, NodeRegistry::absent)));
         return tables;
     }
 
@@ -72,7 +72,7 @@ public final class StoreTables {
     private <T> T read(Asked asked, Function<Store, T> work) {
         try {
             Store whole = store.get();
-            return work.apply(asked.revision() == 0 ? whole : new PastStore(whole, asked.revision()));
+            return work.apply(asked.revision() == 0 ? whole : new StoreAtRevision(whole, asked.revision()));
         } catch (RefusedException refused) {
             throw new SqlRefused(
                     SqlState.INVALID_PARAMETER,
@@ -87,18 +87,18 @@ public final class StoreTables {
     // -----------------------------------------------------------------------------------------------------------------
     // Keys.
 
-    private KnownTable keys() {
-        return KnownTable.whole(
+    private SystemTableDefinition keys() {
+        return SystemTableDefinition.whole(
                 "keys",
                 "The keys of the store.",
                 List.of(
-                        new KnownColumn("name", SqlType.TEXT, "The key."),
-                        new KnownColumn("value", SqlType.TEXT, "Null for who does not have the role admin."),
-                        new KnownColumn("bytes", SqlType.BIGINT, "How long the value is."),
-                        new KnownColumn("created", SqlType.BIGINT, "The store's revision that has made the key."),
-                        new KnownColumn("modified", SqlType.BIGINT, "The store's revision that has written it last."),
-                        new KnownColumn("version", SqlType.BIGINT, "How often it was written since it was made."),
-                        new KnownColumn("lease", SqlType.TEXT, "The lease that it goes with; null: it stays.")),
+                        new SystemColumn("name", SqlType.TEXT, "The key."),
+                        new SystemColumn("value", SqlType.TEXT, "Null for who does not have the role admin."),
+                        new SystemColumn("bytes", SqlType.BIGINT, "How long the value is."),
+                        new SystemColumn("created", SqlType.BIGINT, "The store's revision that has made the key."),
+                        new SystemColumn("modified", SqlType.BIGINT, "The store's revision that has written it last."),
+                        new SystemColumn("version", SqlType.BIGINT, "How often it was written since it was made."),
+                        new SystemColumn("lease", SqlType.TEXT, "The lease that it goes with; null: it stays.")),
                 asked -> () -> keys(asked)
                         .map(found -> Arrays.<@Nullable Object>asList(
                                 found.key().text(),
@@ -140,14 +140,14 @@ public final class StoreTables {
         return Bytes.wrap(Arrays.copyOf(key.toArray(), key.size() + 1));
     }
 
-    private KnownTable leases() {
-        return KnownTable.whole(
+    private SystemTableDefinition leases() {
+        return SystemTableDefinition.whole(
                 "leases",
                 "Leases that keys of the store go with.",
                 List.of(
-                        new KnownColumn("id", SqlType.TEXT, "The id of the lease, as keys.lease has it."),
-                        new KnownColumn("keys", SqlType.BIGINT, "How many go with it."),
-                        new KnownColumn("first", SqlType.TEXT, "The first of them.")),
+                        new SystemColumn("id", SqlType.TEXT, "The id of the lease, as keys.lease has it."),
+                        new SystemColumn("keys", SqlType.BIGINT, "How many go with it."),
+                        new SystemColumn("first", SqlType.TEXT, "The first of them.")),
                 asked -> {
                     Map<String, List<String>> leases = new TreeMap<>();
                     for (Iterator<KeyValue> found = keys(asked).iterator(); found.hasNext(); ) {
@@ -171,9 +171,9 @@ public final class StoreTables {
     // The configuration.
 
     private static List<ConfigurationTables.Written> objects(Store store) {
-        var shared = new SharedConfiguration(store);
+        var shared = new ConfigRepository(store);
         ConfigRevision newest = shared.newest();
-        Map<ObjectId, String> texts = shared.texts(newest, newest.ids());
+        Map<ConfigObjectId, String> texts = shared.texts(newest, newest.ids());
         return newest.ids().stream()
                 .sorted()
                 .map(id ->
@@ -181,18 +181,18 @@ public final class StoreTables {
                 .toList();
     }
 
-    private KnownTable revisions() {
-        return KnownTable.whole(
+    private SystemTableDefinition revisions() {
+        return SystemTableDefinition.whole(
                 "revisions",
                 "Who changed the configuration, when and why.",
                 List.of(
-                        new KnownColumn("revision", SqlType.BIGINT, "The number of the revision."),
-                        new KnownColumn("time", SqlType.TIMESTAMPTZ, "When it was made, by its author's clock."),
-                        new KnownColumn("author", SqlType.TEXT, "Who has made it."),
-                        new KnownColumn("message", SqlType.TEXT, "Why."),
-                        new KnownColumn("changed", SqlType.TEXT_ARRAY, "Objects that are as they are since then."),
-                        new KnownColumn("removed", SqlType.TEXT_ARRAY, "Objects that it has taken away."),
-                        new KnownColumn(
+                        new SystemColumn("revision", SqlType.BIGINT, "The number of the revision."),
+                        new SystemColumn("time", SqlType.TIMESTAMPTZ, "When it was made, by its author's clock."),
+                        new SystemColumn("author", SqlType.TEXT, "Who has made it."),
+                        new SystemColumn("message", SqlType.TEXT, "Why."),
+                        new SystemColumn("changed", SqlType.TEXT_ARRAY, "Objects that are as they are since then."),
+                        new SystemColumn("removed", SqlType.TEXT_ARRAY, "Objects that it has taken away."),
+                        new SystemColumn(
                                 "store_revision",
                                 SqlType.BIGINT,
                                 "The store's revision that has it, for SET headgate.revision.")),
@@ -200,10 +200,10 @@ public final class StoreTables {
     }
 
     private static List<List<@Nullable Object>> revisions(Store store) {
-        var shared = new SharedConfiguration(store);
+        var shared = new ConfigRepository(store);
         Map<Long, Long> madeAt = shared.madeAt(0, shared.number());
         return shared.history(
-                SharedConfiguration.KEPT,
+                ConfigRepository.KEPT,
                 (before, revision) -> Arrays.<@Nullable Object>asList(
                         revision.number(),
                         time(revision.time()),

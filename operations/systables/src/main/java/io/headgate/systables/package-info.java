@@ -3,24 +3,24 @@
  * nowhere else: {@link io.headgate.systables.RelationTables} makes tables of them.
  *
  * {@snippet lang=java :
- * List<KnownTable> own = RelationTables.of("ships", "Ships.", SHIP, asked -> harbour.ships());
- * var server = TableServer.open(address, tls, seal, () -> own, sql::cancel);   // other nodes ask here
- * var others = new OtherNodes("a", shared::nodes, seal, tls);
+ * List<SystemTableDefinition> own = RelationTables.of("ships", "Ships.", SHIP, asked -> harbour.ships());
+ * var server = PeerQueryServer.open(address, tls, seal, () -> own, sql::cancel);   // other nodes ask here
+ * var others = new PeerQueryClient("a", shared::nodes, seal, tls);
  * var engine = new SqlEngine(store, () -> List.copyOf(new FleetTables("a", own, others).tables()));
  * }
  *
  * <ul>
  *   <li>{@link io.headgate.systables.FleetTables}: tables of which each node has its own rows, as one of all nodes.
  *   <li>{@link io.headgate.systables.StoreTables}: what the store has, at any revision that it has not forgotten.
- *   <li>{@link io.headgate.systables.HistoryKeeper}: all numbers of a scrape, every ten seconds.
- *   <li>{@link io.headgate.systables.RequestTally}: who was refused, and samples of the others.
+ *   <li>{@link io.headgate.systables.MetricHistoryRecorder}: all numbers of a scrape, every ten seconds.
+ *   <li>{@link io.headgate.systables.RequestRecorder}: who was refused, and samples of the others.
  * </ul>
  *
  * <h2>What must stay true</h2>
  *
  * <ul>
  *   <li>No event loop waits for a question. One that counts writes to a part of its own.
- *   <li>Whatever grows with time or with strangers has a bound: {@code History}, {@code RefusedClients}.
+ *   <li>Whatever grows with time or with strangers has a bound: {@code MetricHistory}, {@code RejectedClientCounts}.
  *   <li>Nodes of two releases understand each other: columns go by their names, and what one does not know is null.
  * </ul>
  *

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes that answer one another over real sockets, asked by SQL at the one named {@code a}. */
 class FleetTablesTest {
-    private static final TestNode.Word WORD = new TestNode.Word("sesame ");
+    private static final TablesTestNode.Word WORD = new TablesTestNode.Word("sesame ");
 
     private final List<AutoCloseable> open = new ArrayList<>();
 
@@ -35,20 +35,20 @@ class FleetTablesTest {
         }
     }
 
-    private TestNode node(String name, NodeTls tls) throws IOException {
-        var node = new TestNode(name, WORD, tls);
+    private TablesTestNode node(String name, PeerQueryTls tls) throws IOException {
+        var node = new TablesTestNode(name, WORD, tls);
         open.add(node);
         return node;
     }
 
     /** A client of node a, which knows these nodes from the store. */
-    private SqlSession client(NodeTls tls, NodeReport... nodes) {
+    private SqlSession client(PeerQueryTls tls, NodeReport... nodes) {
         return client(Duration.ofSeconds(60), tls, nodes);
     }
 
-    private SqlSession client(Duration patience, NodeTls tls, NodeReport... nodes) {
-        var others = new OtherNodes("a", () -> List.of(nodes), WORD, tls, patience);
-        List<SystemTable> tables = List.copyOf(new FleetTables("a", TestNode.tables("a"), others).tables());
+    private SqlSession client(Duration patience, PeerQueryTls tls, NodeReport... nodes) {
+        var others = new PeerQueryClient("a", () -> List.of(nodes), WORD, tls, patience);
+        List<SystemTable> tables = List.copyOf(new FleetTables("a", TablesTestNode.tables("a"), others).tables());
         SqlSession session = new SqlEngine(null, () -> tables).open(new SqlUser("ada", false, false));
         open.add(session);
         return session;
@@ -69,9 +69,9 @@ class FleetTablesTest {
 
     @Test
     void aQueryHasTheRowsOfAllNodesAndAsksEachOnce() throws IOException {
-        TestNode b = node("b", TestNode.TLS);
-        TestNode c = node("c", TestNode.TLS);
-        SqlSession client = client(TestNode.TLS, b.report(), c.report());
+        TablesTestNode b = node("b", TablesTestNode.TLS);
+        TablesTestNode c = node("c", TablesTestNode.TLS);
+        SqlSession client = client(TablesTestNode.TLS, b.report(), c.report());
         assertThat(run(client, "select * from silent_nodes")).isEmpty();
         assertThat(run(client, "explain analyze select count(*) from ports")).contains("Other Nodes Asked: b, c");
         b.questions.set(0);
@@ -96,8 +96,8 @@ class FleetTablesTest {
 
     @Test
     void nodesAreToldWhatAQueryLooksForAndWhoAsks() throws IOException {
-        TestNode b = node("b", NodeTls.NONE);
-        SqlSession client = client(NodeTls.NONE, b.report());
+        TablesTestNode b = node("b", PeerQueryTls.NONE);
+        SqlSession client = client(PeerQueryTls.NONE, b.report());
         assertThat(run(client, "select node, kind, line from logs where kind = 'errors' order by node"))
                 .containsExactly("a|errors|ada", "b|errors|ada");
         assertThat(run(client, "select kind from logs where node = 'b'")).containsExactly("all");
@@ -105,16 +105,16 @@ class FleetTablesTest {
 
     @Test
     void whoDoesNotAnswerIsNamedAndTheOthersAreHeard() throws IOException {
-        TestNode b = node("b", NodeTls.NONE);
-        TestNode stopped = node("stopped", NodeTls.NONE);
+        TablesTestNode b = node("b", PeerQueryTls.NONE);
+        TablesTestNode stopped = node("stopped", PeerQueryTls.NONE);
         NodeReport last = stopped.report();
         stopped.close();
-        var stranger = new TestNode("stranger", new TestNode.Word("other "), NodeTls.NONE);
+        var stranger = new TablesTestNode("stranger", new TablesTestNode.Word("other "), PeerQueryTls.NONE);
         open.add(stranger);
         try (var deaf = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             SqlSession client = client(
                     Duration.ofSeconds(3),
-                    NodeTls.NONE,
+                    PeerQueryTls.NONE,
                     b.report(),
                     last,
                     stranger.report(),
@@ -134,11 +134,11 @@ class FleetTablesTest {
 
     @Test
     void aCancellationReachesTheNodesThatItIsForAndNoOther() throws IOException {
-        TestNode b = node("b", NodeTls.NONE);
-        TestNode c = node("c", NodeTls.NONE);
-        var others =
-                new OtherNodes("a", () -> List.of(b.report(), c.report()), WORD, NodeTls.NONE, Duration.ofSeconds(60));
-        var wanted = new Cancellation(7, 42);
+        TablesTestNode b = node("b", PeerQueryTls.NONE);
+        TablesTestNode c = node("c", PeerQueryTls.NONE);
+        var others = new PeerQueryClient(
+                "a", () -> List.of(b.report(), c.report()), WORD, PeerQueryTls.NONE, Duration.ofSeconds(60));
+        var wanted = new StatementCancellation(7, 42);
         assertThat(others.cancel(wanted, "b"::equals)).isTrue();
         assertThat(b.cancellations).containsExactly(wanted);
         assertThat(others.cancel(wanted, "gone"::equals)).isFalse();
@@ -147,15 +147,15 @@ class FleetTablesTest {
 
     @Test
     void whoShowsNoCertificateOfTheAuthorityIsNotAnswered() throws IOException {
-        TestNode b = node("b", TestNode.TLS);
-        assertThat(run(client(NodeTls.NONE, b.report()), "select node from silent_nodes"))
+        TablesTestNode b = node("b", TablesTestNode.TLS);
+        assertThat(run(client(PeerQueryTls.NONE, b.report()), "select node from silent_nodes"))
                 .containsExactly("b");
         assertThat(b.questions).hasValue(0);
     }
 
     @Test
     void thePastOfLiveTablesIsRefusedWithAWayOut() {
-        SqlSession client = client(NodeTls.NONE);
+        SqlSession client = client(PeerQueryTls.NONE);
         run(client, "set headgate.revision = 7");
         assertThatThrownBy(() -> run(client, "select * from ports"))
                 .isInstanceOf(SqlRefused.class)

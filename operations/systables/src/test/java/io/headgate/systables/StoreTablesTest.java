@@ -4,8 +4,8 @@ import static io.headgate.systables.FleetTablesTest.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.headgate.configuration.objects.ObjectId;
-import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.configuration.objects.ConfigObjectId;
+import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.sql.SqlEngine;
 import io.headgate.sql.SqlSession;
 import io.headgate.sql.SqlUser;
@@ -34,15 +34,15 @@ class StoreTablesTest {
     }
 
     private void commit(String message, Map<String, String> written, String... removed) {
-        var objects = new TreeMap<ObjectId, String>();
-        written.forEach((id, text) -> objects.put(ObjectId.parse(id), text));
-        var gone = Set.of(removed).stream().map(ObjectId::parse).collect(Collectors.toSet());
-        var _ = new SharedConfiguration(store)
+        var objects = new TreeMap<ConfigObjectId, String>();
+        written.forEach((id, text) -> objects.put(ConfigObjectId.parse(id), text));
+        var gone = Set.of(removed).stream().map(ConfigObjectId::parse).collect(Collectors.toSet());
+        var _ = new ConfigRepository(store)
                 .commit(
                         "2026-12-20T08:00:00Z",
                         "ada@desk",
                         message,
-                        _ -> new SharedConfiguration.Difference(objects, gone));
+                        _ -> new ConfigRepository.Difference(objects, gone));
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.headgate.systables;
 
-import io.headgate.proxy.accesslog.EndedExchange;
-import io.headgate.proxy.accesslog.ExchangeWatch;
+import io.headgate.proxy.accesslog.CompletedExchange;
+import io.headgate.proxy.accesslog.ExchangeObserver;
 import java.nio.ByteBuffer;
 
 /** What it costs to count a refused request: nanoseconds, for few clients and for a flood from many. */
@@ -12,11 +12,11 @@ final class TallyCost {
 
     public static void main(String[] arguments) {
         for (int clients : new int[] {100, 100, 1_000_000, 1_000_000}) {
-            ExchangeWatch watch = new RequestTally().part();
+            ExchangeObserver watch = new RequestRecorder().part();
             long begunNanos = System.nanoTime();
             for (int i = 0; i < REQUESTS; i++) {
                 byte[] client = ByteBuffer.allocate(4).putInt(i % clients).array();
-                watch.ended(new EndedExchange("web", client, null, null, null, 429, "limited", 1_000));
+                watch.ended(new CompletedExchange("web", client, null, null, null, 429, "limited", 1_000));
             }
             System.out.println(clients + " clients: " + (System.nanoTime() - begunNanos) / REQUESTS + " ns");
         }

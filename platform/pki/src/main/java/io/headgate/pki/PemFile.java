@@ -124,11 +124,11 @@ public record PemFile(Path path, String text) {
         byte[] content = content(block);
         try {
             byte[] pkcs8 = switch (block.label()) {
-                case "RSA PRIVATE KEY" -> KeyForms.ofPkcs1(content);
-                case "EC PRIVATE KEY" -> KeyForms.ofSec1(content, curve);
+                case "RSA PRIVATE KEY" -> Pkcs8Converter.ofPkcs1(content);
+                case "EC PRIVATE KEY" -> Pkcs8Converter.ofSec1(content, curve);
                 default -> content;
             };
-            String algorithm = KeyForms.algorithm(pkcs8);
+            String algorithm = Pkcs8Converter.algorithm(pkcs8);
             if (algorithm == null) {
                 throw new IOException(path + " holds a key of another kind (expected: an RSA, EC or Ed25519 key)");
             }

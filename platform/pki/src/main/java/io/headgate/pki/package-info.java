@@ -9,18 +9,18 @@
  * with the command that mends it, since nobody is there to type a passphrase when a server starts.
  *
  * <h2>Whom to trust</h2>
- * <p>{@link io.headgate.pki.Authorities} are a PEM file too, or the word {@code system}: those that the machine
+ * <p>{@link io.headgate.pki.TrustedCas} are a PEM file too, or the word {@code system}: those that the machine
  * trusts, from where its distribution keeps them up to date.
  *
  * <h2>Making them</h2>
- * <p>{@link io.headgate.pki.Issuer} is an authority of one's own: for the nodes of a cluster, for a demo, and for
- * whoever has to be taken for others in a rehearsal.
+ * <p>{@link io.headgate.pki.CertificateIssuer} is an authority of one's own: for the nodes of a cluster, for a demo,
+ * and for whoever has to be taken for others in a rehearsal.
  *
  * <h2>Addresses</h2>
  * <p>{@link io.headgate.pki.AddressText} formats the IP address of a peer, so that every module writes it alike.
  *
  * <h2>Renewal</h2>
- * <p>{@link io.headgate.pki.Renewed} holds what was made of files and makes it anew when their content changes.
+ * <p>{@link io.headgate.pki.FileReloader} holds what was made of files and makes it anew when their content changes.
  * Whoever opens a connection asks it for the newest; open connections go on as they are. A renewal takes several files,
  * which are written one after the other: what does not fit together leaves the old in force.
  *

@@ -29,7 +29,7 @@ public final class EventLog implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     /** In the order of their ids. */
-    private final Map<Cause, ArrayDeque<Event>> events = new LinkedHashMap<>();
+    private final Map<Cause, ArrayDeque<NodeEvent>> events = new LinkedHashMap<>();
 
     private int size;
     /** The id of the newest event ever published; 0 before the first. */
@@ -38,8 +38,8 @@ public final class EventLog implements AutoCloseable {
     private boolean closed;
 
     /** @param by whoever has asked for something; empty if nobody has */
-    private record Cause(Event.Kind kind, Object by) {
-        static Cause of(Event event) {
+    private record Cause(NodeEvent.Kind kind, Object by) {
+        static Cause of(NodeEvent event) {
             return new Cause(event.kind(), event.fields().getOrDefault("by", ""));
         }
     }
@@ -50,12 +50,12 @@ public final class EventLog implements AutoCloseable {
     }
 
     /** Appends an event without fields. */
-    public void publish(Event.Kind kind, String message) {
+    public void publish(NodeEvent.Kind kind, String message) {
         publish(kind, message, new LinkedHashMap<>());
     }
 
     /** Appends an event; another one goes when the log is full. Does not wait for anyone who reads. */
-    public void publish(Event.Kind kind, String message, SequencedMap<String, Object> fields) {
+    public void publish(NodeEvent.Kind kind, String message, SequencedMap<String, Object> fields) {
         lock.lock();
         try {
             lastId++;
@@ -64,7 +64,7 @@ public final class EventLog implements AutoCloseable {
                         .removeFirst();
                 size--;
             }
-            var event = new Event(lastId, clock.instant(), kind, message, fields);
+            var event = new NodeEvent(lastId, clock.instant(), kind, message, fields);
             events.computeIfAbsent(Cause.of(event), _ -> new ArrayDeque<>()).addLast(event);
             size++;
             changed.signalAll();
@@ -74,7 +74,7 @@ public final class EventLog implements AutoCloseable {
     }
 
     /** The events that came after {@code id} and are still here, oldest first. A gap shows as ids that are missing. */
-    public List<Event> since(long id) {
+    public List<NodeEvent> since(long id) {
         lock.lock();
         try {
             return kept(id);
@@ -84,7 +84,7 @@ public final class EventLog implements AutoCloseable {
     }
 
     /** As {@link #since}, but waits until there is one; empty once the log is closed and all were read. */
-    public List<Event> awaitSince(long id) throws InterruptedException {
+    public List<NodeEvent> awaitSince(long id) throws InterruptedException {
         lock.lockInterruptibly();
         try {
             while (lastId <= id && !closed) {
@@ -96,18 +96,18 @@ public final class EventLog implements AutoCloseable {
         }
     }
 
-    private List<Event> kept(long id) {
-        List<Event> found = new ArrayList<>();
-        for (ArrayDeque<Event> each : events.values()) {
-            for (Iterator<Event> newest = each.descendingIterator(); newest.hasNext(); ) {
-                Event event = newest.next();
+    private List<NodeEvent> kept(long id) {
+        List<NodeEvent> found = new ArrayList<>();
+        for (ArrayDeque<NodeEvent> each : events.values()) {
+            for (Iterator<NodeEvent> newest = each.descendingIterator(); newest.hasNext(); ) {
+                NodeEvent event = newest.next();
                 if (event.id() <= id) {
                     break;
                 }
                 found.add(event);
             }
         }
-        found.sort(Comparator.comparingLong(Event::id));
+        found.sort(Comparator.comparingLong(NodeEvent::id));
         return found;
     }
 

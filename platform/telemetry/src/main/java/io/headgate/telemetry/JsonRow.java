@@ -26,7 +26,7 @@ final class JsonRow<R> extends AbstractMap<String, @Nullable Object> {
         return new AbstractSet<>() {
             @Override
             public Iterator<Map.Entry<String, @Nullable Object>> iterator() {
-                Iterator<Column<R>> columns = relation.inJson().iterator();
+                Iterator<StatusColumn<R>> columns = relation.inJson().iterator();
                 return new Iterator<>() {
                     @Override
                     public boolean hasNext() {
@@ -35,7 +35,7 @@ final class JsonRow<R> extends AbstractMap<String, @Nullable Object> {
 
                     @Override
                     public Map.Entry<String, @Nullable Object> next() {
-                        Column<R> column = columns.next();
+                        StatusColumn<R> column = columns.next();
                         return new SimpleImmutableEntry<>(column.name(), json(column.value()));
                     }
                 };
@@ -48,30 +48,30 @@ final class JsonRow<R> extends AbstractMap<String, @Nullable Object> {
         };
     }
 
-    private @Nullable Object json(Value<R> value) {
+    private @Nullable Object json(ColumnValue<R> value) {
         return switch (value) {
-            case Value.Text<R>(var of, var _, var _) -> of.apply(row);
-            case Value.Flag<R>(var of) -> of.test(row);
-            case Value.Count<R>(var of, var _) -> of.applyAsLong(row);
-            case Value.OptionalCount<R>(var of, var _) -> of.apply(row);
-            case Value.Decimal<R>(var of, var _) -> of.applyAsDouble(row);
-            case Value.Time<R>(var of) -> of.apply(row);
-            case Value.Counts<R>(var of, var isSparse) -> isSparse ? withoutZeros(of.apply(row)) : of.apply(row);
-            case Value.Part<R, ?> part -> part(part);
-            case Value.Rows<R, ?> rows -> rows(rows);
-            case Value.Items<R, ?>(var _, var of, var _) -> of.apply(row);
-            case Value.Fields<R>(var of) -> of.apply(row);
-            case Value.Distribution<R> _, Value.Words<R> _ ->
+            case ColumnValue.Text<R>(var of, var _, var _) -> of.apply(row);
+            case ColumnValue.Flag<R>(var of) -> of.test(row);
+            case ColumnValue.Count<R>(var of, var _) -> of.applyAsLong(row);
+            case ColumnValue.OptionalCount<R>(var of, var _) -> of.apply(row);
+            case ColumnValue.Decimal<R>(var of, var _) -> of.applyAsDouble(row);
+            case ColumnValue.Time<R>(var of) -> of.apply(row);
+            case ColumnValue.Counts<R>(var of, var isSparse) -> isSparse ? withoutZeros(of.apply(row)) : of.apply(row);
+            case ColumnValue.Part<R, ?> part -> part(part);
+            case ColumnValue.Rows<R, ?> rows -> rows(rows);
+            case ColumnValue.Items<R, ?>(var _, var of, var _) -> of.apply(row);
+            case ColumnValue.Fields<R>(var of) -> of.apply(row);
+            case ColumnValue.Distribution<R> _, ColumnValue.Words<R> _ ->
                 throw new IllegalArgumentException(value + " (expected: a column that JSON has)");
         };
     }
 
-    private <P> @Nullable Object part(Value.Part<R, P> part) {
+    private <P> @Nullable Object part(ColumnValue.Part<R, P> part) {
         P inside = part.of().apply(row);
         return inside == null ? null : new JsonRow<>(part.relation(), inside);
     }
 
-    private <P> Object rows(Value.Rows<R, P> rows) {
+    private <P> Object rows(ColumnValue.Rows<R, P> rows) {
         return rows.of().apply(row).stream()
                 .map(inside -> new JsonRow<>(rows.relation(), inside))
                 .toList();

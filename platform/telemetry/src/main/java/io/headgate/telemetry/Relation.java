@@ -20,26 +20,26 @@ public final class Relation<R> {
     private final String name;
     private final List<Label<R>> labels;
     private final Predicate<R> isScraped;
-    private final List<Column<R>> columns;
-    private final SequencedMap<String, Column<R>> byName = new LinkedHashMap<>();
-    private final List<Column<R>> inJson;
-    private final List<Samples<R>> samples;
+    private final List<StatusColumn<R>> columns;
+    private final SequencedMap<String, StatusColumn<R>> byName = new LinkedHashMap<>();
+    private final List<StatusColumn<R>> inJson;
+    private final List<MetricSamples<R>> samples;
 
     /** What tells one row from another: samples of its metrics have it, and so do the rows inside it. */
     public record Label<R>(String name, Function<R, String> of) {}
 
-    private Relation(String name, List<Label<R>> labels, Predicate<R> isScraped, List<Column<R>> columns) {
+    private Relation(String name, List<Label<R>> labels, Predicate<R> isScraped, List<StatusColumn<R>> columns) {
         this.name = name;
         this.labels = List.copyOf(labels);
         this.isScraped = isScraped;
         this.columns = List.copyOf(columns);
-        for (Column<R> column : columns) {
+        for (StatusColumn<R> column : columns) {
             if (byName.put(column.name(), column) != null) {
                 throw new IllegalArgumentException(name + " has " + column.name() + " twice");
             }
         }
-        inJson = this.columns.stream().filter(Column::isInJson).toList();
-        samples = Samples.of(this);
+        inJson = this.columns.stream().filter(StatusColumn::isInJson).toList();
+        samples = MetricSamples.of(this);
     }
 
     /**
@@ -65,16 +65,16 @@ public final class Relation<R> {
 
     /** The same, with more columns, in the order in which JSON and the table for people have them. */
     @SafeVarargs
-    public final Relation<R> with(Column<R>... more) {
+    public final Relation<R> with(StatusColumn<R>... more) {
         var all = new ArrayList<>(columns);
-        for (Column<R> column : more) {
+        for (StatusColumn<R> column : more) {
             all.add(column);
         }
         return new Relation<>(name, labels, isScraped, all);
     }
 
     /** Returns the same relation with a list of further columns. */
-    public Relation<R> withAll(List<Column<R>> more) {
+    public Relation<R> withAll(List<StatusColumn<R>> more) {
         var all = new ArrayList<>(columns);
         all.addAll(more);
         return new Relation<>(name, labels, isScraped, all);
@@ -90,12 +90,12 @@ public final class Relation<R> {
     }
 
     /** The columns that JSON has, in its order. */
-    public List<Column<R>> inJson() {
+    public List<StatusColumn<R>> inJson() {
         return inJson;
     }
 
-    Column<R> column(String wanted) {
-        Column<R> column = byName.get(wanted);
+    StatusColumn<R> column(String wanted) {
+        StatusColumn<R> column = byName.get(wanted);
         if (column == null) {
             throw new IllegalArgumentException(
                     name + " has no column " + wanted + " (expected: one of " + byName.keySet() + ")");
@@ -106,20 +106,20 @@ public final class Relation<R> {
     /** The relation whose rows stand in a column. */
     Relation<?> inside(String column) {
         return switch (column(column).value()) {
-            case Value.Part<R, ?>(var relation, var _) -> relation;
-            case Value.Rows<R, ?>(var relation, var _) -> relation;
+            case ColumnValue.Part<R, ?>(var relation, var _) -> relation;
+            case ColumnValue.Rows<R, ?>(var relation, var _) -> relation;
             default -> throw new IllegalArgumentException(name + "." + column + " has no rows");
         };
     }
 
     /** All metrics, those of relations inside this one included, in the order of the columns. */
-    public List<Metric> metrics() {
-        var metrics = new LinkedHashSet<Metric>();
-        for (Column<R> column : columns) {
+    public List<MetricDescriptor> metrics() {
+        var metrics = new LinkedHashSet<MetricDescriptor>();
+        for (StatusColumn<R> column : columns) {
             column.inScrape().forEach(shown -> metrics.add(shown.metric(column.help(), labelNames())));
             switch (column.value()) {
-                case Value.Part<R, ?>(var relation, var _) -> metrics.addAll(relation.metrics());
-                case Value.Rows<R, ?>(var relation, var _) -> metrics.addAll(relation.metrics());
+                case ColumnValue.Part<R, ?>(var relation, var _) -> metrics.addAll(relation.metrics());
+                case ColumnValue.Rows<R, ?>(var relation, var _) -> metrics.addAll(relation.metrics());
                 default -> {}
             }
         }
@@ -131,14 +131,14 @@ public final class Relation<R> {
      * the sum are told, as Prometheus names them.
      */
     public void tell(List<R> rows, SampleListener listener) {
-        Samples.give(this, rows, new Samples.Sink() {
+        MetricSamples.give(this, rows, new MetricSamples.Sink() {
             @Override
-            public void value(Metric metric, double value, Labels labels) {
+            public void value(MetricDescriptor metric, double value, MetricLabels labels) {
                 listener.sample(metric.name(), metric.labels(), labels.values(), value);
             }
 
             @Override
-            public void distribution(Metric metric, Histogram histogram, Labels labels) {
+            public void distribution(MetricDescriptor metric, Histogram histogram, MetricLabels labels) {
                 List<String> values = labels.values();
                 listener.sample(metric.name() + "_count", metric.labels(), values, (double) histogram.count());
                 listener.sample(metric.name() + "_sum", metric.labels(), values, histogram.sum());
@@ -151,7 +151,7 @@ public final class Relation<R> {
         });
     }
 
-    List<Column<R>> columns() {
+    List<StatusColumn<R>> columns() {
         return columns;
     }
 
@@ -172,7 +172,7 @@ public final class Relation<R> {
         return isScraped;
     }
 
-    List<Samples<R>> samples() {
+    List<MetricSamples<R>> samples() {
         return samples;
     }
 }

@@ -38,30 +38,30 @@ public final class TextTable {
     }
 
     /** Rows with the columns that all rows have: of one relation, or of several that are shown under the same heads. */
-    public static TextTable of(List<Cells> rows) {
+    public static TextTable of(List<RowCells> rows) {
         return of(rows, shown -> shown.only() == null);
     }
 
     /** Those of the rows that are of one kind, with the columns that this kind has. */
-    public static TextTable of(List<Cells> rows, RowKind kind) {
+    public static TextTable of(List<RowCells> rows, RowFilter kind) {
         return of(rows.stream().filter(kind::has).toList(), shown -> shown.only() == null || kind.equals(shown.only()));
     }
 
-    private static TextTable of(List<Cells> rows, Predicate<Appearance.InText> isShown) {
+    private static TextTable of(List<RowCells> rows, Predicate<ColumnOutput.InText> isShown) {
         if (rows.isEmpty()) {
             return new TextTable();
         }
-        Map<Relation<?>, List<TextCell>> shown = new LinkedHashMap<>();
-        rows.forEach(row -> shown.computeIfAbsent(row.relation(), relation -> TextCell.of(relation, isShown)));
+        Map<Relation<?>, List<TextColumn>> shown = new LinkedHashMap<>();
+        rows.forEach(row -> shown.computeIfAbsent(row.relation(), relation -> TextColumn.of(relation, isShown)));
         List<List<Column>> heads = shown.values().stream()
-                .map(cells -> cells.stream().map(TextCell::head).toList())
+                .map(cells -> cells.stream().map(TextColumn::head).toList())
                 .distinct()
                 .toList();
         if (heads.size() != 1) {
             throw new IllegalArgumentException("heads of one table: " + heads + " (expected: the same for all rows)");
         }
         var table = new TextTable(heads.getFirst().toArray(Column[]::new));
-        for (Cells row : rows) {
+        for (RowCells row : rows) {
             table.row(shown.getOrDefault(row.relation(), List.of()).stream()
                     .map(cell -> cell.words().apply(row))
                     .toArray(String[]::new));
@@ -74,7 +74,7 @@ public final class TextTable {
         if (cells.length != columns.size()) {
             throw new IllegalArgumentException(cells.length + " cells (expected: " + columns.size() + ")");
         }
-        rows.add(Arrays.stream(cells).map(Shown::text).toList());
+        rows.add(Arrays.stream(cells).map(DisplayText::text).toList());
     }
 
     public boolean isEmpty() {

@@ -1,8 +1,8 @@
 /**
  * What operators see, written down once. A {@link io.headgate.telemetry.Relation} says what there is to see of one kind
- * of object: a name, and a {@link io.headgate.telemetry.Column} for each figure with its type, its unit and its help.
- * Text, JSON, metrics and the tables in docs/ are made of it. The module knows nothing of what the objects are: the
- * module that has the objects writes their relation.
+ * of object: a name, and a {@link io.headgate.telemetry.StatusColumn} for each figure with its type, its unit and its
+ * help. Text, JSON, metrics and the tables in docs/ are made of it. The module knows nothing of what the objects are:
+ * the module that has the objects writes their relation.
  *
  * <p>{@link io.headgate.telemetry.EventLog} keeps what has happened lately, for people and programs to read. It is no
  * way by which parts of the program tell one another something: what has to be known in time has a listener.
@@ -44,7 +44,7 @@
  * need a component, an argument and a column for each figure, and a scrape would make all of them for each of a hundred
  * thousand hosts.
  *
- * <p>People's tables are made of JSON, by {@link io.headgate.telemetry.Cells}, and not of live rows: {@code headgate
+ * <p>People's tables are made of JSON, by {@link io.headgate.telemetry.RowCells}, and not of live rows: {@code headgate
  * status} asks a node that may be of another release. So what is computed for people alone is computed from cells.
  */
 @NullMarked

@@ -1,23 +1,23 @@
 package io.headgate.telemetry;
 
-import static io.headgate.telemetry.Appearance.counter;
-import static io.headgate.telemetry.Appearance.gauge;
-import static io.headgate.telemetry.Appearance.notInJson;
-import static io.headgate.telemetry.Appearance.shown;
-import static io.headgate.telemetry.Column.bytes;
-import static io.headgate.telemetry.Column.count;
-import static io.headgate.telemetry.Column.counts;
-import static io.headgate.telemetry.Column.flag;
-import static io.headgate.telemetry.Column.items;
-import static io.headgate.telemetry.Column.millis;
-import static io.headgate.telemetry.Column.number;
-import static io.headgate.telemetry.Column.optionalCount;
-import static io.headgate.telemetry.Column.optionalText;
-import static io.headgate.telemetry.Column.part;
-import static io.headgate.telemetry.Column.rows;
-import static io.headgate.telemetry.Column.text;
-import static io.headgate.telemetry.Column.time;
-import static io.headgate.telemetry.Column.words;
+import static io.headgate.telemetry.ColumnOutput.counter;
+import static io.headgate.telemetry.ColumnOutput.gauge;
+import static io.headgate.telemetry.ColumnOutput.notInJson;
+import static io.headgate.telemetry.ColumnOutput.shown;
+import static io.headgate.telemetry.StatusColumn.bytes;
+import static io.headgate.telemetry.StatusColumn.count;
+import static io.headgate.telemetry.StatusColumn.counts;
+import static io.headgate.telemetry.StatusColumn.flag;
+import static io.headgate.telemetry.StatusColumn.items;
+import static io.headgate.telemetry.StatusColumn.millis;
+import static io.headgate.telemetry.StatusColumn.number;
+import static io.headgate.telemetry.StatusColumn.optionalCount;
+import static io.headgate.telemetry.StatusColumn.optionalText;
+import static io.headgate.telemetry.StatusColumn.part;
+import static io.headgate.telemetry.StatusColumn.rows;
+import static io.headgate.telemetry.StatusColumn.text;
+import static io.headgate.telemetry.StatusColumn.time;
+import static io.headgate.telemetry.StatusColumn.words;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -37,7 +37,7 @@ final class RelationTest {
 
     private record Hold(String ship, String number, long bytes) {}
 
-    private static final RowKind SAIL = RowKind.where("kind", "sail");
+    private static final RowFilter SAIL = RowFilter.where("kind", "sail");
 
     private static final Relation<Hold> HOLDS = Relation.<Hold>of("hold")
             .labelled("ship", Hold::ship)
@@ -85,7 +85,7 @@ final class RelationTest {
 
     @Test
     void rowsInsideARowHaveTheirOwnTableAndMetrics() {
-        List<Cells> holds = Cells.of(SHIPS, SHIPS.json(CUTTER)).rows("holds");
+        List<RowCells> holds = RowCells.of(SHIPS, SHIPS.json(CUTTER)).rows("holds");
         assertThat(TextTable.of(holds).render()).isEqualTo("""
                 SHIP    HOLD  CARGO KiB
                 Cutter  1             4
@@ -107,12 +107,13 @@ final class RelationTest {
                 _ -> 2,
                 gauge("ship_masts").of(SAIL),
                 shown("MASTS").of(SAIL)));
-        List<Cells> rows = cells(ships);
+        List<RowCells> rows = cells(ships);
         assertThat(TextTable.of(rows, SAIL).render()).isEqualTo("""
                 NAME    KIND  MASTS
                 Cutter  sail      2
                 """);
-        assertThat(TextTable.of(rows, RowKind.where("kind", "steam")).render()).isEqualTo("""
+        assertThat(TextTable.of(rows, RowFilter.where("kind", "steam")).render())
+                .isEqualTo("""
                 NAME  KIND
                 Tug   steam
                 """);
@@ -153,7 +154,7 @@ final class RelationTest {
         assertThat(List.copyOf(ships.json(CUTTER).keySet())).isEqualTo(List.copyOf(json.keySet()));
         // As a reader of JSON has it.
         json.put("built", "1970-01-01T00:00:07Z");
-        assertThat(TextTable.of(List.of(Cells.of(ships, json))).render()).isEqualTo("""
+        assertThat(TextTable.of(List.of(RowCells.of(ships, json))).render()).isEqualTo("""
                 SAILS  TURN ms  BUILT                 STOPS   FLAG  GUNS  MATES   TWICE
                 yes     1500.0  1970-01-01T00:00:07Z  Oslo 2  none     -  Ann Bo      4
                 """);
@@ -193,10 +194,10 @@ final class RelationTest {
     @Test
     void cellsOfAnotherTypeOrNameAreRefused() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Cells.of(SHIPS, Map.of("name", 7L)).text("name"))
+                .isThrownBy(() -> RowCells.of(SHIPS, Map.of("name", 7L)).text("name"))
                 .withMessage("ship.name: 7 (expected: a string)");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Cells.of(SHIPS, Map.of()).text("nmae"))
+                .isThrownBy(() -> RowCells.of(SHIPS, Map.of()).text("nmae"))
                 .withMessage("ship has no column nmae (expected: one of [name, kind, holds])");
     }
 
@@ -207,8 +208,8 @@ final class RelationTest {
         return ports;
     }
 
-    private static List<Cells> cells(Relation<Ship> ships) {
-        return List.of(Cells.of(ships, ships.json(CUTTER)), Cells.of(ships, ships.json(TUG)));
+    private static List<RowCells> cells(Relation<Ship> ships) {
+        return List.of(RowCells.of(ships, ships.json(CUTTER)), RowCells.of(ships, ships.json(TUG)));
     }
 
     private static String table(Relation<Ship> ships) {
@@ -216,12 +217,12 @@ final class RelationTest {
     }
 
     private static String document(Relation<Ship> ships) {
-        return ships.metrics().stream().map(Metric::documentRow).collect(Collectors.joining());
+        return ships.metrics().stream().map(MetricDescriptor::documentRow).collect(Collectors.joining());
     }
 
     private static String scrape(Relation<Ship> ships) {
         var out = new ByteArrayOutputStream();
-        var scrape = new Scrape(Scrape.Format.PROMETHEUS, out);
+        var scrape = new ScrapeWriter(ScrapeWriter.Format.PROMETHEUS, out);
         scrape.add(ships, List.of(CUTTER, TUG));
         scrape.end();
         return out.toString(StandardCharsets.UTF_8);

@@ -23,13 +23,13 @@ import java.util.stream.IntStream;
  */
 public record Crdt<S, V>(
         String name,
-        List<Call> operations,
-        Function<History<Call>, S> merged,
+        List<ObjectCall> operations,
+        Function<CausalHistory<ObjectCall>, S> merged,
         BiPredicate<S, S> isIn,
         Function<S, V> read,
         boolean isAlikeForAll) {
-    public Specification<Call, S> atLeast() {
-        return new Told<>(
+    public Specification<ObjectCall, S> atLeast() {
+        return new FunctionalSpecification<>(
                 "a " + name + " whose merged state only grows",
                 operations,
                 merged.andThen(Set::of),
@@ -38,8 +38,8 @@ public record Crdt<S, V>(
                 Optional.of("whatever is merged into a state, that state is part of the result"));
     }
 
-    public Specification<Call, V> exact() {
-        return new Told<>(
+    public Specification<ObjectCall, V> exact() {
+        return new FunctionalSpecification<>(
                 "a " + name + " that stays as it was read",
                 operations,
                 merged.andThen(read).andThen(Set::of),
@@ -52,7 +52,7 @@ public record Crdt<S, V>(
     public static Crdt<Map<String, Integer>, Integer> pnCounter() {
         return new Crdt<>(
                 "PN-counter",
-                List.of(Call.of("up"), Call.of("down")),
+                List.of(ObjectCall.of("up"), ObjectCall.of("down")),
                 history -> history.events().stream()
                         .collect(Collectors.toMap(
                                 event -> event.operation().action() + " by " + event.process(), _ -> 1, Integer::sum)),
@@ -79,7 +79,7 @@ public record Crdt<S, V>(
     public static Crdt<Additions, Set<String>> orSet(int values) {
         return new Crdt<>(
                 "OR-set",
-                Objects.set(values, /* removes= */ true).operations(),
+                StandardObjects.set(values, /* removes= */ true).operations(),
                 Crdt::additions,
                 (earlier, later) -> later.all.containsAll(earlier.all) && later.removed.containsAll(earlier.removed),
                 state -> state.all.stream()
@@ -89,10 +89,10 @@ public record Crdt<S, V>(
                 /* isAlikeForAll= */ true);
     }
 
-    private static Additions additions(History<Call> history) {
+    private static Additions additions(CausalHistory<ObjectCall> history) {
         Set<Addition> all = new HashSet<>();
         Set<Addition> removed = new HashSet<>();
-        for (Event<Call> event : history.events()) {
+        for (CausalEvent<ObjectCall> event : history.events()) {
             if (event.operation().action().equals("add")) {
                 all.add(addition(history, event));
             } else {
@@ -100,7 +100,7 @@ public record Crdt<S, V>(
                         .filter(i -> (event.known() >> i & 1) != 0)
                         .mapToObj(history::event)
                         .filter(known -> known.operation()
-                                .equals(Call.of("add", event.operation().argument())))
+                                .equals(ObjectCall.of("add", event.operation().argument())))
                         .map(known -> addition(history, known))
                         .forEach(removed::add);
             }
@@ -108,7 +108,7 @@ public record Crdt<S, V>(
         return new Additions(all, removed);
     }
 
-    private static Addition addition(History<Call> history, Event<Call> event) {
+    private static Addition addition(CausalHistory<ObjectCall> history, CausalEvent<ObjectCall> event) {
         int number = Long.bitCount(history.by(event.process()) & event.known());
         return new Addition(event.process(), number, event.operation().argument());
     }
@@ -124,7 +124,7 @@ public record Crdt<S, V>(
     public static Crdt<Stamped, String> lwwRegister(int values) {
         return new Crdt<>(
                 "LWW-register",
-                Objects.register(values).operations().stream()
+                StandardObjects.register(values).operations().stream()
                         .filter(call -> call.action().equals("write"))
                         .toList(),
                 Crdt::latest,
@@ -133,11 +133,11 @@ public record Crdt<S, V>(
                 /* isAlikeForAll= */ false);
     }
 
-    private static Stamped latest(History<Call> history) {
+    private static Stamped latest(CausalHistory<ObjectCall> history) {
         Map<Integer, Integer> times = new HashMap<>();
         var latest = new Stamped(0, 0, "nothing");
         for (int i = 0; i < history.size(); i++) {
-            Event<Call> event = history.event(i);
+            CausalEvent<ObjectCall> event = history.event(i);
             int time = 1
                     + IntStream.range(0, i)
                             .filter(known -> (event.known() >> known & 1) != 0)

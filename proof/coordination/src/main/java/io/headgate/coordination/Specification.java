@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
  *
  * <p>Operations are atomic here, and complete: an operation that waits for its answer has not happened. Whoever answers
  * does so by what its process knows. So the only histories looked at are those in which each answer is right by what
- * its process knew, {@linkplain History#viewOf its view}.
+ * its process knew, {@linkplain CausalHistory#viewOf its view}.
  *
  * <p>The first four methods say everything. The others make a search shorter, or say what it need not find out.
  *
@@ -27,14 +27,17 @@ public interface Specification<O, A> {
     /** What it is called, such as "a linearizable register". */
     String name();
 
-    /** Everything that may be asked, once with each answer that it may get; at most {@value Naming#MOST_OPERATIONS}. */
+    /**
+     * Everything that may be asked, once with each answer that it may get; at most {@value
+     * HistoryCanonicalizer#MOST_OPERATIONS}.
+     */
     List<O> operations();
 
     /**
      * What may be the case after a history, told or to be told. None: the answers in it contradict one another. An
      * outcome that speaks of single events has to name them by process and count; their numbers are others in a part.
      */
-    Set<A> outcomes(History<O> history);
+    Set<A> outcomes(CausalHistory<O> history);
 
     /** Whether the later outcome says all that the earlier one said, and contradicts nothing of it. Transitive. */
     boolean keeps(A earlier, A later);
@@ -78,8 +81,8 @@ public interface Specification<O, A> {
      *
      * @param known each answer in it is right by what its process knew
      */
-    default Predicate<O> rightAfter(History<O> known, int process) {
-        return operation -> !outcomes(known.and(new Event<>(process, operation, known.all(), known.all())))
+    default Predicate<O> rightAfter(CausalHistory<O> known, int process) {
+        return operation -> !outcomes(known.and(new CausalEvent<>(process, operation, known.all(), known.all())))
                 .isEmpty();
     }
 
@@ -87,7 +90,7 @@ public interface Specification<O, A> {
      * The same where operations are coordinated: then answers go by the order in which things were known, and not by
      * any other that would be right, too.
      */
-    default Predicate<O> rightInOrder(History<O> known, int process) {
+    default Predicate<O> rightInOrder(CausalHistory<O> known, int process) {
         return rightAfter(known, process);
     }
 

@@ -1,9 +1,9 @@
 /**
  * Does a specification need coordination, or can every process just answer?
  *
- * <p>{@link io.headgate.coordination.Search} looks for the smallest history that says yes. {@link
- * io.headgate.coordination.Specification} is what it looks at; {@link io.headgate.coordination.Objects} and {@link
- * io.headgate.coordination.Consistency} make most of them. Knows no network, no thread and no clock.
+ * <p>{@link io.headgate.coordination.CoordinationSearch} looks for the smallest history that says yes. {@link
+ * io.headgate.coordination.Specification} is what it looks at; {@link io.headgate.coordination.StandardObjects} and
+ * {@link io.headgate.coordination.ConsistencyModel} make most of them. Knows no network, no thread and no clock.
  *
  * {@snippet :
  * var register = Objects.register(2);
@@ -22,10 +22,11 @@
  * <h2>Where something new goes</h2>
  *
  * <p>An object that people use one after the other is a {@link io.headgate.coordination.SequentialObject} in {@link
- * io.headgate.coordination.Objects}; a data type whose copies are merged is a {@link io.headgate.coordination.Crdt};
- * something that has to be true at any time an {@link io.headgate.coordination.Invariant}; the rest are {@link
- * io.headgate.coordination.Rules}. {@link io.headgate.coordination.Piece} gives it a name for files. Coordination that
- * is there already is a {@link io.headgate.coordination.Mechanism}.
+ * io.headgate.coordination.StandardObjects}; a data type whose copies are merged is a {@link
+ * io.headgate.coordination.Crdt}; something that has to be true at any time an {@link
+ * io.headgate.coordination.InvariantSpecification}; the rest are {@link
+ * io.headgate.coordination.StandardSpecifications}. {@link io.headgate.coordination.NamedSpecification} gives it a name
+ * for files. Coordination that is there already is a {@link io.headgate.coordination.CoordinationMechanism}.
  */
 @NullMarked
 package io.headgate.coordination;

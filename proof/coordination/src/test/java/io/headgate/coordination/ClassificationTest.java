@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** What needs coordination and what does not, and by what mechanism the rest does without more of it. */
 class ClassificationTest {
-    private static final Bounds BOUNDS = new Bounds(4, 3);
+    private static final SearchBounds BOUNDS = new SearchBounds(4, 3);
 
     static Stream<Classified> published() {
         return Stream.of(Classified.published(), Classified.derived()).flatMap(List::stream);
@@ -46,8 +46,8 @@ class ClassificationTest {
     /** A proof is worth as much as a search that finds nothing where it says so. */
     @ParameterizedTest
     @EnumSource
-    void whatIsFreeByConstructionIsNotRefuted(Piece piece) {
-        for (Promised promise : piece.promises()) {
+    void whatIsFreeByConstructionIsNotRefuted(NamedSpecification piece) {
+        for (NamedGuarantee promise : piece.promises()) {
             Specification<?, ?> specification = piece.with(promise, Math.max(1, piece.usualSize()));
             if (specification.freeByConstruction().isPresent()) {
                 assertThat(Classified.free(piece.word(), specification).mistake())
@@ -56,105 +56,133 @@ class ClassificationTest {
         }
     }
 
-    private static <O, A> Verdict<O, A> with(Specification<O, A> specification, Mechanism<? super O> mechanism) {
-        return new Search<>(specification, mechanism, Search.Question.COORDINATION, BOUNDS).run();
+    private static <O, A> CoordinationVerdict<O, A> with(
+            Specification<O, A> specification, CoordinationMechanism<? super O> mechanism) {
+        return new CoordinationSearch<>(specification, mechanism, CoordinationSearch.Question.COORDINATION, BOUNDS)
+                .run();
     }
 
     @Test
     void aLeaderThatOrdersEverythingIsEnoughForAnyObject() {
-        for (SequentialObject<?, Call> object : List.<SequentialObject<?, Call>>of(
-                Objects.register(2), Objects.queue(2), Objects.consensus(2), Objects.atMost(1), Objects.lease())) {
-            assertThat(with(Consistency.LINEARIZABLE.of(object), Mechanism.leader()))
+        for (SequentialObject<?, ObjectCall> object : List.<SequentialObject<?, ObjectCall>>of(
+                StandardObjects.register(2),
+                StandardObjects.queue(2),
+                StandardObjects.consensus(2),
+                StandardObjects.atMost(1),
+                StandardObjects.lease())) {
+            assertThat(with(ConsistencyModel.LINEARIZABLE.of(object), CoordinationMechanism.leader()))
                     .as(object.name())
-                    .isInstanceOf(Verdict.NotFound.class);
+                    .isInstanceOf(CoordinationVerdict.NotFound.class);
         }
     }
 
     /** Adding a reference is free as long as whoever deletes a target asks everybody. */
     @Test
     void itIsEnoughToOrderTheOperationThatTakesSomethingAway() {
-        Mechanism<Call> deleting = Mechanism.ordering(call -> call.action().equals("delete target"));
-        assertThat(with(Invariant.references(), deleting)).isInstanceOf(Verdict.NotFound.class);
-        Mechanism<Call> payingIn = Mechanism.ordering(call -> call.action().equals("pay in"));
-        assertThat(with(Invariant.account(), payingIn)).isInstanceOf(Verdict.Needed.class);
+        CoordinationMechanism<ObjectCall> deleting =
+                CoordinationMechanism.ordering(call -> call.action().equals("delete target"));
+        assertThat(with(InvariantSpecification.references(), deleting))
+                .isInstanceOf(CoordinationVerdict.NotFound.class);
+        CoordinationMechanism<ObjectCall> payingIn =
+                CoordinationMechanism.ordering(call -> call.action().equals("pay in"));
+        assertThat(with(InvariantSpecification.account(), payingIn)).isInstanceOf(CoordinationVerdict.Needed.class);
     }
 
     @Test
     void whatMayBeDoneAtOnceNeedsNoOrderIfTheRestHasOne() {
-        Specification<Transaction, Explained> store = Consistency.SEQUENTIAL.of(Transaction.store());
-        assertThat(new Search<>(store, Mechanism.twoPhaseCommit(store), Search.Question.COORDINATION, new Bounds(3, 2))
+        Specification<TwoKeyTransaction, TrivialOutcome> store =
+                ConsistencyModel.SEQUENTIAL.of(TwoKeyTransaction.store());
+        assertThat(new CoordinationSearch<>(
+                                store,
+                                CoordinationMechanism.twoPhaseCommit(store),
+                                CoordinationSearch.Question.COORDINATION,
+                                new SearchBounds(3, 2))
                         .run())
-                .isInstanceOf(Verdict.NotFound.class);
+                .isInstanceOf(CoordinationVerdict.NotFound.class);
     }
 
     /** As with a lock service: writes are ordered, and reads may be old. */
     @Test
     void aLeaseOnWritesIsEnoughForOneOrderButNotForThatOfTime() {
-        Specification<Call, Explained> sequential = Consistency.SEQUENTIAL.of(Objects.register(2));
-        assertThat(with(sequential, Mechanism.lease(sequential))).isInstanceOf(Verdict.NotFound.class);
-        Specification<Call, Explained> linearizable = Consistency.LINEARIZABLE.of(Objects.register(2));
-        assertThat(with(linearizable, Mechanism.lease(linearizable))).isInstanceOf(Verdict.Needed.class);
+        Specification<ObjectCall, TrivialOutcome> sequential =
+                ConsistencyModel.SEQUENTIAL.of(StandardObjects.register(2));
+        assertThat(with(sequential, CoordinationMechanism.lease(sequential)))
+                .isInstanceOf(CoordinationVerdict.NotFound.class);
+        Specification<ObjectCall, TrivialOutcome> linearizable =
+                ConsistencyModel.LINEARIZABLE.of(StandardObjects.register(2));
+        assertThat(with(linearizable, CoordinationMechanism.lease(linearizable)))
+                .isInstanceOf(CoordinationVerdict.Needed.class);
     }
 
     @Test
     void theStrictestFreePromiseOfARegisterIsCausal() {
-        assertThat(Arrays.stream(Consistency.values())
-                        .filter(each -> !(Search.of(each.of(Objects.register(2)), BOUNDS) instanceof Verdict.Needed))
+        assertThat(Arrays.stream(ConsistencyModel.values())
+                        .filter(each -> !(CoordinationSearch.of(each.of(StandardObjects.register(2)), BOUNDS)
+                                instanceof CoordinationVerdict.Needed))
                         .findFirst())
-                .contains(Consistency.CAUSAL);
+                .contains(ConsistencyModel.CAUSAL);
     }
 
     /** q has heard of the write by p, and answers. */
     @Test
     void whatMayBeReadFollowsFromWhatIsKnown() {
-        History<Call> known = History.<Call>empty().and(new Event<>(0, Call.of("write", "a"), 0, 0));
-        assertThat(Stream.of(Consistency.CAUSAL, Consistency.SESSION, Consistency.EVENTUAL)
+        CausalHistory<ObjectCall> known =
+                CausalHistory.<ObjectCall>empty().and(new CausalEvent<>(0, ObjectCall.of("write", "a"), 0, 0));
+        assertThat(Stream.of(ConsistencyModel.CAUSAL, ConsistencyModel.SESSION, ConsistencyModel.EVENTUAL)
                         .map(consistency -> readable(consistency, known, 0) + " " + readable(consistency, known, 1)))
                 .containsExactly("[a] [a]", "[a] [nothing, a]", "[nothing, a] [nothing, a]");
     }
 
-    private static List<String> readable(Consistency consistency, History<Call> known, int process) {
-        Specification<Call, ?> register = consistency.of(Objects.register(2));
+    private static List<String> readable(ConsistencyModel consistency, CausalHistory<ObjectCall> known, int process) {
+        Specification<ObjectCall, ?> register = consistency.of(StandardObjects.register(2));
         return register.operations().stream()
                 .filter(call -> call.action().equals("read"))
                 .filter(register.rightAfter(known, process))
-                .map(Call::answer)
+                .map(ObjectCall::answer)
                 .toList();
     }
 
     @Test
     void itIsSaidWhatIsEnoughToOrder() {
-        assertThat(Placement.of(Invariant.references(), Call::action, BOUNDS))
+        assertThat(CoordinationPlacement.of(InvariantSpecification.references(), ObjectCall::action, BOUNDS))
                 .containsExactly(Set.of("delete target"), Set.of("add reference"));
-        assertThat(Placement.of(Invariant.account(), Call::action, BOUNDS)).containsExactly(Set.of("withdraw"));
-        assertThat(Placement.of(Rules.names(1), Call::action, BOUNDS)).containsExactly(Set.of("choose"));
-        assertThat(Placement.of(Rules.shares(1), Call::action, BOUNDS)).containsExactly(Set.of());
+        assertThat(CoordinationPlacement.of(InvariantSpecification.account(), ObjectCall::action, BOUNDS))
+                .containsExactly(Set.of("withdraw"));
+        assertThat(CoordinationPlacement.of(StandardSpecifications.names(1), ObjectCall::action, BOUNDS))
+                .containsExactly(Set.of("choose"));
+        assertThat(CoordinationPlacement.of(StandardSpecifications.shares(1), ObjectCall::action, BOUNDS))
+                .containsExactly(Set.of());
     }
 
     /** Whoever owns something alone may change his mind, also while he is cut off. */
     @Test
     void oneProcessAloneIsNeverCutOff() {
-        var size = new Promise<>(Objects.resetCounter(), "is at least that", (Integer a, Integer b) -> a <= b);
-        Bounds alone = new Bounds(4, 1);
-        assertThat(new Search<>(size, Mechanism.none(), Search.Question.COORDINATION, alone).run())
-                .isInstanceOf(Verdict.Needed.class);
-        assertThat(new Search<>(size, Mechanism.none(), Search.Question.PARTITION, alone).run())
-                .isInstanceOf(Verdict.NotFound.class);
+        var size = new StateGuarantee<>(
+                StandardObjects.resetCounter(), "is at least that", (Integer a, Integer b) -> a <= b);
+        SearchBounds alone = new SearchBounds(4, 1);
+        assertThat(new CoordinationSearch<>(
+                                size, CoordinationMechanism.none(), CoordinationSearch.Question.COORDINATION, alone)
+                        .run())
+                .isInstanceOf(CoordinationVerdict.Needed.class);
+        assertThat(new CoordinationSearch<>(
+                                size, CoordinationMechanism.none(), CoordinationSearch.Question.PARTITION, alone)
+                        .run())
+                .isInstanceOf(CoordinationVerdict.NotFound.class);
     }
 
     @Test
     void aWitnessIsShownAsWhoDidWhatAndKnewWhat() {
-        var needed =
-                (Verdict.Needed<Call, Explained>) Search.of(Consistency.SEQUENTIAL.of(Objects.register(2)), BOUNDS);
-        var diagram = new Diagram(needed.witness());
+        var needed = (CoordinationVerdict.Needed<ObjectCall, TrivialOutcome>)
+                CoordinationSearch.of(ConsistencyModel.SEQUENTIAL.of(StandardObjects.register(2)), BOUNDS);
+        var diagram = new WitnessDiagram(needed.witness());
         assertThat(diagram.text().lines())
                 .anyMatch(line -> line.startsWith("p ") && line.contains("write a") && line.contains("read = b"))
                 .anyMatch(line -> line.startsWith("q ") && line.contains("write b") && line.contains("read = a"))
                 .anyMatch(line -> line.contains("knew of"));
         assertThat(diagram.svg()).startsWith("<svg ").contains("write a").endsWith("</svg>\n");
-        var promise = new Promise<>(Objects.set(1, /* removes= */ false), "is exact", Set::equals);
-        var broken = (Verdict.Needed<Call, Set<String>>) Search.of(promise, BOUNDS);
-        assertThat(new Diagram(broken.witness()).sentence())
+        var promise = new StateGuarantee<>(StandardObjects.set(1, /* removes= */ false), "is exact", Set::equals);
+        var broken = (CoordinationVerdict.Needed<ObjectCall, Set<String>>) CoordinationSearch.of(promise, BOUNDS);
+        assertThat(new WitnessDiagram(broken.witness()).sentence())
                 .isEqualTo("In the beginning it was right to say []; 1 (add a) contradicts that.");
     }
 }

@@ -12,21 +12,21 @@ import java.util.stream.Stream;
  * @param operations in the smallest witness; 0 if it needs no coordination
  * @param processes that do something in the plainest of these
  */
-record Classified(String name, Search<?, ?> search, int operations, int processes) {
-    private static final Bounds BOUNDS = new Bounds(4, 3);
+record Classified(String name, CoordinationSearch<?, ?> search, int operations, int processes) {
+    private static final SearchBounds BOUNDS = new SearchBounds(4, 3);
 
     /** What is wrong with what was found; empty if nothing is. */
     String mistake() {
         return switch (search.run()) {
-            case Verdict.Needed<?, ?>(var witness, var _) ->
+            case CoordinationVerdict.Needed<?, ?>(var witness, var _) ->
                 witness.size() == operations && witness.history().processes() == processes
                         ? ""
                         : name + ": " + witness.size() + " operations of "
                                 + witness.history().processes() + " processes (expected: " + operations + " of "
                                 + processes + ")";
-            case Verdict.NotFound<?, ?>(var _, var histories) ->
+            case CoordinationVerdict.NotFound<?, ?>(var _, var histories) ->
                 operations == 0 && histories > 5 ? "" : name + ": nothing in " + histories + " histories";
-            case Verdict.Free<?, ?> free -> name + ": " + free + " (expected: a search)";
+            case CoordinationVerdict.Free<?, ?> free -> name + ": " + free + " (expected: a search)";
         };
     }
 
@@ -36,7 +36,7 @@ record Classified(String name, Search<?, ?> search, int operations, int processe
     }
 
     static Classified needs(String name, Specification<?, ?> specification, int operations, int processes) {
-        return of(name, specification, Search.Question.COORDINATION, operations, processes);
+        return of(name, specification, CoordinationSearch.Question.COORDINATION, operations, processes);
     }
 
     static Classified free(String name, Specification<?, ?> specification) {
@@ -44,32 +44,44 @@ record Classified(String name, Search<?, ?> search, int operations, int processe
     }
 
     static <O, A> Classified of(
-            String name, Specification<O, A> specification, Search.Question question, int operations, int processes) {
-        return with(name, specification, Mechanism.none(), question, operations, processes);
+            String name,
+            Specification<O, A> specification,
+            CoordinationSearch.Question question,
+            int operations,
+            int processes) {
+        return with(name, specification, CoordinationMechanism.none(), question, operations, processes);
     }
 
     static <O, A> Classified with(
             String name,
             Specification<O, A> specification,
-            Mechanism<? super O> mechanism,
-            Search.Question question,
+            CoordinationMechanism<? super O> mechanism,
+            CoordinationSearch.Question question,
             int operations,
             int processes) {
         // Three operations of a store with transactions are as many histories as four of most other things.
-        Bounds bounds = specification.operations().getFirst() instanceof Transaction ? new Bounds(3, 2) : BOUNDS;
+        SearchBounds bounds =
+                specification.operations().getFirst() instanceof TwoKeyTransaction ? new SearchBounds(3, 2) : BOUNDS;
         return new Classified(
-                name, new Search<>(specification, mechanism, question, bounds).evenIfProven(), operations, processes);
+                name,
+                new CoordinationSearch<>(specification, mechanism, question, bounds).evenIfProven(),
+                operations,
+                processes);
     }
 
     /** The examples of "Complete CALM". */
     static List<Classified> published() {
         return List.of(
-                needs("register with one order", Consistency.SEQUENTIAL.of(Objects.register(2)), 4, 2),
-                free("causal register", Consistency.CAUSAL.of(Objects.register(2))),
-                needs("strict FIFO queue", Consistency.SEQUENTIAL.of(Objects.queue(1)), 3, 2),
-                free("causal FIFO queue", Consistency.CAUSAL.of(Objects.queue(2))),
-                free("growing set", new Promise<>(Objects.set(2, /* removes= */ false), "stays", Classified::grows)),
-                free("growing counter", new Promise<>(Objects.growingCounter(), "only grows", (a, b) -> a <= b)),
+                needs("register with one order", ConsistencyModel.SEQUENTIAL.of(StandardObjects.register(2)), 4, 2),
+                free("causal register", ConsistencyModel.CAUSAL.of(StandardObjects.register(2))),
+                needs("strict FIFO queue", ConsistencyModel.SEQUENTIAL.of(StandardObjects.queue(1)), 3, 2),
+                free("causal FIFO queue", ConsistencyModel.CAUSAL.of(StandardObjects.queue(2))),
+                free(
+                        "growing set",
+                        new StateGuarantee<>(StandardObjects.set(2, /* removes= */ false), "stays", Classified::grows)),
+                free(
+                        "growing counter",
+                        new StateGuarantee<>(StandardObjects.growingCounter(), "only grows", (a, b) -> a <= b)),
                 free("OR-set, as it is merged", Crdt.orSet(2).atLeast()),
                 free("PN-counter, as it is merged", Crdt.pnCounter().atLeast()),
                 free("LWW-register, as it is merged", Crdt.lwwRegister(2).atLeast()),
@@ -77,21 +89,21 @@ record Classified(String name, Search<?, ?> search, int operations, int processe
                 needs("PN-counter, as it is read", Crdt.pnCounter().exact(), 1, 1),
                 needs(
                         "counter with reset",
-                        new Promise<>(Objects.resetCounter(), "only grows", (a, b) -> a <= b),
+                        new StateGuarantee<>(StandardObjects.resetCounter(), "only grows", (a, b) -> a <= b),
                         2,
                         1),
-                free("consistent cut", Rules.cuts()),
-                needs("atomic snapshot", Consistency.SEQUENTIAL.of(Objects.snapshot(2)), 4, 2),
-                free("read uncommitted", Transaction.readUncommitted()),
-                free("read committed", Transaction.readCommitted()),
-                free("read your writes", Consistency.SESSION.of(Objects.register(2))),
-                needs("serializability", Consistency.SEQUENTIAL.of(Transaction.store()), 2, 2),
-                needs("write skew", Invariant.onCall(), 2, 2),
-                needs("invariant that merging breaks", Invariant.account(), 2, 2),
-                needs("consensus", Consistency.SEQUENTIAL.of(Objects.consensus(2)), 2, 2),
-                ledByOne("consensus where one decides", Consistency.SEQUENTIAL.of(Objects.consensus(2))),
-                needs("agreement on two values", Rules.agreement(3, 2), 3, 2),
-                needs("strong renaming", Rules.numbers(2), 2, 2));
+                free("consistent cut", StandardSpecifications.cuts()),
+                needs("atomic snapshot", ConsistencyModel.SEQUENTIAL.of(StandardObjects.snapshot(2)), 4, 2),
+                free("read uncommitted", TwoKeyTransaction.readUncommitted()),
+                free("read committed", TwoKeyTransaction.readCommitted()),
+                free("read your writes", ConsistencyModel.SESSION.of(StandardObjects.register(2))),
+                needs("serializability", ConsistencyModel.SEQUENTIAL.of(TwoKeyTransaction.store()), 2, 2),
+                needs("write skew", InvariantSpecification.onCall(), 2, 2),
+                needs("invariant that merging breaks", InvariantSpecification.account(), 2, 2),
+                needs("consensus", ConsistencyModel.SEQUENTIAL.of(StandardObjects.consensus(2)), 2, 2),
+                ledByOne("consensus where one decides", ConsistencyModel.SEQUENTIAL.of(StandardObjects.consensus(2))),
+                needs("agreement on two values", StandardSpecifications.agreement(3, 2), 3, 2),
+                needs("strong renaming", StandardSpecifications.numbers(2), 2, 2));
     }
 
     /** What follows from it for the likes of Headgate. */
@@ -99,22 +111,30 @@ record Classified(String name, Search<?, ?> search, int operations, int processe
         return List.of(
                 needs(
                         "what is not in a set",
-                        new Promise<>(Objects.set(1, /* removes= */ true), "stays away", (a, b) -> grows(b, a)),
+                        new StateGuarantee<>(
+                                StandardObjects.set(1, /* removes= */ true), "stays away", (a, b) -> grows(b, a)),
                         1,
                         1),
-                needs("snapshot isolation without an invariant", Transaction.snapshotIsolation(), 2, 2),
-                free("ids by process and count", Rules.idsByProcess(4)),
-                needs("limit for all", Rules.limit(1), 2, 2),
+                needs("snapshot isolation without an invariant", TwoKeyTransaction.snapshotIsolation(), 2, 2),
+                free("ids by process and count", StandardSpecifications.idsByProcess(4)),
+                needs("limit for all", StandardSpecifications.limit(1), 2, 2),
                 with(
                         "limit with shares",
-                        Rules.limit(3),
-                        Mechanism.<Call>shares(3, 3, call -> call.answer().equals("yes")),
-                        Search.Question.COORDINATION,
+                        StandardSpecifications.limit(3),
+                        CoordinationMechanism.<ObjectCall>shares(
+                                3, 3, call -> call.answer().equals("yes")),
+                        CoordinationSearch.Question.COORDINATION,
                         0,
                         0),
-                free("largest figure seen", new Promise<>(Objects.maximum(2), "only grows", (a, b) -> a <= b)),
-                needs("that no figure is larger", new Promise<>(Objects.maximum(2), "stays", Object::equals), 1, 1),
-                ledByOne("version of an ordered log", Consistency.LINEARIZABLE.of(Objects.log(4))));
+                free(
+                        "largest figure seen",
+                        new StateGuarantee<>(StandardObjects.maximum(2), "only grows", (a, b) -> a <= b)),
+                needs(
+                        "that no figure is larger",
+                        new StateGuarantee<>(StandardObjects.maximum(2), "stays", Object::equals),
+                        1,
+                        1),
+                ledByOne("version of an ordered log", ConsistencyModel.LINEARIZABLE.of(StandardObjects.log(4))));
     }
 
     private static boolean grows(Set<String> earlier, Set<String> later) {
@@ -122,7 +142,8 @@ record Classified(String name, Search<?, ?> search, int operations, int processe
     }
 
     private static Classified ledByOne(String name, Specification<?, ?> specification) {
-        return with(name, specification, Mechanism.leader(), Search.Question.COORDINATION, 0, 0);
+        return with(
+                name, specification, CoordinationMechanism.leader(), CoordinationSearch.Question.COORDINATION, 0, 0);
     }
 
     /** The rows of docs/coordination.md. */
@@ -134,8 +155,8 @@ record Classified(String name, Search<?, ?> search, int operations, int processe
     }
 
     private String row(String published) {
-        Verdict<?, ?> verdict = search.run();
-        String found = verdict instanceof Verdict.Needed<?, ?>(var witness, var _)
+        CoordinationVerdict<?, ?> verdict = search.run();
+        String found = verdict instanceof CoordinationVerdict.Needed<?, ?>(var witness, var _)
                 ? "needs it | " + witness.size()
                 : "nothing found | ";
         return "| " + name + " | " + published + " | " + found + " | " + verdict.histories() + " |\n";
@@ -148,37 +169,41 @@ record Classified(String name, Search<?, ?> search, int operations, int processe
     static List<Classified> wrongClaims() {
         return List.of(
                 // p writes a, q writes b, each then reads the other's value.
-                claim(Consistency.SEQUENTIAL.of(Objects.register(2)), 4, 2),
+                claim(ConsistencyModel.SEQUENTIAL.of(StandardObjects.register(2)), 4, 2),
                 // Each adds one and reads 1.
-                claim(Consistency.SEQUENTIAL.of(Objects.counter(3)), 4, 2),
+                claim(ConsistencyModel.SEQUENTIAL.of(StandardObjects.counter(3)), 4, 2),
                 // Each puts a value and sees its own alone.
-                claim(Consistency.SEQUENTIAL.of(Objects.snapshot(2)), 4, 2),
+                claim(ConsistencyModel.SEQUENTIAL.of(StandardObjects.snapshot(2)), 4, 2),
                 // One value is put, and taken twice.
-                claim(Consistency.SEQUENTIAL.of(Objects.queue(1)), 3, 2),
+                claim(ConsistencyModel.SEQUENTIAL.of(StandardObjects.queue(1)), 3, 2),
                 // Two are told that they are first.
-                claim(Consistency.SEQUENTIAL.of(Objects.log(3)), 2, 2),
-                claim(Consistency.SEQUENTIAL.of(Objects.consensus(2)), 2, 2),
-                claim(Consistency.SEQUENTIAL.of(Objects.atMost(1)), 2, 2),
+                claim(ConsistencyModel.SEQUENTIAL.of(StandardObjects.log(3)), 2, 2),
+                claim(ConsistencyModel.SEQUENTIAL.of(StandardObjects.consensus(2)), 2, 2),
+                claim(ConsistencyModel.SEQUENTIAL.of(StandardObjects.atMost(1)), 2, 2),
                 // p takes both places that it knows of, q takes one.
-                claim(Consistency.SEQUENTIAL.of(Objects.atMost(2)), 3, 2),
-                claim(Consistency.SEQUENTIAL.of(Objects.lease()), 2, 2),
-                claim(Consistency.SEQUENTIAL.of(Objects.chosenNames(1)), 2, 2),
+                claim(ConsistencyModel.SEQUENTIAL.of(StandardObjects.atMost(2)), 3, 2),
+                claim(ConsistencyModel.SEQUENTIAL.of(StandardObjects.lease()), 2, 2),
+                claim(ConsistencyModel.SEQUENTIAL.of(StandardObjects.chosenNames(1)), 2, 2),
                 // And in the order of time: something is done, and who comes later has not heard of it.
-                claim(Consistency.LINEARIZABLE.of(Objects.register(1)), 2, 2),
-                claim(Consistency.LINEARIZABLE.of(Objects.counter(2)), 2, 2),
-                claim(Consistency.LINEARIZABLE.of(Objects.snapshot(1)), 2, 2),
-                claim(Consistency.LINEARIZABLE.of(Objects.queue(1)), 2, 2),
+                claim(ConsistencyModel.LINEARIZABLE.of(StandardObjects.register(1)), 2, 2),
+                claim(ConsistencyModel.LINEARIZABLE.of(StandardObjects.counter(2)), 2, 2),
+                claim(ConsistencyModel.LINEARIZABLE.of(StandardObjects.snapshot(1)), 2, 2),
+                claim(ConsistencyModel.LINEARIZABLE.of(StandardObjects.queue(1)), 2, 2),
                 // Promises about the future.
-                claim(new Promise<>(Objects.growingCounter(), "is exact", Integer::equals), 1, 1),
-                claim(new Promise<>(Objects.set(1, /* removes= */ false), "is exact", Object::equals), 1, 1),
-                claim(new Promise<>(Objects.resetCounter(), "is at least that", (a, b) -> a <= b), 2, 1),
+                claim(new StateGuarantee<>(StandardObjects.growingCounter(), "is exact", Integer::equals), 1, 1),
                 claim(
-                        new Promise<>(Objects.set(1, /* removes= */ true), "stays in it", (a, b) -> b.containsAll(a)),
+                        new StateGuarantee<>(StandardObjects.set(1, /* removes= */ false), "is exact", Object::equals),
+                        1,
+                        1),
+                claim(new StateGuarantee<>(StandardObjects.resetCounter(), "is at least that", (a, b) -> a <= b), 2, 1),
+                claim(
+                        new StateGuarantee<>(
+                                StandardObjects.set(1, /* removes= */ true), "stays in it", (a, b) -> b.containsAll(a)),
                         2,
                         1),
                 claim(
-                        new Promise<>(
-                                Objects.set(1, /* removes= */ false),
+                        new StateGuarantee<>(
+                                StandardObjects.set(1, /* removes= */ false),
                                 "lacks what it lacks",
                                 (a, b) -> a.containsAll(b)),
                         1,
@@ -186,34 +211,34 @@ record Classified(String name, Search<?, ?> search, int operations, int processe
                 // What the last writer wrote is another value after the first write.
                 claim(Crdt.lwwRegister(1).exact(), 1, 1),
                 // Each reads what the other writes.
-                claim(Consistency.SEQUENTIAL.of(Transaction.store()), 2, 2),
-                claim(Consistency.LINEARIZABLE.of(Transaction.store()), 2, 2),
+                claim(ConsistencyModel.SEQUENTIAL.of(TwoKeyTransaction.store()), 2, 2),
+                claim(ConsistencyModel.LINEARIZABLE.of(TwoKeyTransaction.store()), 2, 2),
                 // Both write one key.
-                claim(Transaction.snapshotIsolation(), 2, 2),
-                claim(Invariant.onCall(), 2, 2),
-                claim(Invariant.account(), 2, 2),
-                claim(Invariant.references(), 2, 2),
+                claim(TwoKeyTransaction.snapshotIsolation(), 2, 2),
+                claim(InvariantSpecification.onCall(), 2, 2),
+                claim(InvariantSpecification.account(), 2, 2),
+                claim(InvariantSpecification.references(), 2, 2),
                 // Two values may be chosen, and three are; one process may propose twice.
-                claim(Rules.agreement(3, 2), 3, 2),
-                claim(Rules.agreement(4, 3), 4, 2),
+                claim(StandardSpecifications.agreement(3, 2), 3, 2),
+                claim(StandardSpecifications.agreement(4, 3), 4, 2),
                 // p lets two through, q one more.
-                claim(Rules.limit(2), 3, 2),
+                claim(StandardSpecifications.limit(2), 3, 2),
                 // Both choose a; both get number 1.
-                claim(Rules.names(1), 2, 2),
-                claim(Rules.numbers(3), 2, 2),
+                claim(StandardSpecifications.names(1), 2, 2),
+                claim(StandardSpecifications.numbers(3), 2, 2),
                 // Cut off from one another.
-                cut(Consistency.SEQUENTIAL.of(Objects.consensus(2)), 2, 2),
-                cut(Consistency.SEQUENTIAL.of(Objects.register(2)), 4, 2),
+                cut(ConsistencyModel.SEQUENTIAL.of(StandardObjects.consensus(2)), 2, 2),
+                cut(ConsistencyModel.SEQUENTIAL.of(StandardObjects.register(2)), 4, 2),
                 // p has been told 1, q begins again with 0.
-                cut(new Promise<>(Objects.resetCounter(), "is at least that", (a, b) -> a <= b), 2, 2),
-                cut(new Promise<>(Objects.growingCounter(), "is exact", Integer::equals), 2, 2),
+                cut(new StateGuarantee<>(StandardObjects.resetCounter(), "is at least that", (a, b) -> a <= b), 2, 2),
+                cut(new StateGuarantee<>(StandardObjects.growingCounter(), "is exact", Integer::equals), 2, 2),
                 // With a mechanism that is too little: both writes are known to both reads, which put them in two
                 // orders.
-                little("whose operations ask a majority", Mechanism.quorumReads(), 4, 2),
+                little("whose operations ask a majority", CoordinationMechanism.quorumReads(), 4, 2),
                 // One writes; who reads later has not heard of it.
                 little(
                         "that only the holder of a lease writes",
-                        Mechanism.lease(Consistency.LINEARIZABLE.of(Objects.register(2))),
+                        CoordinationMechanism.lease(ConsistencyModel.LINEARIZABLE.of(StandardObjects.register(2))),
                         2,
                         2));
     }
@@ -223,15 +248,21 @@ record Classified(String name, Search<?, ?> search, int operations, int processe
     }
 
     private static Classified cut(Specification<?, ?> specification, int operations, int processes) {
-        return of(specification.name() + ", cut off", specification, Search.Question.PARTITION, operations, processes);
+        return of(
+                specification.name() + ", cut off",
+                specification,
+                CoordinationSearch.Question.PARTITION,
+                operations,
+                processes);
     }
 
-    private static Classified little(String help, Mechanism<? super Call> mechanism, int operations, int processes) {
+    private static Classified little(
+            String help, CoordinationMechanism<? super ObjectCall> mechanism, int operations, int processes) {
         return with(
                 "a linearizable register " + help,
-                Consistency.LINEARIZABLE.of(Objects.register(2)),
+                ConsistencyModel.LINEARIZABLE.of(StandardObjects.register(2)),
                 mechanism,
-                Search.Question.COORDINATION,
+                CoordinationSearch.Question.COORDINATION,
                 operations,
                 processes);
     }

@@ -15,13 +15,13 @@ import java.util.Set;
  */
 final class DrawnSpecification implements Specification<String, Integer> {
     private final TestCase tc;
-    private final Loop<String, Integer> names;
+    private final ReferenceSearch<String, Integer> names;
     private final Map<String, Set<Integer>> outcomes = new HashMap<>();
     private final int chain;
 
-    DrawnSpecification(TestCase tc, Bounds bounds) {
+    DrawnSpecification(TestCase tc, SearchBounds bounds) {
         this.tc = tc;
-        names = new Loop<>(this, bounds);
+        names = new ReferenceSearch<>(this, bounds);
         chain = tc.draw(integers(0, 2), "chain");
     }
 
@@ -36,7 +36,7 @@ final class DrawnSpecification implements Specification<String, Integer> {
     }
 
     @Override
-    public Set<Integer> outcomes(History<String> history) {
+    public Set<Integer> outcomes(CausalHistory<String> history) {
         return outcomes.computeIfAbsent(names.name(history), _ -> {
             // Rarely none: then nothing could happen at all.
             int bits = tc.draw(integers(0, 15), "outcomes");

@@ -37,7 +37,7 @@ final class GossipScenario<O, A> implements Scenario<GossipScenario.Message, Int
     private final Specification<O, A> specification;
 
     /** All that has happened, in true time. Nodes look only at the events that they have heard of. */
-    private History<O> world = History.empty();
+    private CausalHistory<O> world = CausalHistory.empty();
 
     GossipScenario(Specification<O, A> specification) {
         this.specification = specification;
@@ -107,7 +107,7 @@ final class GossipScenario<O, A> implements Scenario<GossipScenario.Message, Int
                     .toList();
             environment.probes().always(!right.isEmpty(), "whoever is asked can answer");
             environment.probes().sometimes(heard != world.all(), "somebody answers who does not know all");
-            world = world.and(new Event<>(environment.self(), right.get(choice % right.size()), heard, heard));
+            world = world.and(new CausalEvent<>(environment.self(), right.get(choice % right.size()), heard, heard));
             heard |= 1L << (world.size() - 1);
         }
     }

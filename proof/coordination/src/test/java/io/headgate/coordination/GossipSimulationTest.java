@@ -19,20 +19,21 @@ class GossipSimulationTest {
 
     static Stream<Specification<?, ?>> free() {
         return Stream.of(
-                Consistency.CAUSAL.of(Objects.register(2)),
-                Consistency.CAUSAL.of(Objects.queue(2)),
-                Consistency.SESSION.of(Objects.register(2)),
-                Consistency.EVENTUAL.of(Objects.register(2)),
-                Consistency.CAUSAL.of(Transaction.store()),
-                Transaction.readCommitted(),
-                new Promise<>(Objects.growingCounter(), "is at least that", (a, b) -> a <= b),
-                new Promise<>(Objects.set(2, /* removes= */ false), "stays in it", (a, b) -> b.containsAll(a)),
+                ConsistencyModel.CAUSAL.of(StandardObjects.register(2)),
+                ConsistencyModel.CAUSAL.of(StandardObjects.queue(2)),
+                ConsistencyModel.SESSION.of(StandardObjects.register(2)),
+                ConsistencyModel.EVENTUAL.of(StandardObjects.register(2)),
+                ConsistencyModel.CAUSAL.of(TwoKeyTransaction.store()),
+                TwoKeyTransaction.readCommitted(),
+                new StateGuarantee<>(StandardObjects.growingCounter(), "is at least that", (a, b) -> a <= b),
+                new StateGuarantee<>(
+                        StandardObjects.set(2, /* removes= */ false), "stays in it", (a, b) -> b.containsAll(a)),
                 Crdt.pnCounter().atLeast(),
                 Crdt.orSet(2).atLeast(),
                 Crdt.lwwRegister(2).atLeast(),
-                Rules.cuts(),
-                Rules.idsByProcess(20),
-                Rules.shares(2));
+                StandardSpecifications.cuts(),
+                StandardSpecifications.idsByProcess(20),
+                StandardSpecifications.shares(2));
     }
 
     @ParameterizedTest
@@ -44,14 +45,14 @@ class GossipSimulationTest {
     /** The search takes tens of seconds to refute the first two, so only the full level has them. */
     static Stream<Specification<?, ?>> needy() {
         return Stream.<Specification<?, ?>>of(
-                        Consistency.SEQUENTIAL.of(Objects.register(2)),
-                        Consistency.SEQUENTIAL.of(Objects.queue(1)),
-                        Consistency.SEQUENTIAL.of(Objects.consensus(2)),
-                        Consistency.SEQUENTIAL.of(Objects.atMost(1)),
-                        Transaction.snapshotIsolation(),
-                        Invariant.account(),
+                        ConsistencyModel.SEQUENTIAL.of(StandardObjects.register(2)),
+                        ConsistencyModel.SEQUENTIAL.of(StandardObjects.queue(1)),
+                        ConsistencyModel.SEQUENTIAL.of(StandardObjects.consensus(2)),
+                        ConsistencyModel.SEQUENTIAL.of(StandardObjects.atMost(1)),
+                        TwoKeyTransaction.snapshotIsolation(),
+                        InvariantSpecification.account(),
                         Crdt.pnCounter().exact(),
-                        Rules.limit(2))
+                        StandardSpecifications.limit(2))
                 .skip(TestLevel.isFull() ? 0 : 2);
     }
 

@@ -14,31 +14,36 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Whether the tests would notice if the search was wrong. Each mutant is a class of this package with one change in its
- * text, compiled anew; with it {@link Examination} has to find a mistake.
+ * text, compiled anew; with it {@link SearchChecks} has to find a mistake.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("exhaustive")
 class MutantsTest {
     enum Change {
-        KNOWS_RESULTS_WITHOUT_CAUSES("Growth", "(events.known[last] & ~sets[i]) == 0", "true"),
-        FORGETS_WHAT_IT_DID("Growth", "(events.own[process] & ~set) != 0", "false"),
-        HEARS_OF_READS_ONLY("Growth", "!isWorthKnowing[events", "isWorthKnowing[events"),
-        IS_NEVER_LATE("Growth", "for (int i = 0; i < setsOfLength[events.size]; i++)", "for (int i = 0; i < 1; i++)"),
-        TIME_RUNS_BACKWARDS("Events", "!isEarlier && (", "false && ("),
-        MEETS_HISTORIES_OFTEN("Naming", "(chosen >> last & 1) != 0", "true"),
-        MEETS_TWINS("Naming", "siblings.add(", "true | siblings.add("),
-        MISSES_HISTORIES("Naming", "othersRank > rank", "othersRank >= rank"),
-        PREFERS_SOME_VALUES("Naming", "| kinds[events.operation[number]]", "| events.operation[number]"),
-        ORDERS_DO_NOT_MATTER("Orders", "(before.applyAsLong(history.event(number)) & events & ~done) == 0", "true"),
-        ONLY_ONE_ORDER("Orders", "for (long left = next(done); left != 0; left &= left - 1)", """
+        KNOWS_RESULTS_WITHOUT_CAUSES("HistoryEnumerator", "(events.known[last] & ~sets[i]) == 0", "true"),
+        FORGETS_WHAT_IT_DID("HistoryEnumerator", "(events.own[process] & ~set) != 0", "false"),
+        HEARS_OF_READS_ONLY("HistoryEnumerator", "!isWorthKnowing[events", "isWorthKnowing[events"),
+        IS_NEVER_LATE(
+                "HistoryEnumerator",
+                "for (int i = 0; i < setsOfLength[events.size]; i++)",
+                "for (int i = 0; i < 1; i++)"),
+        TIME_RUNS_BACKWARDS("HistoryStack", "!isEarlier && (", "false && ("),
+        MEETS_HISTORIES_OFTEN("HistoryCanonicalizer", "(chosen >> last & 1) != 0", "true"),
+        MEETS_TWINS("HistoryCanonicalizer", "siblings.add(", "true | siblings.add("),
+        MISSES_HISTORIES("HistoryCanonicalizer", "othersRank > rank", "othersRank >= rank"),
+        PREFERS_SOME_VALUES("HistoryCanonicalizer", "| kinds[events.operation[number]]", "| events.operation[number]"),
+        ORDERS_DO_NOT_MATTER(
+                "Linearizations", "(before.applyAsLong(history.event(number)) & events & ~done) == 0", "true"),
+        ONLY_ONE_ORDER("Linearizations", "for (long left = next(done); left != 0; left &= left - 1)", """
                 for (long left = Long.lowestOneBit(next(done)); left != 0; left &= left - 1)"""),
-        BELIEVES_WHO_KNEW_LESS("Search", "growth.events.areKnownToTheLast()", "growth.events.size > 1"),
-        LOOKS_AT_THE_BEGINNING_ONLY("Search", ".map(last -> all & ~(1L << last))", ".map(_ -> 0)"),
-        CUTS_EVERYBODY_OFF("Search", "own != 0 && (own & ~part) == 0", "own != 0"),
-        ONE_THAT_IS_KEPT_IS_ENOUGH("Search", "after.stream().noneMatch(", "after.stream().allMatch("),
-        READS_ARE_WRITES("States", "!areKnown || !isAlways", "!areKnown || isAlways"),
-        LEASES_ARE_FOR_ALL("Mechanism", "!specification.changes(one) || !specification.changes(other)", "false"),
-        ANSWERS_MAY_BE_OF_ANY_STATE("Answers", "if (object.answers(state, operation))", "if (true)");
+        BELIEVES_WHO_KNEW_LESS("CoordinationSearch", "growth.events.areKnownToTheLast()", "growth.events.size > 1"),
+        LOOKS_AT_THE_BEGINNING_ONLY("CoordinationSearch", ".map(last -> all & ~(1L << last))", ".map(_ -> 0)"),
+        CUTS_EVERYBODY_OFF("CoordinationSearch", "own != 0 && (own & ~part) == 0", "own != 0"),
+        ONE_THAT_IS_KEPT_IS_ENOUGH("CoordinationSearch", "after.stream().noneMatch(", "after.stream().allMatch("),
+        READS_ARE_WRITES("ReachableStates", "!areKnown || !isAlways", "!areKnown || isAlways"),
+        LEASES_ARE_FOR_ALL(
+                "CoordinationMechanism", "!specification.changes(one) || !specification.changes(other)", "false"),
+        ANSWERS_MAY_BE_OF_ANY_STATE("ConsistencySpecification", "if (object.answers(state, operation))", "if (true)");
 
         private final String type;
         private final String from;
@@ -58,13 +63,13 @@ class MutantsTest {
     @ParameterizedTest
     @EnumSource
     void everyMutantMakesAMistake(Change change) throws Exception {
-        var mistake = change.mutant().load(Examination.class).getDeclaredMethod("mistake");
+        var mistake = change.mutant().load(SearchChecks.class).getDeclaredMethod("mistake");
         mistake.setAccessible(true);
         assertThat((String) mistake.invoke(null)).isNotEmpty();
     }
 
     @Test
     void theSearchItselfMakesNone() {
-        assertThat(Examination.mistake()).isEmpty();
+        assertThat(SearchChecks.mistake()).isEmpty();
     }
 }

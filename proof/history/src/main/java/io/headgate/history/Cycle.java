@@ -79,11 +79,11 @@ public record Cycle(List<Dependency> dependencies) implements Anomaly {
     }
 
     /** The weakest scope in which this is a cycle. */
-    Scope scope() {
+    OrderingScope scope() {
         if (has(Kind.REAL_TIME)) {
-            return Scope.REAL_TIME;
+            return OrderingScope.REAL_TIME;
         }
-        return has(Kind.SESSION) ? Scope.SESSION : Scope.ANY;
+        return has(Kind.SESSION) ? OrderingScope.SESSION : OrderingScope.ANY;
     }
 
     @Override
@@ -117,7 +117,7 @@ public record Cycle(List<Dependency> dependencies) implements Anomaly {
     }
 
     private String singleName() {
-        if (scope() != Scope.ANY) {
+        if (scope() != OrderingScope.ANY) {
             return "stale read";
         }
         if (!has(Kind.WR)) {

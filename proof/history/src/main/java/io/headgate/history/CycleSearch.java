@@ -19,24 +19,25 @@ record CycleSearch(DependencyGraph graph) {
     List<Cycle> search(Level level) {
         var all = new BitSet();
         all.set(0, graph.transactions());
-        var suspects = membersOf(Components.of(new Walks(graph, level.rule(), level.scope(), all)));
+        var suspects = membersOf(
+                StronglyConnectedComponents.of(new ForbiddenWalkGraph(graph, level.rule(), level.scope(), all)));
         if (suspects.isEmpty()) {
             return List.of();
         }
         var cycles = new LinkedHashSet<Cycle>();
-        for (var scope : Scope.values()) {
+        for (var scope : OrderingScope.values()) {
             for (var rule : CycleRule.values()) {
                 if (scope.compareTo(level.scope()) <= 0 && rule.compareTo(level.rule()) <= 0) {
-                    addCycles(new Walks(graph, rule, scope, suspects), cycles);
+                    addCycles(new ForbiddenWalkGraph(graph, rule, scope, suspects), cycles);
                 }
             }
         }
         return new ArrayList<>(cycles);
     }
 
-    private static void addCycles(Walks walks, Collection<Cycle> cycles) {
+    private static void addCycles(ForbiddenWalkGraph walks, Collection<Cycle> cycles) {
         var shortest = new ShortestCycle(walks);
-        for (var component : Components.of(walks)) {
+        for (var component : StronglyConnectedComponents.of(walks)) {
             cycles.add(shortest.in(component));
         }
     }
@@ -45,7 +46,7 @@ record CycleSearch(DependencyGraph graph) {
         var members = new BitSet();
         for (var component : components) {
             for (var place : component) {
-                members.set(Walks.transaction(place));
+                members.set(ForbiddenWalkGraph.transaction(place));
             }
         }
         return members;

@@ -14,7 +14,7 @@ import java.util.Map;
  */
 final class HistoryIndex {
     private final List<Transaction> transactions;
-    private final Map<String, KeyLog> keys = new LinkedHashMap<>();
+    private final Map<String, KeyAccessLog> keys = new LinkedHashMap<>();
     private final BitSet committed = new BitSet();
 
     HistoryIndex(List<Transaction> transactions) {
@@ -35,11 +35,11 @@ final class HistoryIndex {
     }
 
     /** The keys in the order in which the history names them. */
-    Collection<KeyLog> keys() {
+    Collection<KeyAccessLog> keys() {
         return keys.values();
     }
 
-    KeyLog key(String name) {
+    KeyAccessLog key(String name) {
         var log = keys.get(name);
         if (log == null) {
             throw new IllegalStateException("key: " + name + " (expected: one of the history)");
@@ -74,9 +74,9 @@ final class HistoryIndex {
             var last = lastOf.getOrDefault(access.key(), -1) == i;
             switch (access) {
                 case Access.Append(var key, var value) ->
-                    addWrite(list(key), new KeyLog.Write(index, value, last, Access.UNVERSIONED));
+                    addWrite(list(key), new KeyAccessLog.Write(index, value, last, Access.UNVERSIONED));
                 case Access.Write(var key, var value, var version) ->
-                    addWrite(register(key), new KeyLog.Write(index, value, last, version));
+                    addWrite(register(key), new KeyAccessLog.Write(index, value, last, version));
                 case Access.ReadList(var key, var _) -> list(key);
                 case Access.Read(var key, var _, var _) -> register(key);
                 case Access.ReadAbsent(var key) -> register(key);
@@ -84,7 +84,7 @@ final class HistoryIndex {
         }
     }
 
-    private void addWrite(KeyLog log, KeyLog.Write write) {
+    private void addWrite(KeyAccessLog log, KeyAccessLog.Write write) {
         if (write.version() != Access.UNVERSIONED && !write.last()) {
             throw new IllegalArgumentException(
                     "version of value %d of key %s: %d (expected: none, since %s wrote the key again later)"
@@ -104,16 +104,16 @@ final class HistoryIndex {
         return transactions.get(index).name();
     }
 
-    private KeyLog list(String key) {
-        return log(key, KeyLog.Kind.LIST);
+    private KeyAccessLog list(String key) {
+        return log(key, KeyAccessLog.Kind.LIST);
     }
 
-    private KeyLog register(String key) {
-        return log(key, KeyLog.Kind.REGISTER);
+    private KeyAccessLog register(String key) {
+        return log(key, KeyAccessLog.Kind.REGISTER);
     }
 
-    private KeyLog log(String key, KeyLog.Kind kind) {
-        var log = keys.computeIfAbsent(key, k -> new KeyLog(k, kind));
+    private KeyAccessLog log(String key, KeyAccessLog.Kind kind) {
+        var log = keys.computeIfAbsent(key, k -> new KeyAccessLog(k, kind));
         if (log.kind != kind) {
             throw new IllegalArgumentException(
                     "key %s: used as list and as register (expected: one of them)".formatted(key));
@@ -141,13 +141,13 @@ final class HistoryIndex {
         }
     }
 
-    private void markWriters(KeyLog log, List<Long> values, IntStack open) {
+    private void markWriters(KeyAccessLog log, List<Long> values, IntStack open) {
         if (log.writtenByUnknown) {
             values.forEach(value -> markWriter(log, value, open));
         }
     }
 
-    private void markWriter(KeyLog log, long value, IntStack open) {
+    private void markWriter(KeyAccessLog log, long value, IntStack open) {
         var write = log.writes.get(value);
         if (write != null
                 && transactions.get(write.transaction()).outcome() == Transaction.Outcome.UNKNOWN

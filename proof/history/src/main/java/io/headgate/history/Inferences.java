@@ -1,7 +1,7 @@
 package io.headgate.history;
 
 import io.headgate.history.DependencyGraph.Arc;
-import io.headgate.history.KeyLog.Write;
+import io.headgate.history.KeyAccessLog.Write;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -61,7 +61,7 @@ final class Inferences {
     }
 
     /** Reports a value read that was never written or whose writer aborted. */
-    void checkWritten(KeyLog log, int reader, long value) {
+    void checkWritten(KeyAccessLog log, int reader, long value) {
         var write = log.writes.get(value);
         if (write != null && index.committed(write.transaction())) {
             return;
@@ -76,7 +76,7 @@ final class Inferences {
     }
 
     /** Reports a value read by another that its writer replaced in the same transaction. */
-    void checkFinal(KeyLog log, int reader, long value) {
+    void checkFinal(KeyAccessLog log, int reader, long value) {
         var write = log.writes.get(value);
         if (write != null
                 && !write.last()

@@ -17,36 +17,36 @@ public enum Level {
      * Adya's PL-2: no cycle of {@code ww} and {@code wr}; only what committed is read. Two reads of one key in one
      * transaction may differ.
      */
-    READ_COMMITTED(CycleRule.NO_INFORMATION_CYCLE, Scope.ANY),
+    READ_COMMITTED(CycleRule.NO_INFORMATION_CYCLE, OrderingScope.ANY),
 
     /**
      * Generalized snapshot isolation (Elnikety et al.): every cycle has two adjacent {@code rw}. The snapshot may be
      * any earlier one, even one before the client's own last commit.
      */
-    SNAPSHOT(CycleRule.NO_CYCLE_WITHOUT_ADJACENT_ANTI_DEPENDENCIES, Scope.ANY),
+    SNAPSHOT(CycleRule.NO_CYCLE_WITHOUT_ADJACENT_ANTI_DEPENDENCIES, OrderingScope.ANY),
 
     /**
      * Strong session snapshot isolation (Daudjee and Salem), which is the one of Cerone and Gotsman: as
      * {@link #SNAPSHOT}, and a process sees what it did before.
      */
-    SESSION_SNAPSHOT(CycleRule.NO_CYCLE_WITHOUT_ADJACENT_ANTI_DEPENDENCIES, Scope.SESSION),
+    SESSION_SNAPSHOT(CycleRule.NO_CYCLE_WITHOUT_ADJACENT_ANTI_DEPENDENCIES, OrderingScope.SESSION),
 
     /** Strong snapshot isolation: as {@link #SNAPSHOT}, and everyone sees what had completed before they began. */
-    STRONG_SNAPSHOT(CycleRule.NO_CYCLE_WITHOUT_ADJACENT_ANTI_DEPENDENCIES, Scope.REAL_TIME),
+    STRONG_SNAPSHOT(CycleRule.NO_CYCLE_WITHOUT_ADJACENT_ANTI_DEPENDENCIES, OrderingScope.REAL_TIME),
 
     /** Adya's PL-3: as if one transaction had run after another, in an order that has nothing to do with time. */
-    SERIALIZABLE(CycleRule.NO_CYCLE, Scope.ANY),
+    SERIALIZABLE(CycleRule.NO_CYCLE, OrderingScope.ANY),
 
     /** Strong session serializability: as {@link #SERIALIZABLE}, in an order that keeps that of each process. */
-    SESSION_SERIALIZABLE(CycleRule.NO_CYCLE, Scope.SESSION),
+    SESSION_SERIALIZABLE(CycleRule.NO_CYCLE, OrderingScope.SESSION),
 
     /** As {@link #SERIALIZABLE}, in an order that keeps what completed before what began later. */
-    STRICT_SERIALIZABLE(CycleRule.NO_CYCLE, Scope.REAL_TIME);
+    STRICT_SERIALIZABLE(CycleRule.NO_CYCLE, OrderingScope.REAL_TIME);
 
     private final CycleRule rule;
-    private final Scope scope;
+    private final OrderingScope scope;
 
-    Level(CycleRule rule, Scope scope) {
+    Level(CycleRule rule, OrderingScope scope) {
         this.rule = rule;
         this.scope = scope;
     }
@@ -55,7 +55,7 @@ public enum Level {
         return rule;
     }
 
-    Scope scope() {
+    OrderingScope scope() {
         return scope;
     }
 

@@ -67,7 +67,7 @@ public record Linearizability<S, I, R>(SequentialSpecification<S, I, R> specific
 
     private <J> LinearizabilityVerdict<J, R> check(
             SequentialSpecification<S, J, R> meaning, List<Operation<J, R>> operations) {
-        var search = new LinearizationSearch<>(meaning, new Calls<>(operations), maxConfigurations);
+        var search = new LinearizationSearch<>(meaning, new LinearizationCandidates<>(operations), maxConfigurations);
         return switch (search.run()) {
             case FOUND -> new Linearizable<>();
             case GIVEN_UP -> new Undecided<>(maxConfigurations);

@@ -15,7 +15,7 @@ final class LinearizabilityWitness<S, I, R> {
     private static final int DRAWN = 16;
 
     private final SequentialSpecification<S, I, R> specification;
-    private final Calls<I, R> calls;
+    private final LinearizationCandidates<I, R> calls;
     private final List<Operation<I, R>> longest = new ArrayList<>();
     private final S state;
     private final List<Operation<I, R>> stuck = new ArrayList<>();
@@ -30,10 +30,10 @@ final class LinearizabilityWitness<S, I, R> {
             longest.add(calls.get(index));
             calls.place(index);
         }
-        for (var i = calls.firstAnswered(); i != Calls.NONE; i = calls.alternativeTo(i)) {
+        for (var i = calls.firstAnswered(); i != LinearizationCandidates.NONE; i = calls.alternativeTo(i)) {
             stuck.add(calls.get(i));
         }
-        for (var i = calls.firstUnknown(); i != Calls.NONE; i = calls.alternativeTo(i)) {
+        for (var i = calls.firstUnknown(); i != LinearizationCandidates.NONE; i = calls.alternativeTo(i)) {
             others.add(calls.get(i));
         }
     }
@@ -102,10 +102,10 @@ final class LinearizabilityWitness<S, I, R> {
                 drawn.add(operation);
             }
         }
-        return new LaneDrawing<>(drawn.stream().limit(DRAWN).toList()).text();
+        return new TimelineDrawing<>(drawn.stream().limit(DRAWN).toList()).text();
     }
 
     private boolean overlap(Operation<I, R> one, Operation<I, R> other) {
-        return LaneDrawing.end(one) >= other.invokedAt() && LaneDrawing.end(other) >= one.invokedAt();
+        return TimelineDrawing.end(one) >= other.invokedAt() && TimelineDrawing.end(other) >= one.invokedAt();
     }
 }

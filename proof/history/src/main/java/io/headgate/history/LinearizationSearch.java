@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Where we differ: operations of unknown outcome are kept apart, since each may be left out and a few dozen of them
  * would make any refusal exponential. Only where no answered operation leads on are they placed, in runs: every single
  * one, then every pair, and so on, each followed by an answered operation. Short runs first means that a state is first
- * seen with the fewest of them, and {@link TriedConfigurations} then refuses to come to it with more. Of several that
+ * seen with the fewest of them, and {@link VisitedConfigurations} then refuses to come to it with more. Of several that
  * ask the same, the first stands for all.
  *
  * <p>Cost: for operations that seldom overlap, linear; at worst exponential in how many overlap, which is why the
@@ -37,10 +37,10 @@ final class LinearizationSearch<S, I, R> {
     }
 
     private final SequentialSpecification<S, I, R> specification;
-    private final Calls<I, R> calls;
+    private final LinearizationCandidates<I, R> calls;
     private final int maxConfigurations;
-    private final TriedConfigurations<S> tried = new TriedConfigurations<>();
-    private final PlacedSet placed;
+    private final VisitedConfigurations<S> tried = new VisitedConfigurations<>();
+    private final LinearizedSet placed;
 
     /** What has been placed, and the states before each. */
     private final IntStack order = new IntStack();
@@ -51,16 +51,19 @@ final class LinearizationSearch<S, I, R> {
     private int answersToPlace;
 
     /** The order that placed most answers so far, and the state after it. */
-    private final LongestOrder longest = new LongestOrder();
+    private final StackSnapshot longest = new StackSnapshot();
 
     private S longestState;
     private int fewestLeft;
 
-    LinearizationSearch(SequentialSpecification<S, I, R> specification, Calls<I, R> calls, int maxConfigurations) {
+    LinearizationSearch(
+            SequentialSpecification<S, I, R> specification,
+            LinearizationCandidates<I, R> calls,
+            int maxConfigurations) {
         this.specification = specification;
         this.calls = calls;
         this.maxConfigurations = maxConfigurations;
-        placed = new PlacedSet(calls.answered(), calls.size() - calls.answered());
+        placed = new LinearizedSet(calls.answered(), calls.size() - calls.answered());
         state = specification.initial();
         answersToPlace = calls.answered();
         longestState = state;
@@ -103,9 +106,9 @@ final class LinearizationSearch<S, I, R> {
             if (here == null) {
                 return End.NONE;
             }
-            var read = here.isSearched ? Calls.NONE : fittingRead();
+            var read = here.isSearched ? LinearizationCandidates.NONE : fittingRead();
             here.isSearched = true;
-            if (read != Calls.NONE) {
+            if (read != LinearizationCandidates.NONE) {
                 path.pop();
                 if (isNew(read, state)) {
                     place(read, state);
@@ -122,7 +125,7 @@ final class LinearizationSearch<S, I, R> {
     }
 
     /** The calls: all of them are to be placed again, once {@link #run} has found no order. */
-    Calls<I, R> calls() {
+    LinearizationCandidates<I, R> calls() {
         return calls;
     }
 
@@ -136,10 +139,13 @@ final class LinearizationSearch<S, I, R> {
         return longestState;
     }
 
-    /** An answered operation that may be next, fits, and never changes anything; or {@link Calls#NONE}. */
+    /**
+     * An answered operation that may be next, fits, and never changes anything; or {@link
+     * LinearizationCandidates#NONE}.
+     */
     private int fittingRead() {
         var candidate = calls.firstAnswered();
-        while (candidate != Calls.NONE
+        while (candidate != LinearizationCandidates.NONE
                 && !(specification.isReadOnly(calls.get(candidate).input())
                         && !nextStates(candidate).isEmpty())) {
             candidate = calls.alternativeTo(candidate);
@@ -151,7 +157,7 @@ final class LinearizationSearch<S, I, R> {
      * Places the next answered candidate that fits and leads to where the search has not been; whether there is one.
      */
     private boolean placeAnswered(Place here) {
-        while (here.candidate != Calls.NONE) {
+        while (here.candidate != LinearizationCandidates.NONE) {
             var index = here.candidate;
             var nexts = nextStates(index);
             while (here.step < nexts.size()) {
@@ -201,7 +207,9 @@ final class LinearizationSearch<S, I, R> {
 
     /** Adds what comes after {@code run}, which has been placed, and leads to where the search has not been. */
     private void addLongerRuns(@Nullable Run<S> run, Deque<Run<S>> runs) {
-        for (var index = calls.firstUnknown(); index != Calls.NONE; index = calls.alternativeTo(index)) {
+        for (var index = calls.firstUnknown();
+                index != LinearizationCandidates.NONE;
+                index = calls.alternativeTo(index)) {
             if (!hasSpareTwin(index)) {
                 for (var next : nextStates(index)) {
                     if (!next.equals(state) && leavesAnswersPossible(next) && isNew(index, next)) {
@@ -214,7 +222,9 @@ final class LinearizationSearch<S, I, R> {
 
     /** Whether those that may be next can still be answered as they were, now or later. */
     private boolean leavesAnswersPossible(S next) {
-        for (var index = calls.firstAnswered(); index != Calls.NONE; index = calls.alternativeTo(index)) {
+        for (var index = calls.firstAnswered();
+                index != LinearizationCandidates.NONE;
+                index = calls.alternativeTo(index)) {
             var operation = calls.get(index);
             if (operation.response() instanceof Response.Returned<R>(var result, var _)
                     && !specification.isStillPossible(next, operation.input(), result)) {
@@ -227,7 +237,7 @@ final class LinearizationSearch<S, I, R> {
     /** Whether the same was asked before with unknown outcome and is not placed: one is as good as the other. */
     private boolean hasSpareTwin(int index) {
         var twin = calls.twinBefore(index);
-        return twin != Calls.NONE && !placed.containsUnknown(twin);
+        return twin != LinearizationCandidates.NONE && !placed.containsUnknown(twin);
     }
 
     private List<S> nextStates(int index) {

@@ -1,6 +1,6 @@
 package io.headgate.history;
 
-import io.headgate.history.KeyLog.Write;
+import io.headgate.history.KeyAccessLog.Write;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ListInference {
     private final HistoryIndex index;
-    private final KeyLog log;
+    private final KeyAccessLog log;
     private final Inferences inferences;
 
     /** The committed writes of the longest list read, oldest first. */
@@ -39,7 +39,7 @@ final class ListInference {
     /** Whoever saw exactly the versions, by transaction. */
     private final Set<Integer> upToDate = new HashSet<>();
 
-    ListInference(HistoryIndex index, KeyLog log, Inferences inferences) {
+    ListInference(HistoryIndex index, KeyAccessLog log, Inferences inferences) {
         this.index = index;
         this.log = log;
         this.inferences = inferences;

@@ -1,6 +1,6 @@
 package io.headgate.history;
 
-import io.headgate.history.KeyLog.SeenList;
+import io.headgate.history.KeyAccessLog.SeenList;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class ListReads {
     private final HistoryIndex index;
-    private final KeyLog log;
+    private final KeyAccessLog log;
     private final Inferences inferences;
     private final @Nullable SeenList longest;
     private final List<SeenList> fitting = new ArrayList<>();
 
-    ListReads(HistoryIndex index, KeyLog log, Inferences inferences) {
+    ListReads(HistoryIndex index, KeyAccessLog log, Inferences inferences) {
         this.index = index;
         this.log = log;
         this.inferences = inferences;

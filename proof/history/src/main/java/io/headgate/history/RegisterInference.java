@@ -1,7 +1,7 @@
 package io.headgate.history;
 
-import io.headgate.history.KeyLog.SeenValue;
-import io.headgate.history.KeyLog.Write;
+import io.headgate.history.KeyAccessLog.SeenValue;
+import io.headgate.history.KeyAccessLog.Write;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RegisterInference {
     private final HistoryIndex index;
-    private final KeyLog log;
+    private final KeyAccessLog log;
     private final Inferences inferences;
 
     /** The write of each committed transaction that others may see, by transaction. */
@@ -50,7 +50,7 @@ final class RegisterInference {
     /** A version and who was told it. */
     private record Told(long version, int transaction) {}
 
-    RegisterInference(HistoryIndex index, KeyLog log, Inferences inferences) {
+    RegisterInference(HistoryIndex index, KeyAccessLog log, Inferences inferences) {
         this.index = index;
         this.log = log;
         this.inferences = inferences;

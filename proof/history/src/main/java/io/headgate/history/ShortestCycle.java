@@ -19,7 +19,7 @@ final class ShortestCycle {
     /** Arcs looked at for one component, unless there is no cycle yet; about a tenth of a second. */
     private static final int MAX_ARCS = 2_000_000;
 
-    private final Walks walks;
+    private final ForbiddenWalkGraph walks;
 
     /** By which arc, from which place, a place was reached in the present search. */
     private final int[] byArc;
@@ -35,7 +35,7 @@ final class ShortestCycle {
     private int searches;
     private int components;
 
-    ShortestCycle(Walks walks) {
+    ShortestCycle(ForbiddenWalkGraph walks) {
         this.walks = walks;
         byArc = new int[walks.places()];
         fromPlace = new int[walks.places()];
@@ -97,11 +97,11 @@ final class ShortestCycle {
 
         /** Whether the start was reached. */
         private boolean expand(int place, IntStack next) {
-            var end = walks.graph().endOfArcs(Walks.transaction(place));
-            for (var arc = walks.graph().firstArc(Walks.transaction(place)); arc < end; arc++) {
+            var end = walks.graph().endOfArcs(ForbiddenWalkGraph.transaction(place));
+            for (var arc = walks.graph().firstArc(ForbiddenWalkGraph.transaction(place)); arc < end; arc++) {
                 arcs++;
                 var target = walks.follow(place, arc);
-                if (target != Walks.NOWHERE && reach(target, place, arc)) {
+                if (target != ForbiddenWalkGraph.NOWHERE && reach(target, place, arc)) {
                     if (target == start) {
                         return true;
                     }

@@ -30,7 +30,7 @@ public final class TransactionHistory {
         var inferences = new Inferences(index);
         for (var i = 0; i < transactions.size(); i++) {
             if (index.committed(i)) {
-                new OwnView(index, i, inferences).readAll();
+                new InternalConsistencyCheck(index, i, inferences).readAll();
             }
         }
         for (var key : index.keys()) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * order of whole transactions, or of beginnings and commits, on a store that is a map. For a handful of transactions.
  */
 final class BruteForceIsolation {
-    private final Scope scope;
+    private final OrderingScope scope;
     private final boolean snapshots;
     private final List<Transaction> transactions;
     private final Map<Told, Long> versions = new HashMap<>();

@@ -58,7 +58,7 @@ record BytesChoice(Bounds bounds, byte[] value) implements Choice {
     /** How many bytes: {@code 0 <= minSize <= maxSize}. */
     record Bounds(int minSize, int maxSize) implements Choice.Bounds<BytesChoice> {
         Bounds {
-            Sizes.check(minSize, maxSize);
+            SizeBounds.check(minSize, maxSize);
         }
 
         @Override
@@ -73,7 +73,7 @@ record BytesChoice(Bounds bounds, byte[] value) implements Choice {
 
         @Override
         public BytesChoice random(Random64 random) {
-            byte[] bytes = new byte[Sizes.random(random, minSize, maxSize)];
+            byte[] bytes = new byte[SizeBounds.random(random, minSize, maxSize)];
             for (int i = 0; i < bytes.length; i++) {
                 bytes[i] = switch (random.below(8)) {
                     case 0 -> 0;

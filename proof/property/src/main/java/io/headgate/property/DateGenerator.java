@@ -35,10 +35,10 @@ public final class DateGenerator extends Generator<LocalDate> {
 
     @Override
     LocalDate generate(TestCase testCase) {
-        return draw(new DrawnFields(testCase), min, max);
+        return draw(new BoundedFields(testCase), min, max);
     }
 
-    static LocalDate draw(DrawnFields fields, LocalDate min, LocalDate max) {
+    static LocalDate draw(BoundedFields fields, LocalDate min, LocalDate max) {
         int year = fields.next(min.getYear(), max.getYear(), min.getYear(), max.getYear(), SIMPLEST_YEAR);
         int month = fields.next(1, 12, min.getMonthValue(), max.getMonthValue());
         int days = YearMonth.of(year, month).lengthOfMonth();

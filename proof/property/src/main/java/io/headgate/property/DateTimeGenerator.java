@@ -46,7 +46,7 @@ public final class DateTimeGenerator extends Generator<LocalDateTime> {
 
     @Override
     LocalDateTime generate(TestCase testCase) {
-        DrawnFields fields = new DrawnFields(testCase);
+        BoundedFields fields = new BoundedFields(testCase);
         LocalDate date = DateGenerator.draw(fields, min.toLocalDate(), max.toLocalDate());
         LocalTime time = TimeGenerator.draw(fields, min.toLocalTime(), max.toLocalTime());
         return LocalDateTime.of(date, time);

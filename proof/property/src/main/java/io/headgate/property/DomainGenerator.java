@@ -15,15 +15,15 @@ public final class DomainGenerator extends Generator<String> {
     private static final List<String> TOP_LEVEL =
             List.of("com", "org", "net", "de", "uk", "io", "arpa", "museum", "xn--p1ai", "technology");
 
-    private static final SampledFrom<Character> ENDS =
-            new SampledFrom<>("abcdefghijklmnopqrstuvwxyz0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+    private static final SampledFromGenerator<Character> ENDS =
+            new SampledFromGenerator<>("abcdefghijklmnopqrstuvwxyz0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ"
                     .chars()
                     .mapToObj(c -> (char) c)
                     .toList());
     private static final Alphabet INNER = Alphabet.of('-', '-', '0', '9', 'A', 'Z', 'a', 'z');
 
     private final int maxLength;
-    private final SampledFrom<String> topLevel;
+    private final SampledFromGenerator<String> topLevel;
 
     private DomainGenerator(int maxLength) {
         if (maxLength < MIN_LENGTH || maxLength > MAX_LENGTH) {
@@ -31,7 +31,7 @@ public final class DomainGenerator extends Generator<String> {
                     "maxLength: " + maxLength + " (expected: " + MIN_LENGTH + ".." + MAX_LENGTH + ")");
         }
         this.maxLength = maxLength;
-        topLevel = new SampledFrom<>(TOP_LEVEL.stream()
+        topLevel = new SampledFromGenerator<>(TOP_LEVEL.stream()
                 .filter(name -> name.length() + "a.".length() <= maxLength)
                 .toList());
     }

@@ -5,10 +5,10 @@ package io.headgate.property;
  * allows a bound of zero says which.
  */
 public final class DoubleGenerator extends Generator<Double> {
-    private final RealRange range;
+    private final FloatRange range;
     private final FloatChoice.Bounds bounds;
 
-    DoubleGenerator(RealRange range) {
+    DoubleGenerator(FloatRange range) {
         this.range = range;
         bounds = range.bounds();
     }

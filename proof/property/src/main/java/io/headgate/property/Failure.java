@@ -6,8 +6,8 @@ import java.util.Optional;
 /** A defect that a run found, as its smallest test case shows it. Immutable but for what was thrown. */
 public final class Failure {
     private final Trial minimal;
-    private final Outcome.Interesting first;
-    private final Outcome replayed;
+    private final TrialOutcome.Interesting first;
+    private final TrialOutcome replayed;
     private final List<String> transcript;
     private final int shrinkCalls;
 
@@ -18,8 +18,8 @@ public final class Failure {
      * @param replayed how the same test case ended when it was run once more to be told
      * @param transcript what was told then
      */
-    Failure(Trial minimal, Outcome replayed, List<String> transcript, int shrinkCalls) {
-        if (!(minimal.outcome() instanceof Outcome.Interesting interesting)) {
+    Failure(Trial minimal, TrialOutcome replayed, List<String> transcript, int shrinkCalls) {
+        if (!(minimal.outcome() instanceof TrialOutcome.Interesting interesting)) {
             throw new IllegalArgumentException("minimal: " + minimal.outcome() + " (expected: a failure)");
         }
         this.minimal = minimal;
@@ -36,7 +36,7 @@ public final class Failure {
 
     /** What the body threw with the smallest test case: in the replay, or before if that ended in another way. */
     public Throwable thrown() {
-        return !flaky() && replayed instanceof Outcome.Interesting again ? again.thrown() : first.thrown();
+        return !flaky() && replayed instanceof TrialOutcome.Interesting again ? again.thrown() : first.thrown();
     }
 
     /** The draws and notes of the smallest test case, in order: each draw a line of Java. */
@@ -59,17 +59,17 @@ public final class Failure {
 
     /** Whether the same choices did not give the same failure again: the body depends on more than what it draws. */
     public boolean flaky() {
-        return !(replayed instanceof Outcome.Interesting again)
+        return !(replayed instanceof TrialOutcome.Interesting again)
                 || !again.origin().equals(first.origin());
     }
 
     /** How the replay ended, in words: what a flaky failure has to tell beside the failure. */
     String replayed() {
         return switch (replayed) {
-            case Outcome.Valid _ -> "it passed";
-            case Outcome.Invalid(String why) -> "it was rejected: " + why;
-            case Outcome.Overrun _ -> "it drew more than before";
-            case Outcome.Interesting(Origin origin, Throwable thrown) ->
+            case TrialOutcome.Valid _ -> "it passed";
+            case TrialOutcome.Invalid(String why) -> "it was rejected: " + why;
+            case TrialOutcome.Overrun _ -> "it drew more than before";
+            case TrialOutcome.Interesting(Origin origin, Throwable thrown) ->
                 "it threw " + origin + ": " + thrown.getMessage();
         };
     }

@@ -5,10 +5,10 @@ package io.headgate.property;
  * a bound of zero says which.
  */
 public final class FloatGenerator extends Generator<Float> {
-    private final RealRange range;
+    private final FloatRange range;
     private final FloatChoice.Bounds bounds;
 
-    FloatGenerator(RealRange range) {
+    FloatGenerator(FloatRange range) {
         this.range = range;
         bounds = range.bounds();
     }

@@ -24,7 +24,7 @@ public abstract class Generator<T> {
 
     /** How a value of this generator is told: an expression of Java. */
     String text(T value) {
-        return JavaText.of(value);
+        return JavaLiterals.of(value);
     }
 
     /** Equal for generators whose choices mean the same, so that shrinking may exchange theirs. */
@@ -66,7 +66,7 @@ public abstract class Generator<T> {
         return new Derived<>(label() * 31 + predicate.getClass().getName().hashCode() + 2) {
             @Override
             T generate(TestCase testCase) {
-                Recording recording = testCase.recording();
+                ChoiceRecorder recording = testCase.recording();
                 for (int attempt = 0; attempt < FILTER_ATTEMPTS; attempt++) {
                     recording.startSpan(label() + 1);
                     T value = testCase.draw(Generator.this);
@@ -76,7 +76,8 @@ public abstract class Generator<T> {
                         return value;
                     }
                 }
-                throw new StopTest(new Outcome.Invalid("a filter refused " + FILTER_ATTEMPTS + " values in a row"));
+                throw new StopTest(
+                        new TrialOutcome.Invalid("a filter refused " + FILTER_ATTEMPTS + " values in a row"));
             }
         };
     }

@@ -76,7 +76,7 @@ public final class Generators {
 
     /** Floats, of every kind unless bounded: both zeros, the infinities, NaN. */
     public static FloatGenerator floats() {
-        return new FloatGenerator(RealRange.all(/* single= */ true));
+        return new FloatGenerator(FloatRange.all(/* single= */ true));
     }
 
     /** Floats of {@code min..max}, both inclusive; not NaN. */
@@ -86,7 +86,7 @@ public final class Generators {
 
     /** Doubles, of every kind unless bounded: both zeros, the infinities, NaN. */
     public static DoubleGenerator doubles() {
-        return new DoubleGenerator(RealRange.all(/* single= */ false));
+        return new DoubleGenerator(FloatRange.all(/* single= */ false));
     }
 
     /** Doubles of {@code min..max}, both inclusive; not NaN. */
@@ -133,7 +133,7 @@ public final class Generators {
 
     /** One of some values, of which there must be one; the first is simplest. */
     public static <T> Generator<T> sampledFrom(List<? extends T> values) {
-        return new SampledFrom<>(values);
+        return new SampledFromGenerator<>(values);
     }
 
     /** The constants of an enum, of which there must be one; the one declared first is simplest. */
@@ -154,7 +154,7 @@ public final class Generators {
 
     /** Like {@link #oneOf(Generator...)}, for a list that has at least one. */
     public static <T> Generator<T> oneOf(List<? extends Generator<? extends T>> generators) {
-        return new OneOf<>(generators);
+        return new OneOfGenerator<>(generators);
     }
 
     /** Nothing, which is simpler, or a generator's value. */
@@ -297,7 +297,7 @@ public final class Generators {
      * @param type as reflection gives it, such as {@link java.lang.reflect.RecordComponent#getGenericType}
      */
     public static Generator<?> forType(Type type) {
-        return new Derivation().of(ResolvedType.of(type));
+        return new GeneratorDerivation().of(ResolvedType.of(type));
     }
 
     /**
@@ -310,12 +310,12 @@ public final class Generators {
 
     /** Addresses of electronic mail, with odd but allowed characters before the at sign. */
     public static Generator<String> emails() {
-        return new Emails();
+        return new EmailGenerator();
     }
 
     /** URLs of http and https, percent-encoded where needed. */
     public static Generator<String> urls() {
-        return new Urls();
+        return new UrlGenerator();
     }
 
     /** Names of hosts. */
@@ -379,6 +379,6 @@ public final class Generators {
      *     {@code \X}, anchors other than at the ends, and the flags MULTILINE, COMMENTS and CANON_EQ
      */
     public static Generator<String> fromRegex(String regex, int flags) {
-        return Regex.generator(regex, flags);
+        return RegexGeneratorParser.generator(regex, flags);
     }
 }

@@ -48,13 +48,13 @@ public final class Hegel {
      */
     public static RunReport run(Consumer<TestCase> body, Settings settings) {
         if (settings.runs(Phase.EXPLICIT)) {
-            Examples examples = new Examples(body, settings);
+            ExplicitExamples examples = new ExplicitExamples(body, settings);
             Optional<Failure> failure = examples.run();
             if (failure.isPresent()) {
                 Statistics statistics = new Statistics(examples.passed(), 0, 0, 1, 0, false, Map.of());
                 return new RunReport(settings.name(), OptionalLong.empty(), statistics, List.of(failure.get()));
             }
         }
-        return new Engine(body, settings, settings.database()).run();
+        return new PropertyRunner(body, settings, settings.database()).run();
     }
 }

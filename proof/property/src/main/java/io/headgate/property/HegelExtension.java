@@ -41,7 +41,8 @@ final class HegelExtension implements BeforeEachCallback, ParameterResolver, Inv
     /** Something for JUnit to hold; each test case gets its own. */
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        return new TestCase(new Recording(List.of(), new Recording.Continuation.End(), Settings.DEFAULT_BUDGET), null);
+        return new TestCase(
+                new ChoiceRecorder(List.of(), new ChoiceRecorder.Continuation.End(), Settings.DEFAULT_BUDGET), null);
     }
 
     @Override
@@ -56,7 +57,7 @@ final class HegelExtension implements BeforeEachCallback, ParameterResolver, Inv
             try {
                 ReflectionSupport.invokeMethod(method, instance, testCase);
             } catch (TestAbortedException aborted) {
-                throw new StopTest(new Outcome.Invalid("an assumption did not hold: " + aborted.getMessage()));
+                throw new StopTest(new TrialOutcome.Invalid("an assumption did not hold: " + aborted.getMessage()));
             }
         };
         Hegel.test(body, settings(context.getRequiredTestClass(), method));

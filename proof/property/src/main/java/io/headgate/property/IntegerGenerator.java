@@ -5,14 +5,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Ints of a range; the nearer to zero, or to {@link #shrinkTowards}, the simpler. */
 public final class IntegerGenerator extends Generator<Integer> {
-    private final WholeRange range;
+    private final IntegerRange range;
     private final IntegerChoice.Bounds bounds;
 
     IntegerGenerator(int min, int max) {
-        this(new WholeRange(min, max, 0));
+        this(new IntegerRange(min, max, 0));
     }
 
-    private IntegerGenerator(WholeRange range) {
+    private IntegerGenerator(IntegerRange range) {
         this.range = range;
         bounds = range.bounds();
     }

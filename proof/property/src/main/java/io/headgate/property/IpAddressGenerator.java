@@ -61,7 +61,7 @@ public final class IpAddressGenerator extends Generator<InetAddress> {
 
     @Override
     InetAddress generate(TestCase testCase) {
-        Recording recording = testCase.recording();
+        ChoiceRecorder recording = testCase.recording();
         boolean six = recording
                 .choose(new BooleanChoice.Bounds(allowV4 && allowV6 ? 0.5 : allowV6 ? 1 : 0))
                 .value();
@@ -88,7 +88,7 @@ public final class IpAddressGenerator extends Generator<InetAddress> {
             return new Network(0, (long) a << 24 | b << 16 | c << 8 | d, 96 + prefix);
         }
 
-        InetAddress address(Recording recording, boolean six) {
+        InetAddress address(ChoiceRecorder recording, boolean six) {
             long first = high | host(recording, Math.clamp(64 - prefix, 0, 64));
             long last = low | host(recording, Math.clamp(128 - prefix, 0, 64));
             try {
@@ -108,7 +108,7 @@ public final class IpAddressGenerator extends Generator<InetAddress> {
         }
 
         /** That many bits at random, read as unsigned. */
-        private static long host(Recording recording, int bits) {
+        private static long host(ChoiceRecorder recording, int bits) {
             return recording
                     .choose(
                             bits == 64

@@ -5,14 +5,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Longs of a range; the nearer to zero, or to {@link #shrinkTowards}, the simpler. */
 public final class LongGenerator extends Generator<Long> {
-    private final WholeRange range;
+    private final IntegerRange range;
     private final IntegerChoice.Bounds bounds;
 
     LongGenerator(long min, long max) {
-        this(new WholeRange(min, max, 0));
+        this(new IntegerRange(min, max, 0));
     }
 
-    private LongGenerator(WholeRange range) {
+    private LongGenerator(IntegerRange range) {
         this.range = range;
         bounds = range.bounds();
     }

@@ -19,7 +19,7 @@ public final class MapGenerator<K, V> extends Generator<Map<K, V>> {
         this.values = values;
         this.minSize = minSize;
         this.maxSize = maxSize;
-        repetition = FreshValues.repetition(keys, minSize, maxSize);
+        repetition = DistinctValues.repetition(keys, minSize, maxSize);
     }
 
     /**
@@ -39,7 +39,7 @@ public final class MapGenerator<K, V> extends Generator<Map<K, V>> {
 
     @Override
     Map<K, V> generate(TestCase testCase) {
-        FreshValues<K> fresh = new FreshValues<>(keys);
+        DistinctValues<K> fresh = new DistinctValues<>(keys);
         Map<K, V> map = new LinkedHashMap<>();
         repetition.run(testCase, () -> {
             K key = fresh.next(testCase);

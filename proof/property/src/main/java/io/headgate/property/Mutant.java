@@ -38,7 +38,7 @@ public final class Mutant {
             throw new IllegalArgumentException(source + ": " + places + " times " + from + " (expected: once)");
         }
         String file = source.getFileName().toString();
-        return new Mutant(CompiledText.classes(file.substring(0, file.lastIndexOf('.')), text.replace(from, to)));
+        return new Mutant(InMemoryCompiler.classes(file.substring(0, file.lastIndexOf('.')), text.replace(from, to)));
     }
 
     /**

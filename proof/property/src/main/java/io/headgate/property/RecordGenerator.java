@@ -81,7 +81,8 @@ public final class RecordGenerator<T> extends Generator<T> {
     }
 
     private String call(List<Object> values) {
-        return "new " + type.getName() + values.stream().map(JavaText::of).collect(Collectors.joining(", ", "(", ")"));
+        return "new " + type.getName()
+                + values.stream().map(JavaLiterals::of).collect(Collectors.joining(", ", "(", ")"));
     }
 
     private static Map<String, Generator<?>> named(Class<?> type, Function<RecordComponent, Generator<?>> generators) {
@@ -94,7 +95,7 @@ public final class RecordGenerator<T> extends Generator<T> {
 
     private static Generator<?> derivedOrFailing(ResolvedType type, RecordComponent component) {
         try {
-            return new Derivation().of(type.of(component));
+            return new GeneratorDerivation().of(type.of(component));
         } catch (IllegalArgumentException unknown) {
             return Generators.composite(_ -> {
                 throw new IllegalArgumentException(

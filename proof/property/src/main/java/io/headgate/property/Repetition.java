@@ -24,7 +24,7 @@ record Repetition(int minSize, int maxSize, double averageSize) {
     private static final int NESTED = 8;
 
     Repetition {
-        Sizes.check(minSize, maxSize);
+        SizeBounds.check(minSize, maxSize);
         if (!(averageSize >= minSize && averageSize <= maxSize)) {
             throw new IllegalArgumentException(
                     "averageSize: " + averageSize + " (expected: " + minSize + ".." + maxSize + ")");
@@ -33,8 +33,8 @@ record Repetition(int minSize, int maxSize, double averageSize) {
 
     /** Of the usual average. */
     Repetition(int minSize, int maxSize) {
-        Sizes.check(minSize, maxSize);
-        this(minSize, maxSize, Sizes.average(minSize, maxSize));
+        SizeBounds.check(minSize, maxSize);
+        this(minSize, maxSize, SizeBounds.average(minSize, maxSize));
     }
 
     /**
@@ -44,8 +44,8 @@ record Repetition(int minSize, int maxSize, double averageSize) {
      * @throws StopTest if fewer than {@code minSize} were accepted
      */
     void run(TestCase testCase, BooleanSupplier element) {
-        Recording recording = testCase.recording();
-        var more = new BooleanChoice.Bounds(Sizes.chanceOfMore(averageSize - minSize));
+        ChoiceRecorder recording = testCase.recording();
+        var more = new BooleanChoice.Bounds(SizeBounds.chanceOfMore(averageSize - minSize));
         int accepted = 0;
         int refused = 0;
         while (true) {
@@ -63,8 +63,8 @@ record Repetition(int minSize, int maxSize, double averageSize) {
             if (counted) {
                 accepted++;
             } else if (++refused >= REFUSALS + accepted && accepted < minSize) {
-                throw new StopTest(
-                        new Outcome.Invalid("only " + accepted + " of at least " + minSize + " elements were new"));
+                throw new StopTest(new TrialOutcome.Invalid(
+                        "only " + accepted + " of at least " + minSize + " elements were new"));
             }
         }
     }

@@ -17,7 +17,7 @@ public final class SetGenerator<T> extends Generator<Set<T>> {
         this.elements = elements;
         this.minSize = minSize;
         this.maxSize = maxSize;
-        repetition = FreshValues.repetition(elements, minSize, maxSize);
+        repetition = DistinctValues.repetition(elements, minSize, maxSize);
     }
 
     /**
@@ -37,7 +37,7 @@ public final class SetGenerator<T> extends Generator<Set<T>> {
 
     @Override
     Set<T> generate(TestCase testCase) {
-        FreshValues<T> fresh = new FreshValues<>(elements);
+        DistinctValues<T> fresh = new DistinctValues<>(elements);
         Set<T> set = new LinkedHashSet<>();
         repetition.run(testCase, () -> {
             T value = fresh.next(testCase);

@@ -234,11 +234,11 @@ public final class Settings {
     }
 
     /** The database to use. A property without a name has none: it could not be told from others. */
-    Database database() {
+    FailureDatabase database() {
         if (name.isEmpty() || database.equals(DISABLED) || (database.isEmpty() && isReproducible())) {
-            return Database.NONE;
+            return FailureDatabase.NONE;
         }
-        return new FolderDatabase(Path.of(database.isEmpty() ? DEFAULT_FOLDER : database));
+        return new DirectoryFailureDatabase(Path.of(database.isEmpty() ? DEFAULT_FOLDER : database));
     }
 
     Mode mode() {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * at random after {@value #ORDERLY} failures. Each round starts with the passes that shortened the test case in the
  * round before, then those that changed it, then the rest.
  *
- * <p>An attempt whose end the {@link SeenTree} knows costs nothing. Confined to one thread.
+ * <p>An attempt whose end the {@link ChoiceTree} knows costs nothing. Confined to one thread.
  */
 final class Shrinker {
     private static final int PATIENCE = 20;
@@ -38,11 +38,11 @@ final class Shrinker {
     /** What the engine lends to a shrinker. */
     interface Runner {
         /** Runs a test case and remembers it. */
-        Trial run(List<Choice> prefix, Recording.Continuation continuation);
+        Trial run(List<Choice> prefix, ChoiceRecorder.Continuation continuation);
     }
 
     private final Runner runner;
-    private final SeenTree seen;
+    private final ChoiceTree seen;
     private final Origin origin;
     private final Random64 random;
     private final BooleanSupplier outOfTime;
@@ -63,8 +63,8 @@ final class Shrinker {
      * @param random for what a pass draws anew
      * @param outOfTime asked between attempts; true ends the work
      */
-    Shrinker(Runner runner, SeenTree seen, Trial target, Random64 random, BooleanSupplier outOfTime) {
-        if (!(target.outcome() instanceof Outcome.Interesting(Origin itsOrigin, var _))) {
+    Shrinker(Runner runner, ChoiceTree seen, Trial target, Random64 random, BooleanSupplier outOfTime) {
+        if (!(target.outcome() instanceof TrialOutcome.Interesting(Origin itsOrigin, var _))) {
             throw new IllegalArgumentException("target: " + target.outcome() + " (expected: an interesting trial)");
         }
         this.runner = runner;
@@ -78,7 +78,7 @@ final class Shrinker {
 
     private static int[] elementEnds(Trial trial) {
         int[] ends = new int[trial.choices().size()];
-        for (Span span : trial.spans()) {
+        for (ChoiceSpan span : trial.spans()) {
             if (span.label() == Repetition.ELEMENT) {
                 ends[span.start()] = span.end();
             }
@@ -88,7 +88,7 @@ final class Shrinker {
 
     /** Runs until nothing gets smaller, and gives the smallest. */
     Trial run() {
-        turns(turnsOf(List.of(new LowerBranches())));
+        turns(turnsOf(List.of(new LowerBranchesPass())));
         List<Turns> first = turnsOf(firstPasses());
         List<Turns> second = turnsOf(secondPasses());
         boolean ran = true;
@@ -106,27 +106,27 @@ final class Shrinker {
     /** What most successes come from. */
     private static List<ShrinkPass> firstPasses() {
         return List.of(
-                new DeleteSiblings(),
-                new SimplestRuns(),
-                new SimplestSpans(),
-                new DeleteRuns(2),
-                new RaiseDescendants(),
-                new SortSiblings(),
-                new MinimizeEqualChoices(),
-                new MinimizeChoices());
+                new DeleteSiblingsPass(),
+                new SimplestRunsPass(),
+                new SimplestSpansPass(),
+                new DeleteRunsPass(2),
+                new RaiseDescendantsPass(),
+                new SortSiblingsPass(),
+                new MinimizeEqualChoicesPass(),
+                new MinimizeChoicesPass());
     }
 
     /** What is worth its calls only where the others do not shorten a test case any more. */
     private static List<ShrinkPass> secondPasses() {
         return List.of(
-                new PairPass.Redistribute(),
-                new PairPass.Together(),
-                new LowerSharedCharacter(),
-                new DeleteAndRenumber(),
-                new DeleteRuns(1),
-                new DeleteRuns(3),
-                new DeleteRuns(4),
-                new DeleteRuns(5));
+                new IntegerPairPass.Redistribute(),
+                new IntegerPairPass.Together(),
+                new LowerSharedCharacterPass(),
+                new DeleteAndRenumberPass(),
+                new DeleteRunsPass(1),
+                new DeleteRunsPass(3),
+                new DeleteRunsPass(4),
+                new DeleteRunsPass(5));
     }
 
     private static List<Turns> turnsOf(List<ShrinkPass> passes) {
@@ -227,7 +227,7 @@ final class Shrinker {
     private void removeDiscarded() {
         List<Choice> kept = new ArrayList<>(target.choices().size());
         int end = 0;
-        for (Span span : target.spans()) {
+        for (ChoiceSpan span : target.spans()) {
             if (span.discarded() && span.start() >= end) {
                 kept.addAll(target.choices().subList(end, span.start()));
                 end = span.end();
@@ -326,12 +326,12 @@ final class Shrinker {
             // Were it simpler than the target and of its origin, it would be the target.
             return new Attempt(known, false);
         }
-        return judge(runner.run(attempt, new Recording.Continuation.End()));
+        return judge(runner.run(attempt, new ChoiceRecorder.Continuation.End()));
     }
 
     /** Tries a choice sequence that may be too short; what is missing is drawn at random. */
     Attempt attemptAndDraw(List<Choice> prefix) {
-        return judge(runner.run(prefix, new Recording.Continuation.Random(random.split())));
+        return judge(runner.run(prefix, new ChoiceRecorder.Continuation.Random(random.split())));
     }
 
     private Attempt judge(Trial trial) {

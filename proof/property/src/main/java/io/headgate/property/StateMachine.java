@@ -138,7 +138,7 @@ public final class StateMachine {
         if (rules.isEmpty()) {
             throw new IllegalArgumentException(name + ": no rules (expected: one or more)");
         }
-        Recording recording = testCase.recording();
+        ChoiceRecorder recording = testCase.recording();
         List<Action> chosen = swarm(recording);
         checkInvariants(testCase);
         int taken = 0;
@@ -166,7 +166,7 @@ public final class StateMachine {
     }
 
     /** The rules of this test case. */
-    private List<Action> swarm(Recording recording) {
+    private List<Action> swarm(ChoiceRecorder recording) {
         if (rules.size() == 1 || !recording.choose(BooleanChoice.Bounds.EVEN).value()) {
             return rules;
         }
@@ -189,7 +189,7 @@ public final class StateMachine {
             testCase.call(name + "." + rule.name, rule.action);
             return true;
         } catch (StopTest stop) {
-            if (stop.outcome() instanceof Outcome.Invalid) {
+            if (stop.outcome() instanceof TrialOutcome.Invalid) {
                 return false;
             }
             throw stop;

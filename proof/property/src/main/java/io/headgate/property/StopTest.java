@@ -7,15 +7,15 @@ package io.headgate.property;
 final class StopTest extends Error {
     private static final long serialVersionUID = 1;
 
-    /** {@link Outcome.Invalid} or {@link Outcome.Overrun}. */
-    private final transient Outcome outcome;
+    /** {@link TrialOutcome.Invalid} or {@link TrialOutcome.Overrun}. */
+    private final transient TrialOutcome outcome;
 
-    StopTest(Outcome outcome) {
+    StopTest(TrialOutcome outcome) {
         super("the test case is over: " + outcome, null, false, false);
         this.outcome = outcome;
     }
 
-    Outcome outcome() {
+    TrialOutcome outcome() {
         return outcome;
     }
 }

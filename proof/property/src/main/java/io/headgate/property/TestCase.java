@@ -15,12 +15,12 @@ public final class TestCase {
     /** Draws within draws; a recursive generator that does not end is stopped here, before the stack is used up. */
     private static final int MAX_NESTING = 500;
 
-    private final Recording recording;
+    private final ChoiceRecorder recording;
     private final @Nullable Consumer<String> transcript;
-    private final @Nullable GivenDraws given;
+    private final @Nullable ExampleValues given;
     private final Map<String, Integer> names = new HashMap<>();
     /** The call of a state machine that is running and being told; null in all other parts of a body. */
-    private @Nullable ToldCall call;
+    private @Nullable RuleCallTranscript call;
 
     private int unnamed;
     private int drawing;
@@ -30,7 +30,7 @@ public final class TestCase {
      *
      * @param transcript where draws and notes are written to, or null
      */
-    TestCase(Recording recording, @Nullable Consumer<String> transcript) {
+    TestCase(ChoiceRecorder recording, @Nullable Consumer<String> transcript) {
         this(recording, transcript, null);
     }
 
@@ -39,7 +39,7 @@ public final class TestCase {
      *
      * @param given what the draws of the body itself give, or null to make them
      */
-    TestCase(Recording recording, @Nullable Consumer<String> transcript, @Nullable GivenDraws given) {
+    TestCase(ChoiceRecorder recording, @Nullable Consumer<String> transcript, @Nullable ExampleValues given) {
         this.recording = recording;
         this.transcript = transcript;
         this.given = given;
@@ -58,7 +58,7 @@ public final class TestCase {
      */
     public <T> T draw(Generator<T> generator, String label) {
         if (drawing >= MAX_NESTING) {
-            throw new StopTest(new Outcome.Invalid("draws are nested deeper than " + MAX_NESTING));
+            throw new StopTest(new TrialOutcome.Invalid("draws are nested deeper than " + MAX_NESTING));
         }
         recording.startSpan(generator.label());
         drawing++;
@@ -87,7 +87,7 @@ public final class TestCase {
     /** Gives this test case up unless the condition holds: it was not one the property speaks about. */
     public void assume(boolean condition) {
         if (!condition) {
-            throw new StopTest(new Outcome.Invalid("an assumption did not hold"));
+            throw new StopTest(new TrialOutcome.Invalid("an assumption did not hold"));
         }
     }
 
@@ -132,7 +132,7 @@ public final class TestCase {
             action.accept(this);
             return;
         }
-        ToldCall told = new ToldCall(method);
+        RuleCallTranscript told = new RuleCallTranscript(method);
         call = told;
         boolean stopped = false;
         try {
@@ -155,7 +155,7 @@ public final class TestCase {
         }
     }
 
-    Recording recording() {
+    ChoiceRecorder recording() {
         return recording;
     }
 }

@@ -51,7 +51,7 @@ record TextChoice(Bounds bounds, String value) implements Choice {
      */
     record Bounds(Alphabet alphabet, int minSize, int maxSize) implements Choice.Bounds<TextChoice> {
         Bounds {
-            Sizes.check(minSize, maxSize);
+            SizeBounds.check(minSize, maxSize);
             if (minSize > 0 && alphabet.isEmpty()) {
                 throw new IllegalArgumentException(
                         "minSize: " + minSize + " (expected: 0, because no character is left)");
@@ -72,7 +72,7 @@ record TextChoice(Bounds bounds, String value) implements Choice {
 
         @Override
         public TextChoice random(Random64 random) {
-            int size = alphabet.isEmpty() ? 0 : Sizes.random(random, minSize, maxSize);
+            int size = alphabet.isEmpty() ? 0 : SizeBounds.random(random, minSize, maxSize);
             StringBuilder text = new StringBuilder(size);
             for (int i = 0; i < size; i++) {
                 text.appendCodePoint(alphabet.random(random));

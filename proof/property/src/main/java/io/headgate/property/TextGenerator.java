@@ -59,12 +59,12 @@ public final class TextGenerator extends Generator<String> {
      * @param names of categories, such as {@code Lu}, or of groups of them, such as {@code L}
      */
     public TextGenerator categories(String... names) {
-        return with(bounds.alphabet().and(Category.alphabet(names)));
+        return with(bounds.alphabet().and(UnicodeCategory.alphabet(names)));
     }
 
     /** This generator without the characters of some categories, named as in {@link #categories}. */
     public TextGenerator excludeCategories(String... names) {
-        return with(bounds.alphabet().minus(Category.alphabet(names)));
+        return with(bounds.alphabet().minus(UnicodeCategory.alphabet(names)));
     }
 
     /** This generator with these characters too. */

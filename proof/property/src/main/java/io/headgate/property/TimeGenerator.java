@@ -27,10 +27,10 @@ public final class TimeGenerator extends Generator<LocalTime> {
 
     @Override
     LocalTime generate(TestCase testCase) {
-        return draw(new DrawnFields(testCase), min, max);
+        return draw(new BoundedFields(testCase), min, max);
     }
 
-    static LocalTime draw(DrawnFields fields, LocalTime min, LocalTime max) {
+    static LocalTime draw(BoundedFields fields, LocalTime min, LocalTime max) {
         int hour = fields.next(0, 23, min.getHour(), max.getHour());
         int minute = fields.next(0, 59, min.getMinute(), max.getMinute());
         int second = fields.next(0, 59, min.getSecond(), max.getSecond());

@@ -13,7 +13,12 @@ import java.util.Map;
  * @param scores the greatest score per label of {@link TestCase#target}
  * @param events what {@link TestCase#classify} named, in order
  */
-record Trial(List<Choice> choices, List<Span> spans, Outcome outcome, Map<String, Double> scores, List<String> events) {
+record Trial(
+        List<Choice> choices,
+        List<ChoiceSpan> spans,
+        TrialOutcome outcome,
+        Map<String, Double> scores,
+        List<String> events) {
 
     /** Shortlex: fewer choices first, then the first simpler choice decides. */
     static int compareChoices(List<Choice> a, List<Choice> b) {
@@ -31,21 +36,21 @@ record Trial(List<Choice> choices, List<Span> spans, Outcome outcome, Map<String
 
     /** The score under a label; that of a trial which has none, or did not pass, is less than any. */
     double score(String label) {
-        return outcome instanceof Outcome.Valid
+        return outcome instanceof TrialOutcome.Valid
                 ? scores.getOrDefault(label, Double.NEGATIVE_INFINITY)
                 : Double.NEGATIVE_INFINITY;
     }
 
     boolean isInteresting(Origin origin) {
-        return outcome instanceof Outcome.Interesting(Origin mine, var _) && mine.equals(origin);
+        return outcome instanceof TrialOutcome.Interesting(Origin mine, var _) && mine.equals(origin);
     }
 
     /** The span at a place of {@link #spans} and the siblings of its label that follow it without a gap. */
-    List<Span> siblingsFrom(int place) {
-        List<Span> run = new ArrayList<>();
-        Span first = spans.get(place);
+    List<ChoiceSpan> siblingsFrom(int place) {
+        List<ChoiceSpan> run = new ArrayList<>();
+        ChoiceSpan first = spans.get(place);
         run.add(first);
-        for (Span span : spans.subList(place + 1, spans.size())) {
+        for (ChoiceSpan span : spans.subList(place + 1, spans.size())) {
             if (span.depth() < first.depth()) {
                 break;
             }

@@ -36,7 +36,7 @@ public final class ZoneOffsetGenerator extends Generator<ZoneOffset> {
 
     @Override
     ZoneOffset generate(TestCase testCase) {
-        Recording recording = testCase.recording();
+        ChoiceRecorder recording = testCase.recording();
         int firstQuarter = Math.ceilDiv(min.getTotalSeconds(), QUARTER_SECONDS);
         int lastQuarter = Math.floorDiv(max.getTotalSeconds(), QUARTER_SECONDS);
         boolean toTheSecond = recording
@@ -48,7 +48,7 @@ public final class ZoneOffsetGenerator extends Generator<ZoneOffset> {
         return ZoneOffset.ofTotalSeconds(seconds);
     }
 
-    private static int choose(Recording recording, int min, int max) {
+    private static int choose(ChoiceRecorder recording, int min, int max) {
         return (int) recording.choose(IntegerChoice.Bounds.of(min, max)).value();
     }
 }

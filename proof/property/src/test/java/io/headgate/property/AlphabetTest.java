@@ -41,16 +41,16 @@ class AlphabetTest {
 
     @Test
     void categoriesAreThoseOfUnicode() {
-        Alphabet capitals = Category.alphabet("Lu");
+        Alphabet capitals = UnicodeCategory.alphabet("Lu");
         assertThat(capitals.containsAll("AÄΩ")).isTrue();
         assertThat(capitals.contains('a')).isFalse();
-        Alphabet letters = Category.alphabet("L");
-        assertThat(letters.minus(Category.alphabet("Lu", "Ll", "Lt", "Lm", "Lo"))
+        Alphabet letters = UnicodeCategory.alphabet("L");
+        assertThat(letters.minus(UnicodeCategory.alphabet("Lu", "Ll", "Lt", "Lm", "Lo"))
                         .isEmpty())
                 .isTrue();
         assertThat(letters.and(capitals)).isEqualTo(capitals);
-        assertThat(Category.alphabet("L", "M", "N", "Z", "C", "P", "S")).isEqualTo(Alphabet.UNICODE);
-        assertThat(Category.alphabet("Cs").isEmpty()).isTrue();
+        assertThat(UnicodeCategory.alphabet("L", "M", "N", "Z", "C", "P", "S")).isEqualTo(Alphabet.UNICODE);
+        assertThat(UnicodeCategory.alphabet("Cs").isEmpty()).isTrue();
     }
 
     private static Alphabet alphabet(Set<Integer> codePoints) {

@@ -171,7 +171,7 @@ class ChoiceTest {
                 tc -> {
                     long end = tc.draw(longs(0, Long.MAX_VALUE / 8));
                     int[] questions = {0};
-                    long found = Search.last((long n) -> {
+                    long found = GallopingSearch.last((long n) -> {
                         questions[0]++;
                         return n <= end;
                     });

@@ -41,7 +41,7 @@ final class CompiledJava {
     private static Class<?> compile(String source) throws ReflectiveOperationException {
         // In the package of the tests, whose records may be package-private: defined by the loader that has them.
         byte[] bytes =
-                CompiledText.classes("Pasted", source).values().iterator().next();
+                InMemoryCompiler.classes("Pasted", source).values().iterator().next();
         return MethodHandles.lookup().defineHiddenClass(bytes, true).lookupClass();
     }
 }

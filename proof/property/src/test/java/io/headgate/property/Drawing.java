@@ -13,30 +13,30 @@ record Drawing<T>(@Nullable T value, Trial trial) {
 
     /** A value at random. */
     static <T> Drawing<T> random(Generator<T> generator, Random64 random) {
-        return draw(generator, new Recording(List.of(), new Recording.Continuation.Random(random), BUDGET));
+        return draw(generator, new ChoiceRecorder(List.of(), new ChoiceRecorder.Continuation.Random(random), BUDGET));
     }
 
     /** The value of a sequence of choices, adapted as needed. */
     static <T> Drawing<T> replay(Generator<T> generator, List<Choice> choices) {
-        return draw(generator, new Recording(choices, new Recording.Continuation.End(), BUDGET));
+        return draw(generator, new ChoiceRecorder(choices, new ChoiceRecorder.Continuation.End(), BUDGET));
     }
 
     /** The value with every choice the simplest. */
     static <T> Drawing<T> simplest(Generator<T> generator) {
-        return draw(generator, new Recording(List.of(), new Recording.Continuation.Simplest(), BUDGET));
+        return draw(generator, new ChoiceRecorder(List.of(), new ChoiceRecorder.Continuation.Simplest(), BUDGET));
     }
 
-    private static <T> Drawing<T> draw(Generator<T> generator, Recording recording) {
+    private static <T> Drawing<T> draw(Generator<T> generator, ChoiceRecorder recording) {
         try {
             T value = new TestCase(recording, null).draw(generator);
-            return new Drawing<>(value, recording.finish(new Outcome.Valid()));
+            return new Drawing<>(value, recording.finish(new TrialOutcome.Valid()));
         } catch (StopTest stop) {
             return new Drawing<>(null, recording.finish(stop.outcome()));
         }
     }
 
     boolean isValid() {
-        return trial.outcome() instanceof Outcome.Valid;
+        return trial.outcome() instanceof TrialOutcome.Valid;
     }
 
     /** The value of a test case that was not over before. */

@@ -87,7 +87,7 @@ class GeneratorPromiseTest {
     private static <T> void assertPromise(GeneratorCase<T> subject, Drawing<T> drawing) {
         T value = drawing.drawn();
         assertThat(subject.promise().test(value))
-                .as(() -> JavaText.of(value) + " of " + drawing.trial().choices())
+                .as(() -> JavaLiterals.of(value) + " of " + drawing.trial().choices())
                 .isTrue();
     }
 

@@ -192,14 +192,14 @@ class GeneratorShrinkingTest {
     <T> void aFailureShrinksToItsSmallestValue(Failing<T> failing) {
         for (int seed = 0; seed < SEEDS; seed++) {
             Settings settings = new Settings().seed(seed).testCases(20_000);
-            RunReport result = new Engine(
+            RunReport result = new PropertyRunner(
                             testCase -> {
                                 if (failing.fails().test(testCase.draw(failing.generator()))) {
                                     throw new AssertionError();
                                 }
                             },
                             settings,
-                            Database.NONE)
+                            FailureDatabase.NONE)
                     .run();
             assertThat(result.failures()).hasSize(1);
             List<Choice> minimal = result.failures().getFirst().minimal().choices();

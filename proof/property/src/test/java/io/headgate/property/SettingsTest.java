@@ -28,7 +28,7 @@ class SettingsTest {
     void continuousIntegrationRunsTheSameTestCasesEachTimeAndKeepsNothing(String variable) {
         Settings settings = new Settings(Map.of(variable, "1")).name("p");
         assertThat(settings.seed()).isPresent().isEqualTo(IN_CI.seed());
-        assertThat(settings.database()).isSameAs(Database.NONE);
+        assertThat(settings.database()).isSameAs(FailureDatabase.NONE);
     }
 
     @Test
@@ -43,7 +43,7 @@ class SettingsTest {
     void aVariableThatSaysNoIsNotContinuousIntegration(String value) {
         Settings settings = new Settings(Map.of("CI", value)).name("p");
         assertThat(settings.seed()).isEmpty();
-        assertThat(settings.database()).isInstanceOf(FolderDatabase.class);
+        assertThat(settings.database()).isInstanceOf(DirectoryFailureDatabase.class);
     }
 
     @Test
@@ -57,7 +57,7 @@ class SettingsTest {
     void aSeedInTheEnvironmentMakesTheRunReproducible() {
         Settings zero = new Settings(Map.of("HEGEL_SEED", "0")).name("p");
         assertThat(zero.seed()).hasValue(SEED_OF_P);
-        assertThat(zero.database()).isSameAs(Database.NONE);
+        assertThat(zero.database()).isSameAs(FailureDatabase.NONE);
         assertThat(zero.checks(HealthCheck.TOO_SLOW)).isFalse();
 
         Settings other = new Settings(Map.of("HEGEL_SEED", "7", "CI", "true")).name("p");
@@ -94,13 +94,13 @@ class SettingsTest {
 
     @Test
     void aPropertyWithoutANameHasNoDatabase() {
-        assertThat(AT_HOME.name("").database("somewhere").database()).isSameAs(Database.NONE);
+        assertThat(AT_HOME.name("").database("somewhere").database()).isSameAs(FailureDatabase.NONE);
     }
 
     @Test
     void aDatabaseThatIsGivenIsUsedInContinuousIntegrationTooAndNoneCanBeGiven() {
-        assertThat(IN_CI.database("somewhere").database()).isInstanceOf(FolderDatabase.class);
-        assertThat(AT_HOME.database(Settings.DISABLED).database()).isSameAs(Database.NONE);
+        assertThat(IN_CI.database("somewhere").database()).isInstanceOf(DirectoryFailureDatabase.class);
+        assertThat(AT_HOME.database(Settings.DISABLED).database()).isSameAs(FailureDatabase.NONE);
     }
 
     @Test

@@ -16,15 +16,15 @@ class ShrinkerTest {
     private record Body(Generator<?> generator, Predicate<Object> fails, List<Object> drawn)
             implements Shrinker.Runner {
         @Override
-        public Trial run(List<Choice> prefix, Recording.Continuation continuation) {
-            Recording recording = new Recording(prefix, continuation, BUDGET);
-            Outcome outcome;
+        public Trial run(List<Choice> prefix, ChoiceRecorder.Continuation continuation) {
+            ChoiceRecorder recording = new ChoiceRecorder(prefix, continuation, BUDGET);
+            TrialOutcome outcome;
             try {
                 Object value = new TestCase(recording, null).draw(generator);
                 drawn.add(value);
                 outcome = fails.test(value)
-                        ? new Outcome.Interesting(new Origin("some", "where"), new AssertionError())
-                        : new Outcome.Valid();
+                        ? new TrialOutcome.Interesting(new Origin("some", "where"), new AssertionError())
+                        : new TrialOutcome.Valid();
             } catch (StopTest stop) {
                 outcome = stop.outcome();
             }
@@ -32,11 +32,11 @@ class ShrinkerTest {
         }
 
         Trial random(long seed) {
-            return run(List.of(), new Recording.Continuation.Random(new Random64(seed)));
+            return run(List.of(), new ChoiceRecorder.Continuation.Random(new Random64(seed)));
         }
 
         Trial replay(Trial trial) {
-            return run(trial.choices(), new Recording.Continuation.End());
+            return run(trial.choices(), new ChoiceRecorder.Continuation.End());
         }
 
         Trial shrink(Trial failing) {
@@ -44,13 +44,13 @@ class ShrinkerTest {
             Trial[] smallest = {failing};
             Shrinker.Runner runner = (prefix, continuation) -> {
                 Trial trial = watched.run(prefix, continuation);
-                if (trial.outcome() instanceof Outcome.Interesting
+                if (trial.outcome() instanceof TrialOutcome.Interesting
                         && Trial.compareChoices(trial.choices(), smallest[0].choices()) < 0) {
                     smallest[0] = trial;
                 }
                 return trial;
             };
-            Trial result = new Shrinker(runner, new SeenTree(), failing, new Random64(1), () -> false).run();
+            Trial result = new Shrinker(runner, new ChoiceTree(), failing, new Random64(1), () -> false).run();
             // It keeps the best it met.
             assertThat(result.choices()).isEqualTo(smallest[0].choices());
             return result;
@@ -73,7 +73,7 @@ class ShrinkerTest {
                     Shape shape = tc.draw(Shape.ALL, "shape");
                     Body body = new Body(shape.generator(), defect(tc), new ArrayList<>());
                     Trial trial = body.random(tc.draw(Generators.longs(), "seed"));
-                    tc.assume(trial.outcome() instanceof Outcome.Interesting);
+                    tc.assume(trial.outcome() instanceof TrialOutcome.Interesting);
                     property.check(shape, body, trial);
                 },
                 new Settings().seed(1).testCases(300).suppressHealthCheck(HealthCheck.FILTER_TOO_MUCH));
@@ -97,7 +97,7 @@ class ShrinkerTest {
     void whatIsShrunkStillFailsAndIsNoLarger() {
         forDrawnBodies((_, body, failing) -> {
             Trial shrunk = body.shrink(failing);
-            assertThat(body.replay(shrunk).outcome()).isInstanceOf(Outcome.Interesting.class);
+            assertThat(body.replay(shrunk).outcome()).isInstanceOf(TrialOutcome.Interesting.class);
             assertThat(Trial.compareChoices(shrunk.choices(), failing.choices()))
                     .isNotPositive();
         });
@@ -124,7 +124,7 @@ class ShrinkerTest {
         Hegel.test(
                 tc -> {
                     Body body = new Body(tc.draw(Shape.ALL, "shape").generator(), _ -> false, new ArrayList<>());
-                    SeenTree seen = new SeenTree();
+                    ChoiceTree seen = new ChoiceTree();
                     List<Trial> trials = new ArrayList<>();
                     for (long seed :
                             tc.draw(Generators.lists(Generators.longs()).minSize(1), "seeds")) {
@@ -139,9 +139,9 @@ class ShrinkerTest {
                         changed.subList(cut, Math.min(cut + 2, changed.size())).clear();
                         Trial predicted = seen.predict(changed);
                         if (predicted != null) {
-                            Trial real = body.run(changed, new Recording.Continuation.End());
+                            Trial real = body.run(changed, new ChoiceRecorder.Continuation.End());
                             assertThat(predicted.outcome()).isEqualTo(real.outcome());
-                            if (!(real.outcome() instanceof Outcome.Overrun)) {
+                            if (!(real.outcome() instanceof TrialOutcome.Overrun)) {
                                 assertThat(predicted).isEqualTo(real);
                             }
                         }
@@ -158,13 +158,13 @@ class ShrinkerTest {
                 new ArrayList<>());
         Trial failing = body.random(0);
         for (long seed = 1;
-                !(failing.outcome() instanceof Outcome.Interesting)
-                        || failing.spans().stream().noneMatch(Span::discarded);
+                !(failing.outcome() instanceof TrialOutcome.Interesting)
+                        || failing.spans().stream().noneMatch(ChoiceSpan::discarded);
                 seed++) {
             failing = body.random(seed);
         }
         Trial shrunk = body.shrink(failing);
-        assertThat(shrunk.spans()).noneMatch(Span::discarded);
+        assertThat(shrunk.spans()).noneMatch(ChoiceSpan::discarded);
     }
 
     @Test
@@ -178,7 +178,7 @@ class ShrinkerTest {
                                 >= 3,
                 new ArrayList<>());
         Trial shrunk = body.shrink(body.random(1));
-        assertThat(body.replay(shrunk).outcome()).isInstanceOf(Outcome.Interesting.class);
+        assertThat(body.replay(shrunk).outcome()).isInstanceOf(TrialOutcome.Interesting.class);
         assertThat((List<?>) body.drawn.getLast())
                 .filteredOn(number -> !number.equals(0))
                 .hasSize(3)

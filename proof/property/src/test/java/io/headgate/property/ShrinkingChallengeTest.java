@@ -68,7 +68,7 @@ class ShrinkingChallengeTest {
         List<Integer> calls = new ArrayList<>();
         for (int seed = 0; seed < SEEDS; seed++) {
             Settings settings = new Settings().seed(seed).testCases(TEST_CASES);
-            Failure failure = new Engine(challenge::run, settings, Database.NONE)
+            Failure failure = new PropertyRunner(challenge::run, settings, FailureDatabase.NONE)
                     .run()
                     .failures()
                     .getFirst();

@@ -367,7 +367,7 @@ class StateMachineTest {
                 yes,
                 new IntegerChoice(rules, 1),
                 no);
-        var recording = new Recording(choices, new Recording.Continuation.End(), 100);
+        var recording = new ChoiceRecorder(choices, new ChoiceRecorder.Continuation.End(), 100);
         StateMachine.of(machine).run(new TestCase(recording, null));
         assertThat(machine.used).containsExactly("c", "a", "b");
     }
@@ -378,10 +378,11 @@ class StateMachineTest {
         var no = new BooleanChoice(BooleanChoice.Bounds.EVEN, false);
         var yes = new BooleanChoice(BooleanChoice.Bounds.EVEN, true);
         var zero = new IntegerChoice(IntegerChoice.Bounds.of(0, 2), 0);
-        var recording = new Recording(List.of(no, yes, zero, yes, zero, no), new Recording.Continuation.End(), 100);
+        var recording =
+                new ChoiceRecorder(List.of(no, yes, zero, yes, zero, no), new ChoiceRecorder.Continuation.End(), 100);
         StateMachine.of(new ManyRules()).run(new TestCase(recording, null));
-        assertThat(recording.finish(new Outcome.Valid()).spans().stream().skip(1))
-                .extracting(Span::start, Span::end)
+        assertThat(recording.finish(new TrialOutcome.Valid()).spans().stream().skip(1))
+                .extracting(ChoiceSpan::start, ChoiceSpan::end)
                 .containsExactly(tuple(1, 3), tuple(3, 5));
     }
 

@@ -39,7 +39,7 @@ public final class Campaign {
     private final CampaignOptions options;
     private final Supplier<Scenario<Object, Object, Object>> scenario;
     private final PrintStream out;
-    private final CampaignLedger ledger = new CampaignLedger();
+    private final CampaignResults ledger = new CampaignResults();
     /** What ended a worker that should have gone on; null if none was. */
     private final AtomicReference<@Nullable Throwable> broken = new AtomicReference<>();
 
@@ -131,13 +131,13 @@ public final class Campaign {
         }
     }
 
-    private RunReport run(long seed, Consumer<Report> ifPassed, Phase... phases) {
+    private RunReport run(long seed, Consumer<RunSummary> ifPassed, Phase... phases) {
         return Hegel.run(
                 tc -> ifPassed.accept(run(tc)),
                 settings().mode(Mode.SINGLE_TEST_CASE).phases(phases).seed(seed));
     }
 
-    private Report run(TestCase tc) {
+    private RunSummary run(TestCase tc) {
         return Simulation.runAndReport(tc, scenario);
     }
 
@@ -163,7 +163,7 @@ public final class Campaign {
         return ledger.failures().isEmpty() && thrown == null ? 0 : 1;
     }
 
-    private void keep(String origin, CampaignLedger.@Nullable Found found) {
+    private void keep(String origin, CampaignResults.@Nullable Found found) {
         if (found == null) {
             return;
         }
@@ -189,7 +189,7 @@ public final class Campaign {
         out.println("new failure: " + message.lines().findFirst().orElse("") + " Kept in " + file);
     }
 
-    private Path file(CampaignLedger.Found found) {
+    private Path file(CampaignResults.Found found) {
         return options.out().resolve("failure-" + found.seed() + ".txt");
     }
 

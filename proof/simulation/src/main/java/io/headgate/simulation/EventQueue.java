@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventQueue<M> {
     private final long scheduleSeed;
-    private @Nullable Event<M>[] heap = empty(256);
+    private @Nullable ScheduledEvent<M>[] heap = empty(256);
     private int size;
     private long added;
 
@@ -26,17 +26,17 @@ final class EventQueue<M> {
         return size;
     }
 
-    void add(Event<M> event, long timeNanos) {
+    void add(ScheduledEvent<M> event, long timeNanos) {
         event.timeNanos = timeNanos;
         event.sequence = added++;
-        event.rank = scheduleSeed == 0 ? 0 : Mix.of(scheduleSeed, event.sequence);
+        event.rank = scheduleSeed == 0 ? 0 : BitMixer.of(scheduleSeed, event.sequence);
         if (size == heap.length) {
             heap = Arrays.copyOf(heap, size * 2);
         }
         int hole = size++;
         while (hole > 0) {
             int parent = (hole - 1) >>> 1;
-            Event<M> above = at(parent);
+            ScheduledEvent<M> above = at(parent);
             if (!event.isBefore(above)) {
                 break;
             }
@@ -48,12 +48,12 @@ final class EventQueue<M> {
 
     /** Takes the next event out, or null if there is none. */
     @Nullable
-    Event<M> poll() {
+    ScheduledEvent<M> poll() {
         if (size == 0) {
             return null;
         }
-        Event<M> first = at(0);
-        Event<M> last = at(--size);
+        ScheduledEvent<M> first = at(0);
+        ScheduledEvent<M> last = at(--size);
         heap[size] = null;
         if (size > 0) {
             sink(last);
@@ -61,14 +61,14 @@ final class EventQueue<M> {
         return first;
     }
 
-    private void sink(Event<M> event) {
+    private void sink(ScheduledEvent<M> event) {
         int hole = 0;
         int child;
         while ((child = 2 * hole + 1) < size) {
             if (child + 1 < size && at(child + 1).isBefore(at(child))) {
                 child++;
             }
-            Event<M> below = at(child);
+            ScheduledEvent<M> below = at(child);
             if (!below.isBefore(event)) {
                 break;
             }
@@ -79,12 +79,12 @@ final class EventQueue<M> {
     }
 
     @SuppressWarnings("NullAway") // Only asked for places under size, which hold an event.
-    private Event<M> at(int place) {
+    private ScheduledEvent<M> at(int place) {
         return heap[place];
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // Java has no generic arrays; only this class sees it.
-    private static <M> @Nullable Event<M>[] empty(int capacity) {
-        return new Event[capacity];
+    private static <M> @Nullable ScheduledEvent<M>[] empty(int capacity) {
+        return new ScheduledEvent[capacity];
     }
 }

@@ -157,7 +157,7 @@ public sealed interface Fault {
             return nowNanos - beginNanos < durationNanos
                     && (from == EVERYBODY || from == sender)
                     && (to == EVERYBODY || to == receiver)
-                    && (rarity == 0 || Mix.of(seed, sender, receiver, number) >>> (Long.SIZE - rarity) == 0);
+                    && (rarity == 0 || BitMixer.of(seed, sender, receiver, number) >>> (Long.SIZE - rarity) == 0);
         }
     }
 

@@ -9,12 +9,12 @@ import java.util.random.RandomGenerator;
 abstract class HostEnvironment<M> implements Environment<M> {
     private static final Timer NONE = () -> {};
 
-    final World<M> world;
-    final Host<M> host;
+    final SimulatedWorld<M> world;
+    final SimulatedHost<M> host;
     private final int nodes;
     private final int life;
 
-    HostEnvironment(World<M> world, Host<M> host, int nodes) {
+    HostEnvironment(SimulatedWorld<M> world, SimulatedHost<M> host, int nodes) {
         this.world = world;
         this.host = host;
         this.nodes = nodes;
@@ -64,7 +64,7 @@ abstract class HostEnvironment<M> implements Environment<M> {
     @Override
     public void log(String line) {
         if (!isOver()) {
-            world.trace(TraceKind.LOG, host.number, Trace.NOBODY, 0, line);
+            world.trace(TraceKind.LOG, host.number, EventTrace.NOBODY, 0, line);
         }
     }
 

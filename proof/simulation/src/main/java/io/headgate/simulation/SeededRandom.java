@@ -12,7 +12,7 @@ final class SeededRandom implements RandomGenerator {
 
     @Override
     public long nextLong() {
-        state += Mix.GOLDEN_GAMMA;
-        return Mix.of(state);
+        state += BitMixer.GOLDEN_GAMMA;
+        return BitMixer.of(state);
     }
 }

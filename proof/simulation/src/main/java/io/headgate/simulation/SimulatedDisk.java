@@ -173,7 +173,7 @@ final class SimulatedDisk implements Disk {
      *
      * @return what was lost, in words; empty if nothing was at stake
      */
-    String failPower(Survival survival) {
+    String failPower(CrashSurvival survival) {
         List<String> lost = new ArrayList<>();
         seen.forEach((name, file) -> {
             if (file.unsynced() > 0) {
@@ -243,7 +243,7 @@ final class SimulatedDisk implements Disk {
 
     private SyncOutcome complete(SimulatedFile file, long changes) {
         if (!failing.isEmpty()) {
-            file.settleFailing(changes, Survival.of(failing.getLast().seed()));
+            file.settleFailing(changes, CrashSurvival.of(failing.getLast().seed()));
             return SyncOutcome.FAILED;
         }
         if (misdirection == null) {

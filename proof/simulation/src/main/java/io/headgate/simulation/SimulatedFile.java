@@ -148,7 +148,7 @@ final class SimulatedFile {
      *
      * @param survival says which are durable nevertheless, and whether what is read shows what is on the disk
      */
-    void settleFailing(long changes, Survival survival) {
+    void settleFailing(long changes, CrashSurvival survival) {
         List<Change> tried = new ArrayList<>();
         while (settled < changes && !pending.isEmpty()) {
             tried.add(takeOldest());
@@ -166,7 +166,7 @@ final class SimulatedFile {
     }
 
     /** The power fails, and comes back: what is read is what is on the disk. */
-    void failPower(Survival survival) {
+    void failPower(CrashSurvival survival) {
         List<Change> changes = List.copyOf(pending);
         settled += changes.size();
         pending.clear();
@@ -234,7 +234,7 @@ final class SimulatedFile {
         return pending.remove();
     }
 
-    private void keepSome(List<Change> changes, Survival survival) {
+    private void keepSome(List<Change> changes, CrashSurvival survival) {
         if (survival.losesAll()) {
             return;
         }

@@ -1,7 +1,7 @@
 package io.headgate.simulation;
 
 import io.headgate.property.TestCase;
-import io.headgate.simulation.ProbeLedger.Violation;
+import io.headgate.simulation.ProbeResults.Violation;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -22,14 +22,15 @@ public final class Simulation {
         runAndReport(tc, scenario);
     }
 
-    static <M, O, R> Report runAndReport(TestCase tc, Supplier<? extends Scenario<M, O, R>> scenario) {
+    static <M, O, R> RunSummary runAndReport(TestCase tc, Supplier<? extends Scenario<M, O, R>> scenario) {
         Scenario<M, O, R> drawn = scenario.get();
-        return run(tc, tc.draw(new Planner<>(drawn.terms(), drawn.operations()).plans(), "plan"), scenario);
+        return run(tc, tc.draw(new PlanGenerator<>(drawn.terms(), drawn.operations()).plans(), "plan"), scenario);
     }
 
-    static <M, O, R> Report run(TestCase tc, Plan<O> plan, Supplier<? extends Scenario<M, O, R>> scenario) {
-        Fingerprint fingerprint = new Fingerprint();
-        World<M> world = new Execution<>(scenario.get(), plan, fingerprint).run();
+    static <M, O, R> RunSummary run(
+            TestCase tc, SimulationPlan<O> plan, Supplier<? extends Scenario<M, O, R>> scenario) {
+        RunFingerprint fingerprint = new RunFingerprint();
+        SimulatedWorld<M> world = new SimulationRun<>(scenario.get(), plan, fingerprint).run();
         runAgain(plan, scenario, fingerprint);
         List<Violation> violations = world.probes().violations();
         if (!violations.isEmpty()) {
@@ -37,7 +38,7 @@ public final class Simulation {
             tc.note(story);
             throw failure(violations, story);
         }
-        return new Report(
+        return new RunSummary(
                 world.events(),
                 world.nowNanos(),
                 fingerprint.hash(),
@@ -46,28 +47,29 @@ public final class Simulation {
 
     /** Cannot be a mere beginning of the first run: every run ends with the same kind of events, which no other has. */
     private static <M, O, R> void runAgain(
-            Plan<O> plan, Supplier<? extends Scenario<M, O, R>> scenario, Fingerprint first) {
-        Fingerprint second = new Fingerprint(first);
+            SimulationPlan<O> plan, Supplier<? extends Scenario<M, O, R>> scenario, RunFingerprint first) {
+        RunFingerprint second = new RunFingerprint(first);
         try {
-            new Execution<>(scenario.get(), plan, second).run();
-        } catch (Fingerprint.Divergence divergence) {
+            new SimulationRun<>(scenario.get(), plan, second).run();
+        } catch (RunFingerprint.Divergence divergence) {
             throw new NondeterminismFailure("two runs of one plan differ from event " + divergence.event
                     + " on.\n  the second run: " + divergence.line + "\n  a third run:    "
                     + line(plan, scenario, divergence.event));
         }
     }
 
-    private static <M, O, R> String line(Plan<O> plan, Supplier<? extends Scenario<M, O, R>> scenario, int event) {
-        Recorder recorder = new Recorder();
-        new Execution<>(scenario.get(), plan, recorder).run();
-        List<Recorder.Entry> entries = recorder.entries();
+    private static <M, O, R> String line(
+            SimulationPlan<O> plan, Supplier<? extends Scenario<M, O, R>> scenario, int event) {
+        TraceRecorder recorder = new TraceRecorder();
+        new SimulationRun<>(scenario.get(), plan, recorder).run();
+        List<TraceRecorder.Entry> entries = recorder.entries();
         return event < entries.size() ? entries.get(event).toString() : "over by then, or not recorded so far";
     }
 
-    private static <M, O, R> String story(Plan<O> plan, Supplier<? extends Scenario<M, O, R>> scenario) {
-        Recorder recorder = new Recorder();
-        new Execution<>(scenario.get(), plan, recorder).run();
-        return new Diagram(plan.nodes(), plan.clients()).draw(recorder.entries());
+    private static <M, O, R> String story(SimulationPlan<O> plan, Supplier<? extends Scenario<M, O, R>> scenario) {
+        TraceRecorder recorder = new TraceRecorder();
+        new SimulationRun<>(scenario.get(), plan, recorder).run();
+        return new SpaceTimeDiagram(plan.nodes(), plan.clients()).draw(recorder.entries());
     }
 
     private static SimulationFailure failure(List<Violation> violations, String story) {

@@ -57,10 +57,10 @@ final class EventQueueTest {
                     long now = 0;
                     for (int delay : tc.draw(lists(integers(-3, 9)), "delays")) {
                         if (delay >= 0) {
-                            queue.add(Event.world("", () -> {}), now + delay);
+                            queue.add(ScheduledEvent.world("", () -> {}), now + delay);
                             continue;
                         }
-                        Event<String> next = queue.poll();
+                        ScheduledEvent<String> next = queue.poll();
                         if (next != null) {
                             assertThat(next.timeNanos).isGreaterThanOrEqualTo(now);
                             now = next.timeNanos;
@@ -73,10 +73,10 @@ final class EventQueueTest {
     private static List<Added> drained(List<Integer> times, long seed) {
         EventQueue<String> queue = new EventQueue<>(seed);
         for (int i = 0; i < times.size(); i++) {
-            queue.add(Event.world(Integer.toString(i), () -> {}), times.get(i));
+            queue.add(ScheduledEvent.world(Integer.toString(i), () -> {}), times.get(i));
         }
         List<Added> order = new ArrayList<>();
-        for (Event<String> event = queue.poll(); event != null; event = queue.poll()) {
+        for (ScheduledEvent<String> event = queue.poll(); event != null; event = queue.poll()) {
             order.add(new Added(event.timeNanos, Integer.parseInt(event.name)));
         }
         assertThat(queue.size()).isZero();

@@ -10,9 +10,9 @@ final class Plans {
     private int nodes = 2;
     private long clockOrigin;
     private final List<Fault> faults = new ArrayList<>();
-    private final List<Plan.Step<String>> steps = new ArrayList<>();
+    private final List<SimulationPlan.Step<String>> steps = new ArrayList<>();
     private List<Integer> core = List.of();
-    private List<Plan.Fate> outsiders = List.of();
+    private List<SimulationPlan.Fate> outsiders = List.of();
 
     Plans nodes(int number) {
         nodes = number;
@@ -30,24 +30,24 @@ final class Plans {
     }
 
     Plans operation(long beginMillis, String operation) {
-        steps.add(new Plan.Step<>(0, beginMillis * MILLI, operation));
+        steps.add(new SimulationPlan.Step<>(0, beginMillis * MILLI, operation));
         return this;
     }
 
-    Plans core(List<Integer> members, Plan.Fate... others) {
+    Plans core(List<Integer> members, SimulationPlan.Fate... others) {
         core = members;
         outsiders = List.of(others);
         return this;
     }
 
-    Plan<String> plan() {
-        return new Plan<>(nodes, 1, 100 * MILLI, 0, 0, 0, clockOrigin, 1, faults, steps, core, outsiders);
+    SimulationPlan<String> plan() {
+        return new SimulationPlan<>(nodes, 1, 100 * MILLI, 0, 0, 0, clockOrigin, 1, faults, steps, core, outsiders);
     }
 
     /** Runs the plan and gives all its events, a line each. */
     List<String> trace(ScriptedScenario scenario) {
-        Recorder recorder = new Recorder();
-        new Execution<>(scenario, plan(), recorder).run();
-        return recorder.entries().stream().map(Recorder.Entry::toString).toList();
+        TraceRecorder recorder = new TraceRecorder();
+        new SimulationRun<>(scenario, plan(), recorder).run();
+        return recorder.entries().stream().map(TraceRecorder.Entry::toString).toList();
     }
 }

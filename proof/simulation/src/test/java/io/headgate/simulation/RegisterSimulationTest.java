@@ -21,7 +21,7 @@ final class RegisterSimulationTest {
     private static final Set<FaultKind> NETWORK = EnumSet.of(FaultKind.DELAY);
 
     /** What is left of a failure when it is as small as it gets. */
-    private record Smallest(Plan<RegisterOperation> plan, SimulationFailure failure) {
+    private record Smallest(SimulationPlan<RegisterOperation> plan, SimulationFailure failure) {
         long faults(FaultKind kind) {
             return plan.faults().stream().filter(fault -> fault.kind() == kind).count();
         }
@@ -70,8 +70,8 @@ final class RegisterSimulationTest {
         Hegel.run(
                 tc -> {
                     RegisterScenario scenario = new RegisterScenario(Set.of(flaw), faults);
-                    Plan<RegisterOperation> plan =
-                            tc.draw(new Planner<>(scenario.terms(), scenario.operations()).plans(), "plan");
+                    SimulationPlan<RegisterOperation> plan =
+                            tc.draw(new PlanGenerator<>(scenario.terms(), scenario.operations()).plans(), "plan");
                     try {
                         Simulation.run(tc, plan, () -> new RegisterScenario(Set.of(flaw), faults));
                     } catch (SimulationFailure failure) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 final class SimulatedDiskTest {
     private static final Settings SETTINGS = new Settings().testCases(500).database("disabled");
-    private static final Survival LOSES_ALL = Survival.of(1);
+    private static final CrashSurvival LOSES_ALL = CrashSurvival.of(1);
 
     private final Deque<Runnable> syncs = new ArrayDeque<>();
     private final SimulatedDisk disk = disk(syncs);
@@ -88,7 +88,7 @@ final class SimulatedDiskTest {
                         fresh.sync(_ -> {});
                         ends.remove().run();
                     }
-                    fresh.failPower(Survival.of(tc.draw(longs(1, Long.MAX_VALUE), "seed")));
+                    fresh.failPower(CrashSurvival.of(tc.draw(longs(1, Long.MAX_VALUE), "seed")));
                     String left = text(fresh.open("a"));
                     if (steps < 4) {
                         assertThat(left).isEqualTo("old");
@@ -153,7 +153,7 @@ final class SimulatedDiskTest {
                         assertThat(contents(fresh)).isEqualTo(next);
                     }
                     long seed = tc.draw(longs(1, Long.MAX_VALUE), "seed");
-                    fresh.failPower(Survival.of(seed));
+                    fresh.failPower(CrashSurvival.of(seed));
                     if (seed == 1) {
                         assertThat(contents(fresh)).isEqualTo(states.getFirst());
                     } else {

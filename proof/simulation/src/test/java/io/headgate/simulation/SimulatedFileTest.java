@@ -104,7 +104,7 @@ final class SimulatedFileTest {
                         apply(step, file);
                         model.step(step);
                     }
-                    file.failPower(Survival.of(1));
+                    file.failPower(CrashSurvival.of(1));
                     assertThat(content(file)).isEqualTo(model.contents.getFirst());
                 },
                 SETTINGS);
@@ -120,10 +120,10 @@ final class SimulatedFileTest {
                         apply(step, file);
                         model.step(step);
                     }
-                    file.failPower(Survival.of(tc.draw(longs(2, Long.MAX_VALUE), "seed")));
+                    file.failPower(CrashSurvival.of(tc.draw(longs(2, Long.MAX_VALUE), "seed")));
                     byte[] left = content(file);
                     assertThat(model.mayHold(left)).isTrue();
-                    file.failPower(Survival.of(1));
+                    file.failPower(CrashSurvival.of(1));
                     assertThat(content(file))
                             .as("what outlived one power failure outlives the next")
                             .isEqualTo(left);
@@ -139,7 +139,7 @@ final class SimulatedFileTest {
             write(file, 0, 2 * SECTOR, 1);
             file.settle(file.changes());
             write(file, 0, 2 * SECTOR, 2);
-            file.failPower(Survival.of(seed));
+            file.failPower(CrashSurvival.of(seed));
             byte[] content = content(file);
             torn = content[0] == 1 && content[SECTOR] == 2;
         }
@@ -152,13 +152,13 @@ final class SimulatedFileTest {
     void aFailedSyncIsNotTriedAgainByTheNextOne() {
         SimulatedFile file = new SimulatedFile();
         write(file, 0, 10, 1);
-        file.settleFailing(file.changes(), Survival.of(0));
+        file.settleFailing(file.changes(), CrashSurvival.of(0));
         assertThat(content(file))
                 .as("what is read does not tell")
                 .containsOnly(1)
                 .hasSize(10);
         file.settle(file.changes());
-        file.failPower(Survival.of(1));
+        file.failPower(CrashSurvival.of(1));
         assertThat(content(file)).isEmpty();
     }
 
@@ -172,8 +172,8 @@ final class SimulatedFileTest {
                         apply(step, file);
                         model.step(step);
                     }
-                    file.settleFailing(file.changes(), Survival.of(tc.draw(longs(2, Long.MAX_VALUE), "seed")));
-                    file.failPower(Survival.of(1));
+                    file.settleFailing(file.changes(), CrashSurvival.of(tc.draw(longs(2, Long.MAX_VALUE), "seed")));
+                    file.failPower(CrashSurvival.of(1));
                     assertThat(model.mayHold(content(file))).isTrue();
                 },
                 SETTINGS);
@@ -186,7 +186,7 @@ final class SimulatedFileTest {
         long began = file.changes();
         write(file, 0, 10, 2);
         file.settle(began);
-        file.failPower(Survival.of(1));
+        file.failPower(CrashSurvival.of(1));
         assertThat(content(file)).containsOnly(1).hasSize(10);
     }
 
@@ -217,7 +217,7 @@ final class SimulatedFileTest {
         write(file, 0, SECTOR, 2);
         file.settleMisdirected(file.changes(), file, new SeededRandom(7));
         assertThat(content(file)[0]).isEqualTo((byte) 2);
-        file.failPower(Survival.of(1));
+        file.failPower(CrashSurvival.of(1));
         byte[] content = content(file);
         assertThat(content[0]).as("the sector was not written").isEqualTo((byte) 1);
         assertThat(content.length).isEqualTo(3 * SECTOR);

@@ -25,9 +25,9 @@ final class SimulationTest {
         Hegel.test(
                 tc -> {
                     RegisterScenario scenario = new RegisterScenario();
-                    Plan<RegisterOperation> plan =
-                            tc.draw(new Planner<>(scenario.terms(), scenario.operations()).plans());
-                    Report report = Simulation.run(tc, plan, RegisterScenario::new);
+                    SimulationPlan<RegisterOperation> plan =
+                            tc.draw(new PlanGenerator<>(scenario.terms(), scenario.operations()).plans());
+                    RunSummary report = Simulation.run(tc, plan, RegisterScenario::new);
                     assertThat(Simulation.run(tc, plan, RegisterScenario::new).hash())
                             .isEqualTo(report.hash());
                     hashes.add(report.hash());
@@ -106,7 +106,7 @@ final class SimulationTest {
 
     @Test
     void theTallySaysWhatCameUpSometimesAndWhatNever() {
-        Tally tally = new Tally(new java.util.TreeMap<>());
+        ProbeCounts tally = new ProbeCounts(new java.util.TreeMap<>());
         Hegel.test(
                 tc -> tally.add(runAndReport(tc, scenario -> {
                             scenario.situations = List.of("unasked", "asked");
@@ -142,8 +142,8 @@ final class SimulationTest {
         Hegel.test(tc -> runAndReport(tc, script), SETTINGS);
     }
 
-    private static Report runAndReport(TestCase tc, Consumer<ScriptedScenario> script) {
-        Plan<String> plan = new Plans().plan();
+    private static RunSummary runAndReport(TestCase tc, Consumer<ScriptedScenario> script) {
+        SimulationPlan<String> plan = new Plans().plan();
         return Simulation.run(tc, plan, () -> {
             ScriptedScenario scenario = new ScriptedScenario();
             script.accept(scenario);

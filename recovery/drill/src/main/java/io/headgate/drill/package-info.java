@@ -2,9 +2,9 @@
  * Failovers to another site, rehearsed and real: what is to be done, who does it, and what came of it.
  *
  * <p>A {@link io.headgate.drill.plan.DrillPlan} is a file that people write; {@link io.headgate.drill.plan.PlanReader}
- * reads it, or tells all that is wrong with it. {@link io.headgate.drill.Drills} carries one out, in one of the ways
- * that {@link io.headgate.drill.plan.RunKind} lists, and gives a {@link io.headgate.drill.report.DrillReport}. {@link
- * io.headgate.drill.readiness.Readiness} says at any time what would go wrong.
+ * reads it, or tells all that is wrong with it. {@link io.headgate.drill.DrillCoordinator} carries one out, in one of
+ * the ways that {@link io.headgate.drill.plan.RunKind} lists, and gives a {@link io.headgate.drill.report.DrillReport}.
+ * {@link io.headgate.drill.readiness.FailoverReadiness} says at any time what would go wrong.
  *
  * {@snippet lang=java :
  * var around = new Drills.Surroundings(store, folder, "me@here", headgate, this::ask, System.err::println);
@@ -19,16 +19,16 @@
  *
  * <h2>How a run goes on when its runner dies</h2>
  *
- * <p>{@code RunMachine} decides what is done next, and has no I/O. {@code Runner} is the shell around it: each input
- * goes into the journal in the store, and only then is done what the machine wants. Whoever takes over gives the
- * journal to a machine of its own, which comes to the same state, and has done again what was under way. So whatever an
- * {@link io.headgate.drill.run.Executor} does may be done twice.
+ * <p>{@code RunStateMachine} decides what is done next, and has no I/O. {@code DrillRunner} is the shell around it:
+ * each input goes into the journal in the store, and only then is done what the machine wants. Whoever takes over gives
+ * the journal to a machine of its own, which comes to the same state, and has done again what was under way. So
+ * whatever an {@link io.headgate.drill.run.StepExecutor} does may be done twice.
  *
  * <h2>How to add a step</h2>
  *
  * <ol>
- *   <li>A record in {@link io.headgate.drill.plan.Action}; the compiler then names all places that have to think about
- *       it.
+ *   <li>A record in {@link io.headgate.drill.plan.StepAction}; the compiler then names all places that have to think
+ *       about it.
  *   <li>Its word in {@code StepReader}, and in {@code drill.schema.json}: {@code PlanSchemaTest} compares the two.
  *   <li>What it does, and how it is put back, in {@code PlanExecutor}, and its rehearsal in {@code RunbookRehearsal}.
  * </ol>
@@ -39,11 +39,11 @@
  *   <li>One runner at a time, wherever it is: it has the turn {@code drill}, as loops of {@code fleet} have theirs, and
  *       whatever it writes is written under it. Orders have epochs that grow, for everything outside of the store.
  *   <li>A data store is promoted after it was fenced at the other site, and fenced again before that one comes back.
- *       {@code StepGraph} refuses plans that have it otherwise, and {@code StoreMoves} keeps to it.
+ *       {@code StepGraph} refuses plans that have it otherwise, and {@code DataStoreFailover} keeps to it.
  *   <li>A run ends done, or put back. What cannot be done is tried until it can be, or until a person says that it does
  *       not matter; who takes writes no person can skip.
- *   <li>The journal is read by the release that goes on with a run. So an input that {@code Entry} has written once
- *       keeps its name and its meaning.
+ *   <li>The journal is read by the release that goes on with a run. So an input that {@code RunJournalEntry} has
+ *       written once keeps its name and its meaning.
  * </ul>
  *
  * <h2>Why it is so</h2>

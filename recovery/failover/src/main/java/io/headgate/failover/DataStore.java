@@ -1,6 +1,6 @@
 package io.headgate.failover;
 
-import io.headgate.telemetry.Finding;
+import io.headgate.telemetry.ReadinessFinding;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,10 +14,10 @@ import java.util.function.Consumer;
  * may be called from any thread.
  *
  * <p>Whoever fails over may die at any point, and another process goes on. So each action may be repeated, by whomever:
- * {@link Done#wasDone} says that there was nothing left to do. Actions that decide who writes carry an <em>epoch</em>,
- * a number that grows with each failover; one that is older than the newest seen is refused. An action that does not
- * succeed throws {@link DataStoreException}, which says whether anything may have changed. A thread that is interrupted
- * while it waits gets that exception, too, and keeps its interrupt flag.
+ * {@link ActionResult#wasDone} says that there was nothing left to do. Actions that decide who writes carry an
+ * <em>epoch</em>, a number that grows with each failover; one that is older than the newest seen is refused. An action
+ * that does not succeed throws {@link DataStoreException}, which says whether anything may have changed. A thread that
+ * is interrupted while it waits gets that exception, too, and keeps its interrupt flag.
  *
  * <p>A planned failover from east to west, and the way back to two sites:
  *
@@ -55,11 +55,11 @@ public interface DataStore extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** How it stands at a site. A site that cannot be asked is no error but a {@link Standing.Role}. */
-    Standing standing(String site);
+    /** How it stands at a site. A site that cannot be asked is no error but a {@link ReplicationStatus.Role}. */
+    ReplicationStatus standing(String site);
 
     /** What would go wrong, or surprise, if {@code to} took over from {@code from}, the worst first. */
-    List<Finding> findings(String from, String to);
+    List<ReadinessFinding> findings(String from, String to);
 
     /**
      * Returns why a fence or a promotion at a site might be impossible to undo, including what could not be checked.
@@ -75,21 +75,21 @@ public interface DataStore extends AutoCloseable {
      * @return its position is that of the last write which the site has; null if the site did not stop cleanly or could
      *     not be asked, so that nobody knows what it alone has
      */
-    Done fence(String site, long epoch);
+    ActionResult fence(String site, long epoch);
 
     /**
      * Takes a {@link #fence} back: the site takes writes again, as if nothing had happened.
      *
      * @throws DataStoreException if another site takes writes
      */
-    Done unfence(String site, long epoch);
+    ActionResult unfence(String site, long epoch);
 
     /**
      * Waits until a site has everything up to a position.
      *
      * @throws DataStoreException of kind {@link DataStoreException.Kind#TIME} when patience ends, with what is missing
      */
-    Done await(String site, Position position, Duration patience);
+    ActionResult await(String site, ReplicationPosition position, Duration patience);
 
     /**
      * Makes a site the one that takes writes.
@@ -97,7 +97,7 @@ public interface DataStore extends AutoCloseable {
      * @return its position is where the site's own writes begin: what {@link #hasTakenWrites} asks for
      * @throws DataStoreException if another site is seen to take writes
      */
-    Done promote(String site, long epoch);
+    ActionResult promote(String site, long epoch);
 
     /**
      * Points further standbys at a site that has been promoted. A standby that fails is reported, not an error.
@@ -111,9 +111,9 @@ public interface DataStore extends AutoCloseable {
     /**
      * Ends a promotion that may still be in progress, so that the site's role no longer changes by itself.
      *
-     * @return {@link Standing.Role#STANDBY} if the promotion did not take effect, otherwise the site's role
+     * @return {@link ReplicationStatus.Role#STANDBY} if the promotion did not take effect, otherwise the site's role
      */
-    default Standing.Role settlePromotion(String site, long epoch) {
+    default ReplicationStatus.Role settlePromotion(String site, long epoch) {
         return standing(site).role();
     }
 
@@ -124,13 +124,13 @@ public interface DataStore extends AutoCloseable {
      *
      * @param since what {@link #promote} gave
      */
-    boolean hasTakenWrites(String site, Position since);
+    boolean hasTakenWrites(String site, ReplicationPosition since);
 
     /**
      * Makes a site replicate from the primary again. Writes that only the site has are removed from the data store; the
      * result says where a copy of them is kept, if there is one.
      */
-    Done rejoin(String site, String primary);
+    ActionResult rejoin(String site, String primary);
 
     /**
      * Returns whether {@link #rejoin} has work to do after a rollback even if the other site is running as a standby,
@@ -146,8 +146,8 @@ public interface DataStore extends AutoCloseable {
     }
 
     /** Checks the state after a run. A failed check is a result, not an exception. */
-    default List<StoreCheck> audit(ExpectedState expected) {
-        var roles = new LinkedHashMap<String, Standing.Role>();
+    default List<DataStoreCheck> audit(ExpectedState expected) {
+        var roles = new LinkedHashMap<String, ReplicationStatus.Role>();
         sites().forEach(site -> roles.put(site, standing(site).role()));
         return List.of(WriterCheck.of(name(), roles, site -> site, expected, isGuarded()));
     }
@@ -161,12 +161,12 @@ public interface DataStore extends AutoCloseable {
      *
      * @param progress told now and then, on some thread; must not wait
      */
-    Fork fork(String site, ForkPlace place, Consumer<CopyProgress> progress);
+    DataStoreCopy fork(String site, CopyPlacement place, Consumer<CopyProgress> progress);
 
     /**
      * Removes copies whose process is gone, which only a crash of the whole machine leaves.
      *
-     * @param folder {@link ForkPlace#folder} of these copies
+     * @param folder {@link CopyPlacement#folder} of these copies
      * @return what was removed, for people
      */
     List<String> sweep(Path folder);

@@ -1,7 +1,7 @@
 package io.headgate.failover;
 
-import io.headgate.failover.Standing.Role;
-import io.headgate.failover.StoreCheck.Result;
+import io.headgate.failover.DataStoreCheck.Result;
+import io.headgate.failover.ReplicationStatus.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,7 @@ public final class WriterCheck {
      * @param writerSite maps the name of a server to its site
      * @param isGuarded whether a server that is cut off stops taking writes by itself
      */
-    public static StoreCheck of(
+    public static DataStoreCheck of(
             String store,
             Map<String, Role> roles,
             UnaryOperator<String> writerSite,
@@ -26,10 +26,10 @@ public final class WriterCheck {
             boolean isGuarded) {
         List<String> writers = named(roles, Role.PRIMARY);
         if (writers.isEmpty()) {
-            return new StoreCheck(store, ID, Result.FAILED, "No server answers as the primary.");
+            return new DataStoreCheck(store, ID, Result.FAILED, "No server answers as the primary.");
         }
         if (writers.size() > 1) {
-            return new StoreCheck(
+            return new DataStoreCheck(
                     store,
                     ID,
                     Result.FAILED,
@@ -37,20 +37,20 @@ public final class WriterCheck {
         }
         String writer = writers.getFirst();
         if (expected.writer() != null && !expected.writer().equals(writerSite.apply(writer))) {
-            return new StoreCheck(
+            return new DataStoreCheck(
                     store, ID, Result.FAILED, writer + " takes the writes, not " + expected.writer() + ".");
         }
         List<String> doubtful = new ArrayList<>(named(roles, Role.UNREACHABLE));
         doubtful.addAll(named(roles, Role.DOWN));
         if (!doubtful.isEmpty() && !isGuarded) {
-            return new StoreCheck(
+            return new DataStoreCheck(
                     store,
                     ID,
                     Result.UNKNOWN,
                     writer + " takes the writes. Not fenced and not answering: " + String.join(", ", doubtful)
                             + ". Make sure that no second primary runs or starts there.");
         }
-        return new StoreCheck(store, ID, Result.PASSED, "Only " + writer + " takes writes.");
+        return new DataStoreCheck(store, ID, Result.PASSED, "Only " + writer + " takes writes.");
     }
 
     private static List<String> named(Map<String, Role> roles, Role role) {

@@ -3,17 +3,17 @@
  * back, and copies to try things on. The module knows nothing of plans; {@code drill} calls it, and so can any program.
  *
  * {@snippet lang=java :
- * var west = PostgresServer.of("db-west", 5432, data, programs, new Machine(List.of("ssh", "postgres@db-west")));
- * var spec = new StoreSpec.Postgres(servers, login, login, PostgresCopies.of(programs, Machine.as("postgres")), null);
- * try (DataStore orders = DataStores.open("orders", spec, store)) {
+ * var west = PostgresServerSpec.of("db-west", 5432, data, programs, new Machine(List.of("ssh", "postgres@db-west")));
+ * var spec = new DataStoreSpec.Postgres(servers, login, login, PostgresCopySettings.of(programs,
+ * Machine.as("postgres")), null); try (DataStore orders = DataStores.open("orders", spec, store)) {
  *     orders.findings("east", "west").forEach(finding -> System.out.println(finding.message()));
- *     try (Fork copy = orders.fork("west", ForkPlace.onLoopback(folder), progress -> {})) {
+ *     try (Fork copy = orders.fork("west", CopyPlacement.onLoopback(folder), progress -> {})) {
  *         test(copy.environment()); // writes as it likes
  *     }
  * }
  * }
  *
- * <p>{@link io.headgate.failover.DataStore} is what every data store does, {@link io.headgate.failover.StoreSpec}
+ * <p>{@link io.headgate.failover.DataStore} is what every data store does, {@link io.headgate.failover.DataStoreSpec}
  * says how one is reached: PostgreSQL with or without Patroni, Headgate's own store, or commands for anything else.
  * docs/drills-databases.md says what people have to prepare, and {@code PostgresSafety} lists the rules that every
  * action on PostgreSQL keeps. Tests of others get two real servers from {@code PostgresPair}, in the module's test jar.
@@ -24,8 +24,8 @@
  *   <li><b>Each call may be the last of its process.</b> Nothing is remembered here: a call looks how things are, and
  *       goes on from there. A server that was fenced has a {@code standby.signal}, so that whoever starts it finds a
  *       standby, and only who makes it the primary takes that away.
- *   <li><b>Who writes is decided in the store</b>, by {@code Writer}: in one epoch writes end once and begin once. A
- *       process that wakes up after the failover is over is refused.
+ *   <li><b>Who writes is decided in the store</b>, by {@code WriterAssignment}: in one epoch writes end once and begin
+ *       once. A process that wakes up after the failover is over is refused.
  *   <li><b>A copy reaches nobody.</b> It has its own configuration, which names what applications notice and leaves out
  *       the rest; it neither archives nor replicates, and no link leads out of its folder.
  *   <li><b>Nothing outlives who needs it.</b> A copy's server ends when its input does, which the system closes for a
@@ -39,9 +39,9 @@
  *
  * <ul>
  *   <li><b>PostgreSQL knows no epochs.</b> An old primary that nobody can reach takes writes for ever. So a {@link
- *       io.headgate.failover.fencing.PostgresGuard} beside each server holds a lease and ends the server before the
- *       lease ends. A guard that cannot say that its server is well does the same: who has a dead disk and a lease
- *       would keep the other site from taking over. {@code GuardDecision} decides, without I/O; a test goes through all
+ *       io.headgate.failover.fencing.PostgresFencingAgent} beside each server holds a lease and ends the server before
+ *       the lease ends. A guard that cannot say that its server is well does the same: who has a dead disk and a lease
+ *       would keep the other site from taking over. {@code FencingPolicy} decides, without I/O; a test goes through all
  *       orders in which two guards, their servers, the network and who fails over can act. Patroni does the same and
  *       manages whole clusters; this leaves a cluster as its owner has set it up.
  *   <li><b>Servers are worked on by their own programs, in short scripts.</b> So it is the same here, as another user,

@@ -46,7 +46,7 @@ public final class WritingClient implements AutoCloseable {
     }
 
     public WritingClient writesMany() {
-        Patience.until(PostgresPair.LIMIT, () -> {
+        Waits.until(PostgresPair.LIMIT, () -> {
             synchronized (acknowledged) {
                 return acknowledged.size() > MANY;
             }

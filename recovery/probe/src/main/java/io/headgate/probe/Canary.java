@@ -1,10 +1,10 @@
 package io.headgate.probe;
 
 import io.headgate.probe.CanaryLog.Audited;
-import io.headgate.probe.Probe.Act;
-import io.headgate.probe.SingleExchange.Answer;
-import io.headgate.probe.StepRunner.Taken;
-import io.headgate.probe.Whereabouts.Found;
+import io.headgate.probe.HostResolver.Found;
+import io.headgate.probe.HttpStepRunner.Taken;
+import io.headgate.probe.PinnedHttpExchange.Answer;
+import io.headgate.probe.ProbeResult.Act;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -43,10 +43,10 @@ public final class Canary implements AutoCloseable {
 
     private static final Duration AUDIT_PATIENCE = Duration.ofSeconds(10);
 
-    private final Probing probing;
-    private final CanaryFile file;
-    private final Whereabouts whereabouts;
-    private final Trust trust;
+    private final CanarySpec probing;
+    private final CanaryLogWriter file;
+    private final HostResolver whereabouts;
+    private final ProbeTrust trust;
     private final long beganNanos = System.nanoTime();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final List<Thread> clients = new ArrayList<>();
@@ -59,11 +59,11 @@ public final class Canary implements AutoCloseable {
     /** Written once, by whoever could not write the log first. */
     private volatile @Nullable IOException failure;
 
-    private Canary(Probing probing, Vantage vantage, CanaryFile file, Instant now) {
+    private Canary(CanarySpec probing, VantagePoint vantage, CanaryLogWriter file, Instant now) {
         this.probing = probing;
         this.file = file;
-        whereabouts = new Whereabouts(vantage.names());
-        trust = new Trust(vantage.authority());
+        whereabouts = new HostResolver(vantage.names());
+        trust = new ProbeTrust(vantage.authority());
         run = Long.toString(now.toEpochMilli(), Character.MAX_RADIX)
                 + Integer.toString(ThreadLocalRandom.current().nextInt(1_000, 10_000), Character.MAX_RADIX);
     }
@@ -74,10 +74,10 @@ public final class Canary implements AutoCloseable {
      * @param log a new file, or one that a canary of the same service wrote before: it goes on from there
      * @throws IOException if the log cannot be written, or is something else
      */
-    public static Canary start(Probing probing, Vantage vantage, Path log) throws IOException {
+    public static Canary start(CanarySpec probing, VantagePoint vantage, Path log) throws IOException {
         Collection<String> before =
                 Files.exists(log) && Files.size(log) > 0 ? CanaryLog.acknowledged(log, MAX_KNOWN) : List.of();
-        CanaryFile file = CanaryFile.open(log);
+        CanaryLogWriter file = CanaryLogWriter.open(log);
         try {
             Instant now = Instant.now();
             Canary canary = new Canary(probing, vantage, file, now);
@@ -123,7 +123,7 @@ public final class Canary implements AutoCloseable {
         private final boolean isKeeping;
         private final long delayNanos;
         private final AtomicInteger written = new AtomicInteger();
-        private volatile KeptAddress kept = KeptAddress.NOTHING;
+        private volatile CachedAddress kept = CachedAddress.NOTHING;
         /** The last one that was acknowledged: what there is to read while nothing can be written. */
         private volatile @Nullable String lastId;
 
@@ -161,7 +161,7 @@ public final class Canary implements AutoCloseable {
                     lastId = id;
                     know(id);
                 }
-                note(new Probe(
+                note(new ProbeResult(
                         name,
                         id,
                         atMillis,
@@ -172,7 +172,7 @@ public final class Canary implements AutoCloseable {
                         act(read)));
             } catch (IOException e) {
                 var unknown = new Act(sinceBeginMillis() - atMillis, String.valueOf(e.getMessage()));
-                note(new Probe(name, id, atMillis, "", 0, "", unknown, unknown));
+                note(new ProbeResult(name, id, atMillis, "", 0, "", unknown, unknown));
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
@@ -183,21 +183,21 @@ public final class Canary implements AutoCloseable {
             if (known != null) {
                 return known;
             }
-            Found found =
-                    whereabouts.find(URI.create(Template.fill(probing.write().url(), Map.of(), _ -> "id")));
-            kept = KeptAddress.of(found, System.nanoTime());
+            Found found = whereabouts.find(
+                    URI.create(StepTemplate.fill(probing.write().url(), Map.of(), _ -> "id")));
+            kept = CachedAddress.of(found, System.nanoTime());
             return found;
         }
     }
 
     private Taken take(HttpStep step, String id, Found found) throws InterruptedException {
-        return new StepRunner(trust, Map.of("id", id), Map.of()).take(step, _ -> found.addresses());
+        return new HttpStepRunner(trust, Map.of("id", id), Map.of()).take(step, _ -> found.addresses());
     }
 
     private String site(Taken taken) {
         String site = probing.site() == null || taken.answer() == null
                 ? null
-                : StepRunner.find(probing.site(), taken.answer());
+                : HttpStepRunner.find(probing.site(), taken.answer());
         return site == null ? "" : site.strip();
     }
 
@@ -205,7 +205,7 @@ public final class Canary implements AutoCloseable {
         return new Act(taken.result().tookMillis(), taken.problem());
     }
 
-    private void note(Probe probe) {
+    private void note(ProbeResult probe) {
         try {
             file.write(probe);
         } catch (IOException e) {
@@ -281,7 +281,7 @@ public final class Canary implements AutoCloseable {
         /** Whether somebody who serves reads has said that it is there, or gone. */
         private boolean isSettled(String id) throws InterruptedException {
             try {
-                URI url = URI.create(Template.fill(probing.read().url(), Map.of(), _ -> id));
+                URI url = URI.create(StepTemplate.fill(probing.read().url(), Map.of(), _ -> id));
                 Taken read = take(probing.read(), id, whereabouts.find(url));
                 if (!read.passed() && !isGone(read.answer())) {
                     return false;

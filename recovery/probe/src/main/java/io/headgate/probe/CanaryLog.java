@@ -28,18 +28,18 @@ import tools.jackson.databind.JsonNode;
  * @param audits what was looked for later, in that order
  */
 public record CanaryLog(
-        String service, Instant startedAt, long intervalMillis, List<Probe> probes, List<Audited> audits) {
+        String service, Instant startedAt, long intervalMillis, List<ProbeResult> probes, List<Audited> audits) {
     /**
      * A write that was acknowledged was looked for.
      *
-     * @param atMillis when, as in {@link Probe}
+     * @param atMillis when, as in {@link ProbeResult}
      * @param isThere whether it was found
      */
     public record Audited(String id, long atMillis, boolean isThere) {}
 
     public CanaryLog {
         probes = probes.stream()
-                .sorted(Comparator.comparingLong(Probe::atMillis))
+                .sorted(Comparator.comparingLong(ProbeResult::atMillis))
                 .toList();
         audits = List.copyOf(audits);
     }
@@ -56,7 +56,7 @@ public record CanaryLog(
 
     /** The same without what was earlier, which costs next to nothing: a log may have years. */
     public static CanaryLog read(Path file, Instant since) throws IOException {
-        List<Probe> probes = new ArrayList<>();
+        List<ProbeResult> probes = new ArrayList<>();
         List<Audited> audits = new ArrayList<>();
         var reading = new Reading(file, since, probes::add, audits::add);
         reading.take();
@@ -93,7 +93,7 @@ public record CanaryLog(
     private static final class Reading {
         private final Path file;
         private final Instant since;
-        private final Consumer<Probe> probes;
+        private final Consumer<ProbeResult> probes;
         private final Consumer<Audited> audits;
         private int number;
         private long newestMillis;
@@ -103,7 +103,7 @@ public record CanaryLog(
         /** How much later than the log the process began whose lines these are. */
         private long laterMillis;
 
-        Reading(Path file, Instant since, Consumer<Probe> probes, Consumer<Audited> audits) {
+        Reading(Path file, Instant since, Consumer<ProbeResult> probes, Consumer<Audited> audits) {
             this.file = file;
             this.since = since;
             this.probes = probes;
@@ -123,7 +123,7 @@ public record CanaryLog(
 
         /** Whether a line is from before the time that is asked for; it is not parsed for that. */
         private boolean isEarlier(String text) {
-            long millis = CanaryFile.millis(text);
+            long millis = CanaryLogWriter.millis(text);
             if (startedAt == null || millis < 0) {
                 return false;
             }
@@ -138,7 +138,7 @@ public record CanaryLog(
             }
             JsonNode line;
             try {
-                line = Pointers.JSON.readTree(text);
+                line = JsonPointers.JSON.readTree(text);
             } catch (JacksonException e) {
                 if (isLast) {
                     return;
@@ -150,18 +150,18 @@ public record CanaryLog(
             } else if (startedAt == null) {
                 throw none("it does not begin with a version");
             }
-            Probe probe = CanaryFile.probe(line, laterMillis);
+            ProbeResult probe = CanaryLogWriter.probe(line, laterMillis);
             if (probe != null) {
                 probes.accept(probe);
             }
-            Audited audited = CanaryFile.audited(line, laterMillis);
+            Audited audited = CanaryLogWriter.audited(line, laterMillis);
             if (audited != null) {
                 audits.accept(audited);
             }
         }
 
         private void begin(JsonNode line) throws IOException {
-            if (line.path("version").asInt(0) != CanaryFile.VERSION) {
+            if (line.path("version").asInt(0) != CanaryLogWriter.VERSION) {
                 throw none("version " + line.path("version"));
             }
             try {
@@ -177,7 +177,7 @@ public record CanaryLog(
 
         private IOException none(String why) {
             return new IOException(file + ":" + number + ": " + why + " (expected: a canary's log of version "
-                    + CanaryFile.VERSION + ")");
+                    + CanaryLogWriter.VERSION + ")");
         }
 
         Instant startedAt() throws IOException {

@@ -28,8 +28,8 @@ public record HttpStep(
         String url,
         SequencedMap<String, String> fields,
         String body,
-        List<Expectation> expectations,
-        SequencedMap<String, Taking> takes,
+        List<ResponseExpectation> expectations,
+        SequencedMap<String, ValueExtractor> takes,
         Duration timeout) {
     private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SHORTEST = Duration.ofMillis(10);
@@ -43,7 +43,7 @@ public record HttpStep(
         if (timeout.compareTo(SHORTEST) < 0 || timeout.compareTo(LONGEST) > 0) {
             throw new IllegalArgumentException("timeout: " + timeout.toMillis() + "ms (expected: 10ms..5m)");
         }
-        StepText.check(method, url, fields, takes.keySet());
+        HttpStepValidator.check(method, url, fields, takes.keySet());
     }
 
     /** A request without fields and body, that expects 200 to 399 within ten seconds. */
@@ -63,14 +63,14 @@ public record HttpStep(
     }
 
     /** The same with one more expectation. */
-    public HttpStep expecting(Expectation expectation) {
-        List<Expectation> all = new ArrayList<>(expectations);
+    public HttpStep expecting(ResponseExpectation expectation) {
+        List<ResponseExpectation> all = new ArrayList<>(expectations);
         all.add(expectation);
         return new HttpStep(name, method, url, fields, body, all, takes, timeout);
     }
 
     /** The same, but later steps can use {@code ${value}}. */
-    public HttpStep taking(String value, Taking from) {
+    public HttpStep taking(String value, ValueExtractor from) {
         return new HttpStep(name, method, url, fields, body, expectations, plus(takes, value, from), timeout);
     }
 
@@ -85,10 +85,11 @@ public record HttpStep(
      * @return what it takes from the answer, by name
      * @throws IOException saying what was not as expected
      */
-    public Map<String, String> take(Vantage vantage) throws IOException, InterruptedException {
-        var whereabouts = new Whereabouts(vantage.names());
-        var user = new StepRunner(new Trust(vantage.authority()), Map.of(), Map.of());
-        StepRunner.Taken taken = user.take(this, url -> whereabouts.find(url).addresses());
+    public Map<String, String> take(VantagePoint vantage) throws IOException, InterruptedException {
+        var whereabouts = new HostResolver(vantage.names());
+        var user = new HttpStepRunner(new ProbeTrust(vantage.authority()), Map.of(), Map.of());
+        HttpStepRunner.Taken taken =
+                user.take(this, url -> whereabouts.find(url).addresses());
         if (!taken.passed()) {
             throw new IOException(taken.problem());
         }

@@ -26,7 +26,7 @@ public record Journey(String name, Set<String> given, List<HttpStep> steps) {
         }
         Set<String> known = new HashSet<>(given);
         for (HttpStep step : steps) {
-            StepText.checkValues(step, known);
+            HttpStepValidator.checkValues(step, known);
             known.addAll(step.takes().keySet());
         }
     }
@@ -37,22 +37,22 @@ public record Journey(String name, Set<String> given, List<HttpStep> steps) {
      * @param values those that are {@code given}
      * @throws IllegalArgumentException if one of them is missing
      */
-    public JourneyResult run(Vantage vantage, Map<String, String> values) throws InterruptedException {
+    public JourneyResult run(VantagePoint vantage, Map<String, String> values) throws InterruptedException {
         if (!values.keySet().containsAll(given)) {
             throw new IllegalArgumentException(name + ": values " + values.keySet() + " (expected: " + given + ")");
         }
-        var whereabouts = new Whereabouts(vantage.names());
-        var user = new StepRunner(new Trust(vantage.authority()), Map.of(), values);
-        List<StepResult> results = new ArrayList<>();
+        var whereabouts = new HostResolver(vantage.names());
+        var user = new HttpStepRunner(new ProbeTrust(vantage.authority()), Map.of(), values);
+        List<HttpStepResult> results = new ArrayList<>();
         boolean goesOn = true;
         for (HttpStep step : steps) {
             if (goesOn) {
-                StepRunner.Taken taken =
+                HttpStepRunner.Taken taken =
                         user.take(step, url -> whereabouts.find(url).addresses());
                 results.add(taken.result());
                 goesOn = taken.passed();
             } else {
-                results.add(StepResult.notRun(step.name()));
+                results.add(HttpStepResult.notRun(step.name()));
             }
         }
         return new JourneyResult(name, results);

@@ -8,13 +8,13 @@ import java.util.List;
  * @param journey its name
  * @param steps one for each of its steps, in their order
  */
-public record JourneyResult(String journey, List<StepResult> steps) {
+public record JourneyResult(String journey, List<HttpStepResult> steps) {
     public JourneyResult {
         steps = List.copyOf(steps);
     }
 
     /** Whether every step went as expected. */
     public boolean passed() {
-        return steps.stream().allMatch(step -> step.outcome() == StepResult.Outcome.PASSED);
+        return steps.stream().allMatch(step -> step.outcome() == HttpStepResult.Outcome.PASSED);
     }
 }

@@ -1,7 +1,7 @@
 package io.headgate.probe;
 
 import io.headgate.probe.CanaryLog.Audited;
-import io.headgate.probe.Measurement.Lost;
+import io.headgate.probe.FailoverMeasurement.Lost;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,12 +12,12 @@ import java.util.Objects;
 final class LostWrites {
     private LostWrites() {}
 
-    static Lost find(CanaryLog log, SiteMove move, List<ClientMove> clients) {
+    static Lost find(CanaryLog log, FailoverFacts move, List<ClientFailover> clients) {
         // What was looked for earlier may have been looked for at the old site.
         long movedMillis = clients.stream()
-                .map(ClientMove::steadyAtNew)
+                .map(ClientFailover::steadyAtNew)
                 .filter(Objects::nonNull)
-                .mapToLong(Probe::atMillis)
+                .mapToLong(ProbeResult::atMillis)
                 .min()
                 .orElse(move.from().isEmpty() ? Long.MIN_VALUE : Long.MAX_VALUE);
         Map<String, Boolean> isThere = new HashMap<>();
@@ -26,13 +26,13 @@ final class LostWrites {
                 isThere.put(audited.id(), audited.isThere());
             }
         }
-        List<Probe> acknowledged =
+        List<ProbeResult> acknowledged =
                 log.probes().stream().filter(probe -> probe.write().passed()).toList();
         List<String> gone = new ArrayList<>();
         int unknown = 0;
         long keptMillis = acknowledged.isEmpty() ? 0 : acknowledged.getFirst().atMillis();
         long lastMillis = keptMillis;
-        for (Probe write : acknowledged) {
+        for (ProbeResult write : acknowledged) {
             Boolean found = isThere.get(write.id());
             if (found == null) {
                 unknown++;
@@ -42,7 +42,7 @@ final class LostWrites {
             if (gone.isEmpty()) {
                 keptMillis = write.atMillis();
             }
-            if (move.from().equals(ClientMove.siteOf(write, move))) {
+            if (move.from().equals(ClientFailover.siteOf(write, move))) {
                 lastMillis = write.atMillis();
             }
         }

@@ -1,6 +1,6 @@
 package io.headgate.probe;
 
-import io.headgate.probe.Measurement.Outage;
+import io.headgate.probe.FailoverMeasurement.Outage;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,7 +17,7 @@ final class Outages {
     static List<Outage> find(CanaryLog log) {
         Map<String, Outage> open = new LinkedHashMap<>();
         List<Outage> found = new ArrayList<>();
-        for (Probe probe : log.probes()) {
+        for (ProbeResult probe : log.probes()) {
             Instant at = log.at(probe.atMillis());
             Outage outage = open.get(probe.client());
             if (!probe.passed()) {

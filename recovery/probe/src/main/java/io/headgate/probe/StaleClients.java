@@ -12,7 +12,7 @@ final class StaleClients {
 
     /** Of the probes of those who keep addresses; null if DNS has not moved, or nobody was left to look at. */
     static @Nullable Double percent(CanaryLog log) {
-        List<Probe> asking = log.probes().stream()
+        List<ProbeResult> asking = log.probes().stream()
                 .filter(probe ->
                         probe.client().equals("asking") && !probe.address().isEmpty())
                 .toList();
@@ -24,14 +24,14 @@ final class StaleClients {
         if (moved >= asking.size()) {
             return null;
         }
-        Probe before = asking.get(moved - 1);
+        ProbeResult before = asking.get(moved - 1);
         long sinceMillis = asking.get(moved).atMillis() + before.ttlMillis();
         long untilMillis = asking.subList(moved, asking.size()).stream()
                 .filter(probe -> probe.address().equals(before.address()))
-                .mapToLong(Probe::atMillis)
+                .mapToLong(ProbeResult::atMillis)
                 .findFirst()
                 .orElse(Long.MAX_VALUE);
-        List<Probe> late = log.probes().stream()
+        List<ProbeResult> late = log.probes().stream()
                 .filter(probe -> !probe.client().equals("asking")
                         && probe.atMillis() >= sinceMillis
                         && probe.atMillis() < untilMillis)

@@ -25,22 +25,22 @@
  * }
  * }
  *
- * <p>A {@link io.headgate.probe.Vantage} is where a client stands: whom it asks for names, and whom it trusts. With
- * {@link io.headgate.probe.Names.At} production's names are asked for at an address of a rehearsal.
+ * <p>A {@link io.headgate.probe.VantagePoint} is where a client stands: whom it asks for names, and whom it trusts.
+ * With {@link io.headgate.probe.NameResolution.At} production's names are asked for at an address of a rehearsal.
  *
  * <h2>The canary</h2>
  *
  * <p>A {@link io.headgate.probe.Canary} writes and reads through the front door once a second, as clients of two
  * kinds: one that asks DNS each time, and ones that keep an address for its time to live. All that they meet goes to a
  * file, which {@link io.headgate.probe.CanaryLog} reads, also while it is written. {@link
- * io.headgate.probe.Measurement} says what that means, and does nothing but compute.
+ * io.headgate.probe.FailoverMeasurement} says what that means, and does nothing but compute.
  *
  * {@snippet lang=java :
  * try (Canary canary = Canary.start(Probing.of("shop", "https://shop.example.com/canary"), vantage, file)) {
  *     failOver();              // and let it run until the new site has served for a few seconds
  *     canary.audit();          // which of the writes that were acknowledged are still there?
  * }
- * var move = SiteMove.of("east", "west")
+ * var move = FailoverFacts.of("east", "west")
  *         .at("east", "192.0.2.1").at("west", "198.51.100.1")
  *         .ending(Phase.FENCE, fencedAt).ending(Phase.PROMOTE, promotedAt);
  * Measurement measured = Measurement.of(CanaryLog.read(file), move);

@@ -31,8 +31,9 @@ class CanaryTest {
     private Path folder;
 
     /** A site: keeps what is PUT, and tells its name. */
-    private static WebServer site(String name, String address, int port, Map<String, String> rows) throws IOException {
-        return new WebServer(address, port, request -> {
+    private static ProbeWebServer site(String name, String address, int port, Map<String, String> rows)
+            throws IOException {
+        return new ProbeWebServer(address, port, request -> {
             String path = request.split(" ", 3)[1];
             if (request.startsWith("PUT")) {
                 rows.put(path, request.substring(request.indexOf("\r\n\r\n") + 4));
@@ -40,14 +41,14 @@ class CanaryTest {
             String row = rows.get(path);
             return row == null
                     ? "HTTP/1.1 404 Not Found\r\nSite: " + name + "\r\nContent-Length: 0\r\n\r\n"
-                    : WebServer.ok(row, "Site: " + name);
+                    : ProbeWebServer.ok(row, "Site: " + name);
         });
     }
 
-    private static Probing probing(int port, Duration interval) {
-        Probing usual = Probing.of("shop", "http://shop.example.com:" + port + "/canary");
-        return new Probing(
-                usual.name(), usual.write(), usual.read(), new Taking.Field("site"), interval, usual.keepers());
+    private static CanarySpec probing(int port, Duration interval) {
+        CanarySpec usual = CanarySpec.of("shop", "http://shop.example.com:" + port + "/canary");
+        return new CanarySpec(
+                usual.name(), usual.write(), usual.read(), new ValueExtractor.Field("site"), interval, usual.keepers());
     }
 
     /** Reads the log while it is written. */
@@ -74,10 +75,10 @@ class CanaryTest {
         Path file = folder.resolve("shop.log");
         Map<String, String> east = new ConcurrentHashMap<>();
         Map<String, String> west = new ConcurrentHashMap<>();
-        try (var names = new AddressServer(EAST);
+        try (var names = new ProbeDnsServer(EAST);
                 var first = site("east", EAST, 0, east);
                 var second = site("west", WEST, first.port(), west)) {
-            var vantage = Vantage.ofMachine().with(new Names.AskedOf(List.of(names.address())));
+            var vantage = VantagePoint.ofMachine().with(new NameResolution.NameServers(List.of(names.address())));
             try (Canary canary = Canary.start(probing(first.port(), Duration.ofMillis(100)), vantage, file)) {
                 await(file, log -> served(log, "asking", "east") >= 3 && served(log, "keeping-1", "east") >= 3);
                 west.putAll(east);
@@ -91,16 +92,17 @@ class CanaryTest {
                 canary.stop();
                 Set<String> lost = CanaryLog.read(file).probes().stream()
                         .filter(probe -> probe.write().passed() && !west.containsValue(probe.id()))
-                        .map(Probe::id)
+                        .map(ProbeResult::id)
                         .collect(Collectors.toSet());
                 assertThat(east.values()).containsAll(lost);
                 assertThat(canary.audit()).isEqualTo(lost.size()).isGreaterThanOrEqualTo(3);
-                Measurement measured = Measurement.of(CanaryLog.read(file), SiteMove.of("east", "west"));
+                FailoverMeasurement measured =
+                        FailoverMeasurement.of(CanaryLog.read(file), FailoverFacts.of("east", "west"));
                 assertThat(measured.lost().ids()).containsExactlyInAnyOrderElementsOf(lost);
                 assertThat(measured.rtoMillis()).isGreaterThan(0);
                 assertThat(measured.stalePercent()).isIn(null, 0.0);
                 assertThat(measured.outages())
-                        .extracting(Measurement.Outage::problem)
+                        .extracting(FailoverMeasurement.Outage::problem)
                         .allMatch(problem -> problem.contains("expected: an answer within 3000 ms"));
                 assertThat(second.requests).anyMatch(request -> request.contains("\r\nHost: shop.example.com:"));
             }
@@ -112,11 +114,11 @@ class CanaryTest {
         Path file = folder.resolve("shop.log");
         Map<String, String> rows = new ConcurrentHashMap<>();
         try (var site = site("east", EAST, 0, rows)) {
-            var at = new Names.At(new InetSocketAddress(EAST, site.port()));
-            Probing probing = probing(site.port(), Duration.ofMillis(100));
-            try (var canary = Canary.start(probing, Vantage.ofMachine().with(at), file)) {
+            var at = new NameResolution.At(new InetSocketAddress(EAST, site.port()));
+            CanarySpec probing = probing(site.port(), Duration.ofMillis(100));
+            try (var canary = Canary.start(probing, VantagePoint.ofMachine().with(at), file)) {
                 await(file, log -> served(log, "asking", "east") >= 2);
-                assertThatThrownBy(() -> Canary.start(probing, Vantage.ofMachine(), file))
+                assertThatThrownBy(() -> Canary.start(probing, VantagePoint.ofMachine(), file))
                         .hasMessageContaining("another canary writes it");
                 assertThat(canary.failure()).isNull();
             }
@@ -125,9 +127,9 @@ class CanaryTest {
             assertThat(CanaryLog.read(file).probes()).hasSize(before);
             String one = rows.keySet().iterator().next();
             rows.remove(one);
-            try (var canary = Canary.start(probing, Vantage.ofMachine().with(at), file)) {
+            try (var canary = Canary.start(probing, VantagePoint.ofMachine().with(at), file)) {
                 CanaryLog log = await(file, now -> now.probes().size() >= before + 3);
-                assertThat(log.probes()).extracting(Probe::id).doesNotHaveDuplicates();
+                assertThat(log.probes()).extracting(ProbeResult::id).doesNotHaveDuplicates();
                 assertThat(canary.audit())
                         .as("what the process before wrote is looked for too")
                         .isOne();
@@ -143,13 +145,13 @@ class CanaryTest {
     void theEndOfALogIsWhatAllOfItHasOfThatTime() throws Exception {
         Path file = folder.resolve("shop.log");
         var began = Instant.parse("2026-01-31T12:00:00Z");
-        var well = new Probe.Act(1, "");
+        var well = new ProbeResult.Act(1, "");
         for (int process = 0; process < 3; process++) {
-            try (var log = CanaryFile.open(file)) {
+            try (var log = CanaryLogWriter.open(file)) {
                 log.begin("shop", began.plusSeconds(process * 100L), 1_000);
                 for (int second = 0; second < 100; second++) {
                     String id = process + "-" + second;
-                    log.write(new Probe("asking", id, second * 1_000L, "127.0.0.1", 0, "east", well, well));
+                    log.write(new ProbeResult("asking", id, second * 1_000L, "127.0.0.1", 0, "east", well, well));
                 }
             }
         }
@@ -165,16 +167,18 @@ class CanaryTest {
         Path file = folder.resolve("shop.log");
         Set<String> refused = ConcurrentHashMap.newKeySet();
         var isBusy = new AtomicBoolean();
-        try (var site = new WebServer(EAST, 0, request -> {
+        try (var site = new ProbeWebServer(EAST, 0, request -> {
             String path = request.split(" ", 3)[1];
             return isBusy.get() && refused.add(path)
                     ? "HTTP/1.1 429 Too Many Requests\r\nContent-Length: 0\r\n\r\n"
-                    : WebServer.ok(path);
+                    : ProbeWebServer.ok(path);
         })) {
-            var at = new Names.At(new InetSocketAddress(EAST, site.port()));
-            Probing probing = probing(site.port(), Duration.ofMillis(100));
-            try (var canary = Canary.start(probing, Vantage.ofMachine().with(at), file)) {
-                await(file, log -> log.probes().stream().filter(Probe::passed).count() >= 2);
+            var at = new NameResolution.At(new InetSocketAddress(EAST, site.port()));
+            CanarySpec probing = probing(site.port(), Duration.ofMillis(100));
+            try (var canary = Canary.start(probing, VantagePoint.ofMachine().with(at), file)) {
+                await(
+                        file,
+                        log -> log.probes().stream().filter(ProbeResult::passed).count() >= 2);
                 canary.stop();
                 isBusy.set(true);
                 assertThat(canary.audit()).isZero();
@@ -187,7 +191,7 @@ class CanaryTest {
     @Test
     void whatIsNoLogIsLeftAsItIs() throws Exception {
         Path file = Files.writeString(folder.resolve("notes"), "buy milk\nand bread\n");
-        assertThatThrownBy(() -> Canary.start(probing(80, Duration.ofSeconds(1)), Vantage.ofMachine(), file))
+        assertThatThrownBy(() -> Canary.start(probing(80, Duration.ofSeconds(1)), VantagePoint.ofMachine(), file))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("notes:1: ")
                 .hasMessageContaining("expected: a canary's log of version 1");

@@ -4,7 +4,7 @@ import static io.headgate.property.Generators.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.headgate.probe.StepResult.Outcome;
+import io.headgate.probe.HttpStepResult.Outcome;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import java.io.IOException;
@@ -21,13 +21,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class JourneyTest {
-    private static final Vantage HERE = Vantage.ofMachine();
+    private static final VantagePoint HERE = VantagePoint.ofMachine();
 
-    private static WebServer server(WebServer.Answers answers) throws IOException {
-        return new WebServer("127.0.0.1", 0, answers);
+    private static ProbeWebServer server(ProbeWebServer.Answers answers) throws IOException {
+        return new ProbeWebServer("127.0.0.1", 0, answers);
     }
 
-    private static StepResult only(HttpStep step) throws InterruptedException {
+    private static HttpStepResult only(HttpStep step) throws InterruptedException {
         return new Journey("one", Set.of(), List.of(step))
                 .run(HERE, Map.of())
                 .steps()
@@ -39,14 +39,14 @@ class JourneyTest {
         try (var shop = server(request -> {
             if (request.startsWith("POST /login")) {
                 return request.contains("\"p\\\"w\"")
-                        ? WebServer.ok("{\"token\":\"t-1\"}", "Set-Cookie: session=s-9; Path=/")
+                        ? ProbeWebServer.ok("{\"token\":\"t-1\"}", "Set-Cookie: session=s-9; Path=/")
                         : "HTTP/1.1 403 Forbidden\r\nContent-Length: 0\r\n\r\n";
             }
             boolean isKnown = request.contains("\r\nAuthorization: Bearer t-1\r\n")
                     && request.contains("\r\nCookie: session=s-9\r\n");
             return request.startsWith("POST /orders") && isKnown
                     ? "HTTP/1.1 201 Created\r\nLocation: /orders/17\r\nContent-Length: 0\r\n\r\n"
-                    : WebServer.ok("{\"state\":\"" + (isKnown ? "open" : "unknown") + "\"}");
+                    : ProbeWebServer.ok("{\"state\":\"" + (isKnown ? "open" : "unknown") + "\"}");
         })) {
             var journey = new Journey(
                     "buy",
@@ -55,22 +55,22 @@ class JourneyTest {
                             HttpStep.of("log in", "POST", shop.url() + "/login")
                                     .with("Content-Type", "application/json")
                                     .sending("{\"password\":\"${password}\"}")
-                                    .taking("token", new Taking.Json("/token")),
+                                    .taking("token", new ValueExtractor.Json("/token")),
                             HttpStep.of("buy", "POST", shop.url() + "/orders")
                                     .with("Authorization", "Bearer ${token}")
                                     .sending("one")
-                                    .expecting(new Expectation.Status(201, 201))
-                                    .taking("order", new Taking.Field("location", "/orders/", "")),
+                                    .expecting(new ResponseExpectation.Status(201, 201))
+                                    .taking("order", new ValueExtractor.Field("location", "/orders/", "")),
                             HttpStep.of("see it", "GET", shop.url() + "/orders/${order}")
                                     .with("Authorization", "Bearer ${token}")
-                                    .expecting(new Expectation.Json("/state", "paid")),
+                                    .expecting(new ResponseExpectation.Json("/state", "paid")),
                             HttpStep.of("log out", "POST", shop.url() + "/logout")));
             JourneyResult result = journey.run(HERE, Map.of("password", "p\"w"));
             assertThat(result.passed()).isFalse();
             assertThat(result.steps())
-                    .extracting(StepResult::outcome)
+                    .extracting(HttpStepResult::outcome)
                     .containsExactly(Outcome.PASSED, Outcome.PASSED, Outcome.FAILED, Outcome.NOT_RUN);
-            StepResult seen = result.steps().get(2);
+            HttpStepResult seen = result.steps().get(2);
             assertThat(seen.problems()).containsExactly("/state: open (expected: paid)");
             assertThat(seen.sent())
                     .startsWith("GET " + shop.url() + "/orders/17")
@@ -82,9 +82,9 @@ class JourneyTest {
 
     @Test
     void noPartOfASecretIsShownWhereAnAnswerIsCut() throws Exception {
-        try (var echo = server(_ -> WebServer.ok("x".repeat(990) + "key-and-more-of-it"))) {
-            var step = HttpStep.of("get", "GET", echo.url()).expecting(new Expectation.Json("/a", "b"));
-            StepResult result = new Journey("one", Set.of("key", "longer"), List.of(step))
+        try (var echo = server(_ -> ProbeWebServer.ok("x".repeat(990) + "key-and-more-of-it"))) {
+            var step = HttpStep.of("get", "GET", echo.url()).expecting(new ResponseExpectation.Json("/a", "b"));
+            HttpStepResult result = new Journey("one", Set.of("key", "longer"), List.of(step))
                     .run(HERE, Map.of("key", "key", "longer", "key-and-more-of-it"))
                     .steps()
                     .getFirst();
@@ -95,13 +95,13 @@ class JourneyTest {
     @HegelTest(testCases = 30)
     void whatAnAnswerSaysStaysTextInUrlsAndJsonAndNeverEndsALine(TestCase tc) throws Exception {
         String said = tc.draw(text().maxSize(20), "said").replaceAll("[\\ud800-\\udfff]", "~");
-        String json = Pointers.JSON.writeValueAsString(said);
-        try (var server = server(_ -> WebServer.ok("{\"value\":" + json + "}"))) {
+        String json = JsonPointers.JSON.writeValueAsString(said);
+        try (var server = server(_ -> ProbeWebServer.ok("{\"value\":" + json + "}"))) {
             var journey = new Journey(
                     "echo",
                     Set.of(),
                     List.of(
-                            HttpStep.of("take", "GET", server.url()).taking("it", new Taking.Json("/value")),
+                            HttpStep.of("take", "GET", server.url()).taking("it", new ValueExtractor.Json("/value")),
                             HttpStep.of("use", "POST", server.url() + "/a/${it}/b?c=${it}&d")
                                     .with("Content-Type", "application/json")
                                     .sending("{\"a\":\"${it}\",\"b\":1}"),
@@ -134,7 +134,8 @@ class JourneyTest {
         """)
     void anAnswerIsReadWholeOrItIsSaidWhatIsWrong(String answer, String problem) throws Exception {
         try (var server = server(_ -> answer.replace("~", "\r\n"))) {
-            StepResult result = only(HttpStep.of("get", "GET", server.url()).expecting(new Expectation.Text("ok")));
+            HttpStepResult result =
+                    only(HttpStep.of("get", "GET", server.url()).expecting(new ResponseExpectation.Text("ok")));
             assertThat(String.join("; ", result.problems())).contains(problem);
             assertThat(result.outcome()).isEqualTo(problem.isEmpty() ? Outcome.PASSED : Outcome.FAILED);
         }
@@ -159,8 +160,8 @@ class JourneyTest {
 
     @Test
     void productionsNamesAreAskedForAtTheAddressOfARehearsal() throws Exception {
-        try (var front = server(_ -> WebServer.ok("ok"))) {
-            var at = new Names.At(new InetSocketAddress(InetAddress.getLoopbackAddress(), front.port()));
+        try (var front = server(_ -> ProbeWebServer.ok("ok"))) {
+            var at = new NameResolution.At(new InetSocketAddress(InetAddress.getLoopbackAddress(), front.port()));
             var step = HttpStep.of("get", "GET", "http://shop.example.com/");
             assertThat(new Journey("one", Set.of(), List.of(step))
                             .run(HERE.with(at), Map.of())

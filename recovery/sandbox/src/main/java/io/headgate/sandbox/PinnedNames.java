@@ -1,9 +1,9 @@
 package io.headgate.sandbox;
 
 import io.headgate.pki.AddressText;
-import io.headgate.sandbox.model.BubbleSettings;
-import io.headgate.telemetry.Finding;
-import io.headgate.telemetry.Finding.Severity;
+import io.headgate.sandbox.model.SandboxSettings;
+import io.headgate.telemetry.ReadinessFinding;
+import io.headgate.telemetry.ReadinessFinding.Severity;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class PinnedNames {
     private PinnedNames() {}
 
-    static List<Finding> in(List<String> hosts, BubbleSettings settings) {
-        List<Finding> findings = new ArrayList<>();
+    static List<ReadinessFinding> in(List<String> hosts, SandboxSettings settings) {
+        List<ReadinessFinding> findings = new ArrayList<>();
         for (int i = 0; i < hosts.size(); i++) {
             String[] words = hosts.get(i).replaceFirst("#.*", "").strip().split("\\s+", -1);
             InetAddress address = address(words[0]);
@@ -39,14 +39,15 @@ final class PinnedNames {
         }
     }
 
-    private static Optional<Finding> finding(int line, String name, InetAddress address, BubbleSettings settings) {
+    private static Optional<ReadinessFinding> finding(
+            int line, String name, InetAddress address, SandboxSettings settings) {
         String site = settings.site(address);
         List<InetAddress> after = settings.names().get(name);
         if (site.isEmpty() && (after == null || after.contains(address))) {
             return Optional.empty();
         }
         String place = "/etc/hosts:" + line;
-        return Optional.of(new Finding(
+        return Optional.of(new ReadinessFinding(
                 "pinned-name",
                 site.isEmpty() ? Severity.WARNING : Severity.CRITICAL,
                 "names." + name,

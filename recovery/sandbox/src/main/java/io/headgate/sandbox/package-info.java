@@ -6,12 +6,12 @@
  *
  * {@snippet lang=java :
  * List<Finding> missing = Bubble.missing(); // what this machine lacks, and how to get it
- * var settings = new BubbleSettings(
+ * var settings = new SandboxSettings(
  *         Path.of("/var/lib/headgate/bubbles"),
  *         Map.of("db.example.com", List.of(InetAddress.ofLiteral("10.1.0.5"))),
  *         List.of(InetAddress.ofLiteral("10.1.0.1")),
  *         Map.of("east", List.of(Network.parse("10.0.0.0/16"))),
- *         List.of(new SinkAnswer("api.payments.example", "/", 200, "application/json", "{\"paid\": true}")),
+ *         List.of(new StubResponse("api.payments.example", "/", 200, "application/json", "{\"paid\": true}")),
  *         List.of());
  * try (Bubble bubble = Bubble.open(settings)) {
  *     bubble.start(shop);
@@ -26,11 +26,11 @@
  * <pre>
  *   this process                     the bubble: namespaces for mounts, network, processes, IPC and names
  *   ------------                     -------------------------------------------------------------
- *   Bubble ---- standard input ----> Keeper's shell, process 1: ends when there is nothing more to read
+ *   Sandbox ---- standard input ----> SandboxInit's shell, process 1: ends when there is nothing more to read
  *     |                                |
- *     |                              SinkProcess: Conversation, NameServer, Datagrams
- *     +-- WayIn ---- a socket ------>  SinkDoor        ^
- *     |   Entrance                     |               | what is for nobody here (BubbleNetwork)
+ *     |                              EgressStub: Conversation, NameServer, Datagrams
+ *     +-- EgressControlClient ---- a socket ------>  EgressControlServer        ^
+ *     |   SandboxPortForward                     |               | what is for nobody here (SandboxNetworkRules)
  *     |                                v               |
  *     +-- nsenter ------------------> applications ----+
  * </pre>
@@ -40,9 +40,9 @@
  *       and rules of nftables send what is for none of the bubble's own to the sink. A client's socket has the address
  *       it has called as its own, so the sink knows that without asking anybody.
  *   <li><b>Names.</b> Those that nobody has get an address each, by which the sink knows who is meant.
- *   <li><b>Files.</b> {@code FileView} lays an overlay over each folder of this machine: all is there, and what is
- *       written stays in the bubble's folder. A socket below an overlay leads to nobody, so that the database of this
- *       machine is not reached by its file either.
+ *   <li><b>Files.</b> {@code OverlayFileSystem} lays an overlay over each folder of this machine: all is there, and
+ *       what is written stays in the bubble's folder. A socket below an overlay leads to nobody, so that the database
+ *       of this machine is not reached by its file either.
  *   <li><b>Trust.</b> An authority that is made for the bubble stands in every list that a system or a Java keeps.
  * </ul>
  *

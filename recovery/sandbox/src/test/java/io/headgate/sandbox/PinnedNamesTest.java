@@ -2,9 +2,9 @@ package io.headgate.sandbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.sandbox.model.BubbleSettings;
-import io.headgate.sandbox.model.Network;
-import io.headgate.telemetry.Finding;
+import io.headgate.sandbox.model.IpNetwork;
+import io.headgate.sandbox.model.SandboxSettings;
+import io.headgate.telemetry.ReadinessFinding;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 class PinnedNamesTest {
     @Test
     void linesThatAFailoverWouldMeetAreTold() {
-        var settings = new BubbleSettings(
+        var settings = new SandboxSettings(
                 Path.of("/tmp"),
                 Map.of("db.example.com", List.of(InetAddress.ofLiteral("10.1.0.5"))),
                 List.of(),
-                Map.of("east", List.of(Network.parse("10.0.0.0/16"))),
+                Map.of("east", List.of(IpNetwork.parse("10.0.0.0/16"))),
                 List.of(),
                 List.of());
         List<String> hosts = List.of(
@@ -30,7 +30,7 @@ class PinnedNamesTest {
                 "# 10.0.3.4 db.example.com",
                 "nonsense db.example.com");
         assertThat(PinnedNames.in(hosts, settings))
-                .extracting(Finding::message)
+                .extracting(ReadinessFinding::message)
                 .containsExactly(
                         "/etc/hosts:3 binds db.example.com to 10.1.0.6",
                         "/etc/hosts:5 binds old-db to 10.0.3.4, an address of east");

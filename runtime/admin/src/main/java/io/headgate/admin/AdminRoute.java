@@ -1,7 +1,7 @@
 package io.headgate.admin;
 
 import io.headgate.configuration.model.AdminRole;
-import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.DurationBounds;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,7 +34,7 @@ public record AdminRoute(
     public enum Form {
         NUMBER("a whole number", "[0-9]{1,18}"),
         FLAG("true or false", "true|false"),
-        DURATION("a duration such as 10s", DurationRange.PATTERN),
+        DURATION("a duration such as 10s", DurationBounds.PATTERN),
         TEXT("text of at most 1000 characters", "(?s).{0,1000}");
 
         private final String words;

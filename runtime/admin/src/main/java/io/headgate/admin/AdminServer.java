@@ -11,13 +11,13 @@ import com.sun.net.httpserver.HttpsServer;
 import io.headgate.configuration.model.AdminConfig;
 import io.headgate.configuration.model.AdminRole;
 import io.headgate.configuration.model.ListenerConfig;
-import io.headgate.configuration.read.TakenAddresses;
+import io.headgate.configuration.read.BoundAddresses;
 import io.headgate.configuration.yaml.Json;
-import io.headgate.handover.Binding;
-import io.headgate.handover.BoundSockets;
+import io.headgate.handover.BindRetry;
+import io.headgate.handover.InheritedSockets;
 import io.headgate.pki.AddressText;
-import io.headgate.telemetry.Event;
 import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.Serial;
@@ -105,14 +105,14 @@ public final class AdminServer implements AutoCloseable {
     /** Where it listens: the server itself may only know where it was made. */
     private final InetSocketAddress address;
     /** Null: it speaks in plain text. */
-    private final @Nullable AdminIdentity identity;
+    private final @Nullable AdminCertificate identity;
 
     private final ExecutorService threads;
     /** Written by whoever configures, read by all requests. */
     private volatile AdminConfig config;
 
     /** By the name of the token; {@link #ANYBODY} has none that is known. */
-    private final Map<String, Denials> denials = new ConcurrentHashMap<>();
+    private final Map<String, DenialThrottle> denials = new ConcurrentHashMap<>();
 
     private boolean started;
 
@@ -199,7 +199,7 @@ public final class AdminServer implements AutoCloseable {
             AdminConfig config,
             HttpServer server,
             InetSocketAddress address,
-            @Nullable AdminIdentity identity,
+            @Nullable AdminCertificate identity,
             List<AdminRoute> routes,
             EventLog events) {
         this.config = config;
@@ -222,31 +222,32 @@ public final class AdminServer implements AutoCloseable {
      * @throws IOException naming the address, if it cannot be had, or the certificate
      */
     public static AdminServer bind(
-            AdminConfig config, BoundSockets handedOver, List<AdminRoute> routes, EventLog events) throws IOException {
+            AdminConfig config, InheritedSockets handedOver, List<AdminRoute> routes, EventLog events)
+            throws IOException {
         InetSocketAddress address = config.bind();
         try {
             ListenerConfig.Certificate certificate = config.certificate();
-            AdminIdentity identity = certificate == null ? null : new AdminIdentity(certificate::served);
-            List<Integer> taken = handedOver.take(BoundSockets.Kind.TCP, address);
+            AdminCertificate identity = certificate == null ? null : new AdminCertificate(certificate::served);
+            List<Integer> taken = handedOver.take(InheritedSockets.Kind.TCP, address);
             // The JDK's server binds for itself, and can then go on with a socket that is put in that one's place.
             InetSocketAddress made =
                     taken.isEmpty() ? address : new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
             HttpServer server;
             if (identity == null) {
-                server = Binding.patiently(() -> HttpServer.create(made, BACKLOG));
+                server = BindRetry.patiently(() -> HttpServer.create(made, BACKLOG));
             } else {
-                HttpsServer secure = Binding.patiently(() -> HttpsServer.create(made, BACKLOG));
+                HttpsServer secure = BindRetry.patiently(() -> HttpsServer.create(made, BACKLOG));
                 secure.setHttpsConfigurator(new HttpsConfigurator(identity.context()));
                 server = secure;
             }
             if (taken.isEmpty()) {
                 address = server.getAddress();
             } else {
-                BoundSockets.replace(server.getAddress(), taken.getFirst());
+                InheritedSockets.replace(server.getAddress(), taken.getFirst());
             }
             return new AdminServer(config, server, address, identity, routes, events);
         } catch (IOException e) {
-            throw new IOException("admin.bind: " + TakenAddresses.shown(address) + ": " + e.getMessage(), e);
+            throw new IOException("admin.bind: " + BoundAddresses.shown(address) + ": " + e.getMessage(), e);
         }
     }
 
@@ -274,7 +275,7 @@ public final class AdminServer implements AutoCloseable {
                     .map(token -> token.name() + " (" + token.role().word() + ")")
                     .collect(Collectors.joining(", "));
             events.publish(
-                    Event.Kind.ADMIN,
+                    NodeEvent.Kind.ADMIN,
                     "tokens that are known now: " + (names.isEmpty() ? "none" : names),
                     fields(entry("tokens", names)));
         }
@@ -292,7 +293,7 @@ public final class AdminServer implements AutoCloseable {
 
     /** Where it answers, without a path. */
     public String url() {
-        return (identity == null ? "http://" : "https://") + TakenAddresses.shown(address());
+        return (identity == null ? "http://" : "https://") + BoundAddresses.shown(address());
     }
 
     /** The address it listens on. */
@@ -463,7 +464,7 @@ public final class AdminServer implements AutoCloseable {
      * Something was not allowed, or not done. Of each who asks for such things the log has a few, and how many more.
      */
     private void denied(String by, HttpExchange exchange, String what, String outcome) {
-        long untold = denials.computeIfAbsent(by, _ -> new Denials()).add(System.nanoTime());
+        long untold = denials.computeIfAbsent(by, _ -> new DenialThrottle()).add(System.nanoTime());
         if (untold >= 0) {
             audit(by, exchange, what, outcome + (untold == 0 ? "" : "; so were " + untold + " more before it"));
         }
@@ -472,7 +473,7 @@ public final class AdminServer implements AutoCloseable {
     private void audit(String by, HttpExchange exchange, String what, String outcome) {
         String from = AddressText.of(exchange.getRemoteAddress().getAddress());
         events.publish(
-                Event.Kind.AUDIT,
+                NodeEvent.Kind.AUDIT,
                 by + " from " + from + ": " + what + ": " + outcome,
                 fields(entry("by", by), entry("from", from), entry("request", what), entry("outcome", outcome)));
     }

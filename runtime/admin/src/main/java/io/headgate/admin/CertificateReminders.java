@@ -28,10 +28,10 @@ final class CertificateReminders {
      *
      * @return those to be told of now
      */
-    List<CertificateEnd> step(List<CertificateEnd> ends, Instant now) {
-        List<CertificateEnd> due = new ArrayList<>();
+    List<CertificateExpiry> step(List<CertificateExpiry> ends, Instant now) {
+        List<CertificateExpiry> due = new ArrayList<>();
         Map<Told, Instant> planned = new HashMap<>();
-        for (CertificateEnd each : ends) {
+        for (CertificateExpiry each : ends) {
             var key = new Told(each.file(), each.end());
             Instant when = next.getOrDefault(key, each.due());
             if (!now.isBefore(when)) {

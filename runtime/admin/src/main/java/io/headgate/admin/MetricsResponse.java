@@ -3,7 +3,7 @@ package io.headgate.admin;
 import io.headgate.admin.AdminServer.Answer;
 import io.headgate.admin.AdminServer.Request;
 import io.headgate.process.JvmRow;
-import io.headgate.telemetry.Scrape;
+import io.headgate.telemetry.ScrapeWriter;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -12,10 +12,10 @@ public final class MetricsResponse {
     private MetricsResponse() {}
 
     /** @param metrics adds the caller's metrics; those of the JVM follow them */
-    public static Answer of(Request request, Consumer<Scrape> metrics) {
-        Scrape.Format format = Scrape.Format.of(request.accept());
+    public static Answer of(Request request, Consumer<ScrapeWriter> metrics) {
+        ScrapeWriter.Format format = ScrapeWriter.Format.of(request.accept());
         return new Answer(200, format.contentType(), Answer.UNKNOWN, out -> {
-            var scrape = new Scrape(format, out);
+            var scrape = new ScrapeWriter(format, out);
             metrics.accept(scrape);
             scrape.add(JvmRow.RELATION, List.of(JvmRow.now()));
             scrape.end();

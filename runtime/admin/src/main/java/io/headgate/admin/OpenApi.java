@@ -2,9 +2,9 @@ package io.headgate.admin;
 
 import io.headgate.configuration.model.AdminRole;
 import io.headgate.configuration.yaml.Json;
-import io.headgate.telemetry.Column;
+import io.headgate.telemetry.ColumnValue;
 import io.headgate.telemetry.Relation;
-import io.headgate.telemetry.Value;
+import io.headgate.telemetry.StatusColumn;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -193,7 +193,7 @@ public final class OpenApi {
             var schema = new LinkedHashMap<String, Object>();
             schemas.put(relation.name(), schema);
             var properties = new LinkedHashMap<String, Object>();
-            for (Column<?> column : relation.inJson()) {
+            for (StatusColumn<?> column : relation.inJson()) {
                 var its = new LinkedHashMap<>(schema(column.value(), schemas));
                 its.put("description", column.help());
                 properties.put(column.name(), its);
@@ -205,22 +205,23 @@ public final class OpenApi {
         return reference(relation.name());
     }
 
-    private static Map<String, Object> schema(Value<?> value, Map<String, Object> schemas) {
+    private static Map<String, Object> schema(ColumnValue<?> value, Map<String, Object> schemas) {
         return switch (value) {
-            case Value.Text<?>(var _, var words, var isOptional) ->
+            case ColumnValue.Text<?>(var _, var words, var isOptional) ->
                 orNull(isOptional, words.isEmpty() ? schema(String.class, schemas) : words(words));
-            case Value.Flag<?> _ -> schema(boolean.class, schemas);
-            case Value.Count<?> _ -> schema(long.class, schemas);
-            case Value.OptionalCount<?> _ -> orNull(true, schema(long.class, schemas));
-            case Value.Decimal<?> _ -> schema(double.class, schemas);
-            case Value.Time<?> _ -> schema(Instant.class, schemas);
-            case Value.Items<?, ?>(var item, var _, var isOptional) ->
+            case ColumnValue.Flag<?> _ -> schema(boolean.class, schemas);
+            case ColumnValue.Count<?> _ -> schema(long.class, schemas);
+            case ColumnValue.OptionalCount<?> _ -> orNull(true, schema(long.class, schemas));
+            case ColumnValue.Decimal<?> _ -> schema(double.class, schemas);
+            case ColumnValue.Time<?> _ -> schema(Instant.class, schemas);
+            case ColumnValue.Items<?, ?>(var item, var _, var isOptional) ->
                 orNull(isOptional, schema(listOf(item), schemas));
-            case Value.Fields<?> _ -> Map.of("type", "object", "additionalProperties", Map.of());
-            case Value.Counts<?> _ -> Map.of("type", "object", "additionalProperties", schema(long.class, schemas));
-            case Value.Part<?, ?>(var relation, var _) -> orNull(true, row(relation, schemas));
-            case Value.Rows<?, ?>(var relation, var _) -> schema(listOf(rowOf(() -> relation)), schemas);
-            case Value.Distribution<?> _, Value.Words<?> _ -> Map.of();
+            case ColumnValue.Fields<?> _ -> Map.of("type", "object", "additionalProperties", Map.of());
+            case ColumnValue.Counts<?> _ ->
+                Map.of("type", "object", "additionalProperties", schema(long.class, schemas));
+            case ColumnValue.Part<?, ?>(var relation, var _) -> orNull(true, row(relation, schemas));
+            case ColumnValue.Rows<?, ?>(var relation, var _) -> schema(listOf(rowOf(() -> relation)), schemas);
+            case ColumnValue.Distribution<?> _, ColumnValue.Words<?> _ -> Map.of();
         };
     }
 

@@ -3,7 +3,7 @@ package io.headgate.admin;
 import static io.headgate.property.Generators.integers;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.pki.Validity;
+import io.headgate.pki.CertificateValidity;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import java.time.Duration;
@@ -12,14 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 class CertificateRemindersTest {
-    private static CertificateEnd living(Instant from, Duration life) {
-        var validity = new Validity(from, from.plus(life));
-        return new CertificateEnd("web.pem", "listener web", validity.due(), validity.until());
+    private static CertificateExpiry living(Instant from, Duration life) {
+        var validity = new CertificateValidity(from, from.plus(life));
+        return new CertificateExpiry("web.pem", "listener web", validity.due(), validity.until());
     }
 
     @HegelTest
     void whoeverForgetsToRenewIsToldInTimeAndNotAllTheTime(TestCase tc) {
-        CertificateEnd certificate =
+        CertificateExpiry certificate =
                 living(Instant.EPOCH, Duration.ofHours(tc.draw(integers(1, 24 * 400), "hours of life")));
         Duration between = Duration.ofMinutes(tc.draw(integers(1, 600), "minutes between looks"));
         var reminders = new CertificateReminders();
@@ -44,7 +44,7 @@ class CertificateRemindersTest {
         Duration life = Duration.ofHours(tc.draw(integers(3, 24 * 400), "hours of life"));
         Instant now = Instant.EPOCH;
         var reminders = new CertificateReminders();
-        CertificateEnd certificate = living(now, life);
+        CertificateExpiry certificate = living(now, life);
         for (int i = 0; i < 100; i++) {
             if (!now.plusSeconds(3600).isBefore(certificate.due())) {
                 certificate = living(now, life);

@@ -1,17 +1,17 @@
 package io.headgate.member;
 
-import static io.headgate.telemetry.Appearance.gauge;
-import static io.headgate.telemetry.Appearance.metric;
-import static io.headgate.telemetry.Column.bytes;
-import static io.headgate.telemetry.Column.distribution;
-import static io.headgate.telemetry.Column.flag;
+import static io.headgate.telemetry.ColumnOutput.gauge;
+import static io.headgate.telemetry.ColumnOutput.metric;
+import static io.headgate.telemetry.StatusColumn.bytes;
+import static io.headgate.telemetry.StatusColumn.distribution;
+import static io.headgate.telemetry.StatusColumn.flag;
 
-import io.headgate.admin.CertificateEnd;
+import io.headgate.admin.CertificateExpiry;
 import io.headgate.etcd.MetricsSource;
 import io.headgate.process.JvmRow;
-import io.headgate.telemetry.Metric;
+import io.headgate.telemetry.MetricDescriptor;
 import io.headgate.telemetry.Relation;
-import io.headgate.telemetry.Scrape;
+import io.headgate.telemetry.ScrapeWriter;
 import java.io.OutputStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -48,16 +48,16 @@ record EtcdMetrics(StoreMember member) implements MetricsSource {
                             "diskSync",
                             "Same as headgate_store_disk_sync_seconds.",
                             MemberRow::syncs,
-                            metric(Metric.Type.HISTOGRAM, "etcd_disk_wal_fsync_duration_seconds")));
+                            metric(MetricDescriptor.Type.HISTOGRAM, "etcd_disk_wal_fsync_duration_seconds")));
 
     @Override
     public String write(@Nullable String accept, OutputStream out) {
-        Scrape.Format format = Scrape.Format.of(accept);
-        var scrape = new Scrape(format, out);
+        ScrapeWriter.Format format = ScrapeWriter.Format.of(accept);
+        var scrape = new ScrapeWriter(format, out);
         List<MemberRow> rows = List.of(MemberRow.of(member));
         scrape.add(MemberRow.RELATION, rows);
         scrape.add(RELATION, rows);
-        scrape.add(CertificateEnd.RELATION, member.certificates());
+        scrape.add(CertificateExpiry.RELATION, member.certificates());
         scrape.add(JvmRow.RELATION, List.of(JvmRow.now()));
         scrape.end();
         return format.contentType();

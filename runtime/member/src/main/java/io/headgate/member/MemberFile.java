@@ -2,7 +2,7 @@ package io.headgate.member;
 
 import io.headgate.configuration.objects.ConfigObjects;
 import io.headgate.configuration.yaml.Json;
-import io.headgate.configuration.yaml.Problems;
+import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlReader;
 import io.headgate.pki.PrivateFiles;
@@ -116,7 +116,7 @@ public record MemberFile(
         }
         try {
             // As YAML, which every node reads at its start: to prepare what makes records of JSON takes longer.
-            var problems = new Problems();
+            var problems = new ProblemCollector();
             if (!(YamlReader.read(file, problems) instanceof Mapping root)) {
                 throw new IllegalArgumentException(String.join("; ", problems.texts()));
             }

@@ -1,20 +1,20 @@
 package io.headgate.member;
 
-import static io.headgate.telemetry.Appearance.counter;
-import static io.headgate.telemetry.Appearance.gauge;
-import static io.headgate.telemetry.Appearance.metric;
-import static io.headgate.telemetry.Column.bytes;
-import static io.headgate.telemetry.Column.count;
-import static io.headgate.telemetry.Column.distribution;
-import static io.headgate.telemetry.Column.flag;
+import static io.headgate.telemetry.ColumnOutput.counter;
+import static io.headgate.telemetry.ColumnOutput.gauge;
+import static io.headgate.telemetry.ColumnOutput.metric;
+import static io.headgate.telemetry.StatusColumn.bytes;
+import static io.headgate.telemetry.StatusColumn.count;
+import static io.headgate.telemetry.StatusColumn.distribution;
+import static io.headgate.telemetry.StatusColumn.flag;
 
 import io.headgate.etcd.EtcdServer;
 import io.headgate.replica.MemberCounters;
-import io.headgate.replica.SyncTimes;
+import io.headgate.replica.SyncLatencyHistogram;
 import io.headgate.store.Keyspace;
 import io.headgate.store.MemberStatus;
 import io.headgate.telemetry.Histogram;
-import io.headgate.telemetry.Metric;
+import io.headgate.telemetry.MetricDescriptor;
 import io.headgate.telemetry.Relation;
 
 /** A member of a store at one moment, as its metrics show it. docs/store.md lists them. */
@@ -168,7 +168,7 @@ public record MemberRow(
                             "diskSync",
                             "How long the disk took to make something durable.",
                             MemberRow::syncs,
-                            metric(Metric.Type.HISTOGRAM, "headgate_store_disk_sync_seconds")));
+                            metric(MetricDescriptor.Type.HISTOGRAM, "headgate_store_disk_sync_seconds")));
 
     public static MemberRow of(StoreMember member) {
         return new MemberRow(
@@ -180,7 +180,7 @@ public record MemberRow(
     }
 
     Histogram syncs() {
-        SyncTimes times = member.syncTimes();
-        return new Histogram(SyncTimes.boundsSeconds(), times.counts(), times.sumSeconds());
+        SyncLatencyHistogram times = member.syncTimes();
+        return new Histogram(SyncLatencyHistogram.boundsSeconds(), times.counts(), times.sumSeconds());
     }
 }

@@ -1,7 +1,7 @@
 package io.headgate.member;
 
-import io.headgate.configuration.yaml.DurationRange;
-import io.headgate.replica.Retention;
+import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.replica.HistoryRetention;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -10,8 +10,8 @@ import java.time.Duration;
 /** Parses and validates the settings of a store member that both command-line flags and node files can give. */
 public final class MemberValues {
     /** The range of the watch progress interval. The minimum is etcd's. */
-    public static final DurationRange PROGRESS_INTERVALS =
-            new DurationRange(Duration.ofMillis(100), Duration.ofHours(24));
+    public static final DurationBounds PROGRESS_INTERVALS =
+            new DurationBounds(Duration.ofMillis(100), Duration.ofHours(24));
 
     // The modes of automatic compaction.
     public static final String PERIODIC = "periodic";
@@ -24,19 +24,19 @@ public final class MemberValues {
      *
      * @throws IllegalArgumentException if etcd would reject them too
      */
-    public static Retention retention(String mode, String retention) {
+    public static HistoryRetention retention(String mode, String retention) {
         boolean isNumber = retention.matches("\\d{1,18}");
         if (isNumber && Long.parseLong(retention) == 0) {
-            return new Retention.All();
+            return new HistoryRetention.All();
         }
         return switch (mode) {
-            case PERIODIC -> new Retention.Age(isNumber ? duration(retention + "h") : duration(retention));
+            case PERIODIC -> new HistoryRetention.Age(isNumber ? duration(retention + "h") : duration(retention));
             case REVISION -> {
                 if (!isNumber) {
                     throw new IllegalArgumentException("--auto-compaction-retention: " + retention
                             + " (expected: how many revisions, such as 1000)");
                 }
-                yield new Retention.Revisions(Long.parseLong(retention));
+                yield new HistoryRetention.Revisions(Long.parseLong(retention));
             }
             default ->
                 throw new IllegalArgumentException(
@@ -45,7 +45,7 @@ public final class MemberValues {
     }
 
     private static Duration duration(String text) {
-        Duration duration = DurationRange.parse(text);
+        Duration duration = DurationBounds.parse(text);
         if (duration == null || !duration.isPositive() || duration.toDays() > 36_500) {
             throw new IllegalArgumentException(
                     "--auto-compaction-retention: " + text + " (expected: a time such as 30m, 12h or 1h30m)");

@@ -1,6 +1,6 @@
 package io.headgate.member;
 
-import io.headgate.configuration.model.Address;
+import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.read.AddressReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,7 +27,7 @@ public record StoreEndpoint(String host, int port, boolean isTls) {
      */
     public static Optional<StoreEndpoint> parse(String text) {
         Matcher parts = FORM.matcher(text);
-        if (!parts.matches() || !Address.PORT.contains(Integer.parseInt(parts.group(3)))) {
+        if (!parts.matches() || !EndpointAddress.PORT.contains(Integer.parseInt(parts.group(3)))) {
             return Optional.empty();
         }
         return Optional.of(new StoreEndpoint(

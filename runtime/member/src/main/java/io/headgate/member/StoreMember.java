@@ -1,19 +1,19 @@
 package io.headgate.member;
 
-import io.headgate.admin.CertificateEnd;
+import io.headgate.admin.CertificateExpiry;
 import io.headgate.configuration.error.Attempt;
 import io.headgate.etcd.EtcdServer;
 import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.etcd.EtcdServerTls;
-import io.headgate.pki.Renewed;
-import io.headgate.proxy.io.Descriptors;
+import io.headgate.pki.FileReloader;
+import io.headgate.proxy.io.FileDescriptorGuard;
 import io.headgate.replica.FileDisk;
 import io.headgate.replica.MemberIdentity;
+import io.headgate.replica.NettyTransport;
 import io.headgate.replica.PeerTls;
 import io.headgate.replica.ReplicaSettings;
 import io.headgate.replica.RunningMember;
-import io.headgate.replica.SocketKinds;
-import io.headgate.replica.SyncTimes;
+import io.headgate.replica.SyncLatencyHistogram;
 import io.headgate.store.MemberStatus;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -62,7 +62,7 @@ public final class StoreMember implements AutoCloseable {
     private final FileDisk disk;
     private final RunningMember member;
     private final EtcdServer server;
-    private final @Nullable Renewed<PeerTls> peerTls;
+    private final @Nullable FileReloader<PeerTls> peerTls;
     private final Settings settings;
 
     private StoreMember(
@@ -72,7 +72,7 @@ public final class StoreMember implements AutoCloseable {
             FileDisk disk,
             RunningMember member,
             EtcdServer server,
-            @Nullable Renewed<PeerTls> peerTls) {
+            @Nullable FileReloader<PeerTls> peerTls) {
         this.settings = settings;
         this.group = group;
         this.loop = loop;
@@ -89,14 +89,14 @@ public final class StoreMember implements AutoCloseable {
      * @throws IOException if an address cannot be had
      */
     public static StoreMember start(Settings settings, RunningMember.FatalHandler fatal) throws IOException {
-        SocketKinds sockets = SocketKinds.best();
+        NettyTransport sockets = NettyTransport.best();
         int loops = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(
                 loops, new DefaultThreadFactory("store", /* daemon= */ true), sockets.handler());
         EventLoop loop = group.next();
         @Nullable FileDisk disk = null;
         @Nullable RunningMember member = null;
-        @Nullable Renewed<PeerTls> peerTls = null;
+        @Nullable FileReloader<PeerTls> peerTls = null;
         try {
             peerTls = settings.peerTls() == null ? null : settings.peerTls().betweenMembers();
             disk = FileDisk.open(settings.folder(), loop);
@@ -110,12 +110,12 @@ public final class StoreMember implements AutoCloseable {
                             address(settings.peer()),
                             fatal)
                     .join();
-            Renewed<PeerTls> betweenMembers = peerTls;
+            FileReloader<PeerTls> betweenMembers = peerTls;
             EtcdServerSettings clients = EtcdServerSettings.at(address(settings.client()))
                     .withProgressInterval(settings.progressInterval())
                     .withProblem(() -> betweenMembers == null ? null : betweenMembers.problem());
             // A member that cannot open the next file of its log takes no more writes.
-            clients = clients.withMaxConnections(Math.min(clients.maxConnections(), Descriptors.allowed() / 2));
+            clients = clients.withMaxConnections(Math.min(clients.maxConnections(), FileDescriptorGuard.allowed() / 2));
             EtcdServer server = EtcdServer.start(
                     member,
                     settings.clientTls() == null ? clients : clients.withTls(settings.clientTls()),
@@ -168,18 +168,18 @@ public final class StoreMember implements AutoCloseable {
     }
 
     /** By which clients and members know it, and it them, as the files are at this moment. */
-    List<CertificateEnd> certificates() {
-        List<CertificateEnd> ends = new ArrayList<>();
+    List<CertificateExpiry> certificates() {
+        List<CertificateExpiry> ends = new ArrayList<>();
         EtcdServerTls clients = settings.clientTls();
         if (clients != null) {
             ends.addAll(TlsFiles.expiries(
                     new TlsFiles(clients.clientAuthority(), clients.certificate(), clients.key()), "clients"));
         }
         ends.addAll(TlsFiles.expiries(settings.peerTls(), "members"));
-        return CertificateEnd.distinct(ends);
+        return CertificateExpiry.distinct(ends);
     }
 
-    SyncTimes syncTimes() {
+    SyncLatencyHistogram syncTimes() {
         return disk.syncTimes();
     }
 
@@ -216,7 +216,7 @@ public final class StoreMember implements AutoCloseable {
     }
 
     private static void end(
-            EventLoopGroup group, EventLoop loop, @Nullable FileDisk disk, @Nullable Renewed<PeerTls> peerTls) {
+            EventLoopGroup group, EventLoop loop, @Nullable FileDisk disk, @Nullable FileReloader<PeerTls> peerTls) {
         if (peerTls != null) {
             peerTls.close();
         }

@@ -1,14 +1,14 @@
 package io.headgate.member;
 
-import static io.headgate.telemetry.Appearance.shown;
-import static io.headgate.telemetry.Column.count;
-import static io.headgate.telemetry.Column.flag;
-import static io.headgate.telemetry.Column.items;
-import static io.headgate.telemetry.Column.number;
-import static io.headgate.telemetry.Column.optionalText;
-import static io.headgate.telemetry.Column.text;
-import static io.headgate.telemetry.Column.word;
-import static io.headgate.telemetry.Column.words;
+import static io.headgate.telemetry.ColumnOutput.shown;
+import static io.headgate.telemetry.StatusColumn.count;
+import static io.headgate.telemetry.StatusColumn.flag;
+import static io.headgate.telemetry.StatusColumn.items;
+import static io.headgate.telemetry.StatusColumn.number;
+import static io.headgate.telemetry.StatusColumn.optionalText;
+import static io.headgate.telemetry.StatusColumn.text;
+import static io.headgate.telemetry.StatusColumn.word;
+import static io.headgate.telemetry.StatusColumn.words;
 
 import io.grpc.StatusRuntimeException;
 import io.headgate.etcd.EtcdConnection;
@@ -17,9 +17,9 @@ import io.headgate.etcd.EtcdProto.AlarmRequest;
 import io.headgate.etcd.EtcdProto.AlarmResponse;
 import io.headgate.etcd.EtcdProto.StatusRequest;
 import io.headgate.etcd.EtcdProto.StatusResponse;
-import io.headgate.telemetry.Cells;
-import io.headgate.telemetry.Column;
 import io.headgate.telemetry.Relation;
+import io.headgate.telemetry.RowCells;
+import io.headgate.telemetry.StatusColumn;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,28 +31,28 @@ import java.util.List;
  * @param alarms that are raised, each with the member that raised it
  */
 public record StoreStatusRow(StoreEndpoint endpoint, StatusResponse status, List<String> alarms) {
-    private static final Column<StoreStatusRow> ENDPOINT =
+    private static final StatusColumn<StoreStatusRow> ENDPOINT =
             text("endpoint", "Where it was asked.", row -> row.endpoint.toString(), shown("ENDPOINT"));
 
-    private static final Column<StoreStatusRow> MEMBER = text(
+    private static final StatusColumn<StoreStatusRow> MEMBER = text(
             "member",
             "The id of the member.",
             row -> StoreText.id(row.status.getHeader().getMemberId()),
             shown("MEMBER"));
 
-    private static final Column<StoreStatusRow> AGREED = count(
+    private static final StatusColumn<StoreStatusRow> AGREED = count(
             "format",
             "The format in which the members have agreed to write.",
             row -> row.status.getHeadgateFormat(),
             shown("FORMAT"));
 
-    private static final Column<StoreStatusRow> NEWEST = count(
+    private static final StatusColumn<StoreStatusRow> NEWEST = count(
             "newestFormat", "The newest format that this member knows.", row -> row.status.getHeadgateNewestFormat());
 
-    private static final Column<StoreStatusRow> HELD = flag(
+    private static final StatusColumn<StoreStatusRow> HELD = flag(
             "formatHeld", "Whether somebody keeps the format from rising.", row -> row.status.getHeadgateFormatHeld());
 
-    private static final Column<StoreStatusRow> WITHOUT = items(
+    private static final StatusColumn<StoreStatusRow> WITHOUT = items(
             "membersWithoutFormat",
             "Other members that do not say that they know the newest format.",
             String.class,
@@ -150,7 +150,7 @@ public record StoreStatusRow(StoreEndpoint endpoint, StatusResponse status, List
                             row -> row.texts("errors").isEmpty() ? "-" : String.join("; ", row.texts("errors"))));
 
     /** The members that a node asks, but for those that do not answer in time. */
-    public static List<StoreStatusRow> of(StoreAccess store, Duration timeout) {
+    public static List<StoreStatusRow> of(StoreConnectionSettings store, Duration timeout) {
         List<StoreStatusRow> rows = new ArrayList<>();
         for (StoreEndpoint endpoint : store.endpoints()) {
             try (EtcdConnection connection = store.connection(endpoint)) {
@@ -185,7 +185,7 @@ public record StoreStatusRow(StoreEndpoint endpoint, StatusResponse status, List
     /**
      * How full it was after the last collection; nothing before the first one, nor of a member that does not say it.
      */
-    private static String heap(Cells row) {
+    private static String heap(RowCells row) {
         long liveBytes = row.count("heapLiveBytes");
         return liveBytes == 0 ? "-" : 100 * liveBytes / row.count("heapBytes") + "%";
     }

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.headgate.pki.ConnectionFailure;
 import io.headgate.store.MemberStatus;
-import io.headgate.telemetry.Shown;
+import io.headgate.telemetry.DisplayText;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -24,7 +24,7 @@ public final class StoreText {
     public static String shown(ByteString bytes) {
         Charset charset = bytes.isValidUtf8() ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1;
         String text = bytes.toString(charset).replace("\\", "\\\\");
-        return Shown.text(bytes.isValidUtf8() ? text : OCTET.matcher(text).replaceAll(StoreText::octet));
+        return DisplayText.text(bytes.isValidUtf8() ? text : OCTET.matcher(text).replaceAll(StoreText::octet));
     }
 
     private static String octet(MatchResult found) {

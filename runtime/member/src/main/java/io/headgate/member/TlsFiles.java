@@ -1,12 +1,12 @@
 package io.headgate.member;
 
-import io.headgate.admin.CertificateEnd;
+import io.headgate.admin.CertificateExpiry;
 import io.headgate.etcd.EtcdClientTls;
 import io.headgate.etcd.EtcdServerTls;
-import io.headgate.pki.Authorities;
+import io.headgate.pki.CertificateValidity;
 import io.headgate.pki.CertifiedKey;
-import io.headgate.pki.Renewed;
-import io.headgate.pki.Validity;
+import io.headgate.pki.FileReloader;
+import io.headgate.pki.TrustedCas;
 import io.headgate.replica.PeerTls;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * By what a node or a member of a store knows others and is known: files in PEM. They are read again when they change.
  *
- * @param authority signed the others' certificates; null, or {@link Authorities#SYSTEM}: those that the machine trusts
+ * @param authority signed the others' certificates; null, or {@link TrustedCas#SYSTEM}: those that the machine trusts
  *     did
  * @param certificate null: it shows none
  * @param key null if it stands beside the certificate, or there is none
@@ -32,8 +32,8 @@ public record TlsFiles(
         @Nullable Path key) {
 
     /** Reads the expiry of the certificate and the CA in {@code files}; empty if that is null. */
-    public static List<CertificateEnd> expiries(@Nullable TlsFiles files, String use) {
-        return files == null ? List.of() : CertificateEnd.read(files.certificate, files.authority, use);
+    public static List<CertificateExpiry> expiries(@Nullable TlsFiles files, String use) {
+        return files == null ? List.of() : CertificateExpiry.read(files.certificate, files.authority, use);
     }
 
     /** Whether both sides can know each other. */
@@ -45,11 +45,12 @@ public record TlsFiles(
     public @Nullable String problem() {
         try {
             if (authority != null) {
-                Authorities.read(authority).certificates();
+                TrustedCas.read(authority).certificates();
             }
             if (certificate != null) {
-                String concern =
-                        Validity.of(CertifiedKey.read(certificate, key).leaf()).concern(Instant.now());
+                String concern = CertificateValidity.of(
+                                CertifiedKey.read(certificate, key).leaf())
+                        .concern(Instant.now());
                 return concern == null
                         ? null
                         : certificate + ": the certificate " + concern + " (expected: one that is valid for longer)";
@@ -77,15 +78,15 @@ public record TlsFiles(
      *
      * @throws IOException naming the file that is not what it should be
      */
-    Renewed<PeerTls> betweenMembers() throws IOException {
+    FileReloader<PeerTls> betweenMembers() throws IOException {
         Path signing = authority;
         Path shown = certificate;
         if (signing == null || shown == null) {
             throw new IllegalStateException(this + " (expected: an authority and a certificate)");
         }
-        return Renewed.of(Arrays.asList(Authorities.file(signing), shown, key), () -> {
+        return FileReloader.of(Arrays.asList(TrustedCas.file(signing), shown, key), () -> {
             CertifiedKey certified = CertifiedKey.read(shown, key);
-            List<X509Certificate> trusted = Authorities.read(signing).certificates();
+            List<X509Certificate> trusted = TrustedCas.read(signing).certificates();
             return new PeerTls(
                     SslContextBuilder.forClient()
                             .keyManager(certified)

@@ -1,10 +1,10 @@
 package io.headgate.node;
 
 import io.headgate.configuration.model.AccessLogConfig;
-import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.node.component.NodeComponent;
 import io.headgate.proxy.Proxy;
-import io.headgate.proxy.route.Snapshot;
+import io.headgate.proxy.route.ProxySnapshot;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,7 @@ final class AccessLogComponent implements NodeComponent {
     }
 
     @Override
-    public Change prepare(FrontDoor next, Snapshot snapshot) throws IOException {
+    public Change prepare(Configuration next, ProxySnapshot snapshot) throws IOException {
         AccessLogFile previous = active;
         AccessLogFile log = open(next.accessLog());
         return new Change() {

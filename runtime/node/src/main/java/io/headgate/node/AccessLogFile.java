@@ -1,8 +1,8 @@
 package io.headgate.node;
 
-import io.headgate.configuration.error.Background;
+import io.headgate.configuration.error.BackgroundSteps;
 import io.headgate.configuration.model.AccessLogConfig;
-import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.proxy.accesslog.AccessLog;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -100,13 +100,13 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
         };
     }
 
-    public static AccessLogFile open(Source source, Path path, Opening opening) throws IOException {
+    public static AccessLogFile open(SourcePosition source, Path path, Opening opening) throws IOException {
         var log = new AccessLogFile(path, opening);
         log.awaitOpen(source, path);
         return log;
     }
 
-    private void awaitOpen(Source source, Path path) throws IOException {
+    private void awaitOpen(SourcePosition source, Path path) throws IOException {
         try {
             opened.get(PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
@@ -150,7 +150,7 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
                 OutputStream open = out;
                 byte[] lines = waiting.take();
                 if (lines.length > 0) {
-                    Background.run("access log", () -> write(open, lines));
+                    BackgroundSteps.run("access log", () -> write(open, lines));
                 }
                 if (ending.getCount() == 0 && waiting.isEmpty()) {
                     break;

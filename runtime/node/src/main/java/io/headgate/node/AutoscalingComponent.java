@@ -1,45 +1,45 @@
 package io.headgate.node;
 
 import io.headgate.admin.AdminRoute;
-import io.headgate.autoscale.Capacity;
-import io.headgate.autoscale.ScalingRow;
-import io.headgate.configuration.model.FrontDoor;
+import io.headgate.autoscale.Autoscaler;
+import io.headgate.autoscale.ScalingStatus;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.node.api.ScalingApi;
 import io.headgate.node.component.NodeComponent;
 import io.headgate.node.component.StatusRows;
 import io.headgate.proxy.Proxy;
-import io.headgate.proxy.route.Snapshot;
+import io.headgate.proxy.route.ProxySnapshot;
 import java.util.List;
 
 /**
- * Connects autoscaling to a node's lifecycle. It does not close {@link Capacity}, because local replicas must outlive
+ * Connects autoscaling to a node's lifecycle. It does not close {@link Autoscaler}, because local replicas must outlive
  * the proxy.
  */
 final class AutoscalingComponent implements NodeComponent {
-    private final Capacity capacity;
+    private final Autoscaler capacity;
 
-    AutoscalingComponent(Capacity capacity, Proxy proxy) {
+    AutoscalingComponent(Autoscaler capacity, Proxy proxy) {
         this.capacity = capacity;
         capacity.connect(proxy);
     }
 
     @Override
-    public Change prepare(FrontDoor next, Snapshot snapshot) {
+    public Change prepare(Configuration next, ProxySnapshot snapshot) {
         return new PoolChange(next, () -> capacity.adopt(next));
     }
 
     @Override
-    public Change prepareEndpoints(FrontDoor next, Snapshot snapshot) {
+    public Change prepareEndpoints(Configuration next, ProxySnapshot snapshot) {
         return new PoolChange(next, () -> {});
     }
 
     /** Queues requests for pools that are about to become empty, and releases those whose pools have replicas. */
     private final class PoolChange implements Change {
-        private final FrontDoor next;
+        private final Configuration next;
         private final Runnable onCommit;
         private boolean hasBegun;
 
-        PoolChange(FrontDoor next, Runnable onCommit) {
+        PoolChange(Configuration next, Runnable onCommit) {
             this.next = next;
             this.onCommit = onCommit;
         }
@@ -72,7 +72,7 @@ final class AutoscalingComponent implements NodeComponent {
 
     @Override
     public void report(StatusRows status) {
-        status.putAll(ScalingRow.RELATION, capacity.rows());
+        status.putAll(ScalingStatus.RELATION, capacity.rows());
     }
 
     @Override

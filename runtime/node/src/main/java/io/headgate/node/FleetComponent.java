@@ -1,19 +1,19 @@
 package io.headgate.node;
 
-import io.headgate.drill.PracticeLoop;
-import io.headgate.drill.run.ReadyRow;
-import io.headgate.fleet.SharedSource;
-import io.headgate.fleet.membership.SharedRow;
-import io.headgate.fleet.quota.ShareFollower;
-import io.headgate.fleet.quota.ShareLimits;
-import io.headgate.fleet.quota.SharesRow;
+import io.headgate.drill.PracticeController;
+import io.headgate.drill.run.ReadinessStatus;
+import io.headgate.fleet.SharedConfigSource;
+import io.headgate.fleet.membership.SharedConfigRow;
+import io.headgate.fleet.quota.GlobalLimits;
+import io.headgate.fleet.quota.QuotaSyncLoop;
+import io.headgate.fleet.quota.QuotaSyncRow;
 import io.headgate.node.component.NodeComponent;
 import io.headgate.node.component.NodeContext;
 import io.headgate.node.component.StatusRows;
 import io.headgate.node.config.NodeFile;
 import io.headgate.ratelimit.RateLimits;
-import io.headgate.telemetry.Event;
 import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +25,9 @@ final class FleetComponent implements NodeComponent {
     /** The timeout of a request to the store. */
     static final Duration STORE_TIMEOUT = Duration.ofSeconds(5);
 
-    private final @Nullable SharedSource shared;
-    private final @Nullable ShareFollower shares;
-    private final PracticeLoop practice;
+    private final @Nullable SharedConfigSource shared;
+    private final @Nullable QuotaSyncLoop shares;
+    private final PracticeController practice;
 
     FleetComponent(NodeContext context, RateLimits limits) {
         shared = context.shared();
@@ -37,25 +37,25 @@ final class FleetComponent implements NodeComponent {
     }
 
     /** During a handover both processes have clients, so the new one leases quota under a name of its own. */
-    private static ShareFollower follow(NodeContext context, NodeFile node, ShareLimits limits) {
+    private static QuotaSyncLoop follow(NodeContext context, NodeFile node, GlobalLimits limits) {
         String name = node.name()
                 + (context.isSuccessor() ? "@" + ProcessHandle.current().pid() : "");
         EventLog events = context.events();
-        return new ShareFollower(
+        return new QuotaSyncLoop(
                 name,
                 () -> node.store().connect(STORE_TIMEOUT),
                 limits,
                 other -> events.publish(
-                        Event.Kind.PROBLEM,
+                        NodeEvent.Kind.PROBLEM,
                         "the clock of " + other + " or of this node is wrong (expected: clocks that drift apart by a"
                                 + " thousandth at most; limits may let through more)"));
     }
 
     @Override
     public void report(StatusRows status) {
-        status.put(SharedRow.RELATION, shared == null ? null : shared.status());
-        status.put(SharesRow.RELATION, shares == null ? null : shares.row());
-        status.putAll(ReadyRow.RELATION, practice.ready());
+        status.put(SharedConfigRow.RELATION, shared == null ? null : shared.status());
+        status.put(QuotaSyncRow.RELATION, shares == null ? null : shares.row());
+        status.putAll(ReadinessStatus.RELATION, practice.ready());
     }
 
     @Override

@@ -1,21 +1,21 @@
 package io.headgate.node;
 
-import io.headgate.configuration.model.FrontDoor;
-import io.headgate.handover.Predecessor;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.handover.HandoverClient;
 import io.headgate.limit.SecretHash;
 import io.headgate.node.component.NodeComponent;
 import io.headgate.node.component.NodeContext;
 import io.headgate.node.component.StatusRows;
-import io.headgate.proxy.route.Snapshot;
-import io.headgate.ratelimit.ConcurrencyRow;
-import io.headgate.ratelimit.LimitFiles;
-import io.headgate.ratelimit.LimitNews;
-import io.headgate.ratelimit.LimitRow;
+import io.headgate.proxy.route.ProxySnapshot;
+import io.headgate.ratelimit.ConcurrencyLimitRow;
+import io.headgate.ratelimit.LimitAlert;
+import io.headgate.ratelimit.LimitStateFiles;
+import io.headgate.ratelimit.RateLimitRow;
 import io.headgate.ratelimit.RateLimits;
-import io.headgate.ratelimit.envoy.InquiriesRow;
-import io.headgate.ratelimit.envoy.InquiryListeners;
-import io.headgate.telemetry.Event;
+import io.headgate.ratelimit.envoy.RateLimitListenerRow;
+import io.headgate.ratelimit.envoy.RateLimitListeners;
 import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -27,17 +27,17 @@ import java.util.UUID;
 /** Runs a node's rate and concurrency limits, and the listeners that answer Envoy's rate limit requests. */
 public final class RateLimitComponent implements NodeComponent {
     private final RateLimits limits = new RateLimits(RateLimitComponent::newSecret, System::nanoTime);
-    private final InquiryListeners listeners;
+    private final RateLimitListeners listeners;
     private final EventLog events;
     private boolean isDraining;
 
     RateLimitComponent(NodeContext context) {
         events = context.events();
-        listeners = new InquiryListeners(limits, context.workers());
-        limits.keepIn(() -> new LimitFiles(
+        listeners = new RateLimitListeners(limits, context.workers());
+        limits.keepIn(() -> new LimitStateFiles(
                 context.data().resolve("limits"),
                 stateName(context),
-                problem -> events.publish(Event.Kind.PROBLEM, problem)));
+                problem -> events.publish(NodeEvent.Kind.PROBLEM, problem)));
     }
 
     /** Keys are hashed only on this node, so no other node needs the secret. */
@@ -60,8 +60,8 @@ public final class RateLimitComponent implements NodeComponent {
     }
 
     @Override
-    public Change prepare(FrontDoor next, Snapshot snapshot) throws IOException {
-        InquiryListeners.Change bound = listeners.prepare(next);
+    public Change prepare(Configuration next, ProxySnapshot snapshot) throws IOException {
+        RateLimitListeners.Change bound = listeners.prepare(next);
         return new Change() {
             @Override
             public void commit() {
@@ -77,29 +77,29 @@ public final class RateLimitComponent implements NodeComponent {
     }
 
     @Override
-    public Change prepareEndpoints(FrontDoor next, Snapshot snapshot) {
+    public Change prepareEndpoints(Configuration next, ProxySnapshot snapshot) {
         return () -> limits.adopt(next);
     }
 
     /** Publishes an event for each limit that needs an operator's attention. */
     @Override
     public void maintain() {
-        for (LimitNews news : limits.news()) {
+        for (LimitAlert news : limits.news()) {
             SequencedMap<String, Object> fields = new LinkedHashMap<>();
             fields.put("limit", news.limit());
-            events.publish(Event.Kind.LIMIT, news.words(), fields);
+            events.publish(NodeEvent.Kind.LIMIT, news.words(), fields);
         }
     }
 
     @Override
     public void report(StatusRows status) {
-        status.putAll(LimitRow.RELATION, limits.rows());
-        status.putAll(InquiriesRow.RELATION, listeners.rows());
-        status.putAll(ConcurrencyRow.RELATION, limits.concurrencyRows());
+        status.putAll(RateLimitRow.RELATION, limits.rows());
+        status.putAll(RateLimitListenerRow.RELATION, listeners.rows());
+        status.putAll(ConcurrencyLimitRow.RELATION, limits.concurrencyRows());
     }
 
     @Override
-    public void inherit(Predecessor predecessor) {
+    public void inherit(HandoverClient predecessor) {
         limits.become(RateLimits.Role.SUCCESSOR);
         listeners.succeed(predecessor.sockets());
     }

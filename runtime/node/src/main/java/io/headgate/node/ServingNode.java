@@ -1,27 +1,27 @@
 package io.headgate.node;
 
-import io.headgate.autoscale.Capacity;
-import io.headgate.configuration.LiveConfiguration;
-import io.headgate.configuration.LiveEndpoints;
+import io.headgate.autoscale.Autoscaler;
+import io.headgate.configuration.ConfigReloader;
+import io.headgate.configuration.DynamicEndpoints;
 import io.headgate.configuration.filter.spi.FilterProvider;
-import io.headgate.configuration.model.FrontDoor;
-import io.headgate.configuration.yaml.Problem;
-import io.headgate.handover.Predecessor;
-import io.headgate.node.api.Admin;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.handover.HandoverClient;
 import io.headgate.node.api.ConfigApi;
+import io.headgate.node.api.NodeAdmin;
 import io.headgate.node.component.NodeComponent;
 import io.headgate.node.component.NodeComponents;
 import io.headgate.node.component.NodeComponents.ProxySwap;
 import io.headgate.node.component.NodeContext;
-import io.headgate.node.config.OwnFile;
+import io.headgate.node.config.NodeConfigWatcher;
 import io.headgate.node.dns.DnsNode;
 import io.headgate.node.kernel.KernelListeners;
-import io.headgate.node.sql.SqlPlace;
+import io.headgate.node.sql.SqlListener;
 import io.headgate.node.tables.NodeTables;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.health.HealthFeed;
-import io.headgate.proxy.l4.UdpClient;
-import io.headgate.proxy.route.Snapshot;
+import io.headgate.proxy.l4.UdpSessionHandover;
+import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.ratelimit.RateLimits;
 import io.headgate.telemetry.EventLog;
 import java.io.IOException;
@@ -35,7 +35,7 @@ import java.util.concurrent.Executor;
  * The proxy and the components of a running node. Applies each configuration to all of them or to none, and takes them
  * through handover and drain. Confined to one thread at a time, except for {@link #end}.
  */
-public final class ServingNode implements LiveConfiguration.Owner, AutoCloseable {
+public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
     /**
      * A starting node waits this long for its first health checks before it answers DNS, and as long again for all
      * subscribers to receive them before it is ready.
@@ -43,8 +43,8 @@ public final class ServingNode implements LiveConfiguration.Owner, AutoCloseable
     private static final Duration FIRST_HEALTH_TIMEOUT = Duration.ofSeconds(1);
 
     private final Proxy proxy;
-    private final Capacity capacity;
-    private final RefusalEvents refusals;
+    private final Autoscaler capacity;
+    private final ConfigProblemLogger refusals;
     private final NodeComponents components;
 
     // The components that are also used directly.
@@ -52,8 +52,8 @@ public final class ServingNode implements LiveConfiguration.Owner, AutoCloseable
     private final RateLimits limits;
     private final KernelListeners kernel;
     private final NodeTables tables;
-    private final SqlPlace sql;
-    private final Admin admin;
+    private final SqlListener sql;
+    private final NodeAdmin admin;
 
     /** Whether the proxy has served a configuration. */
     private boolean hasServed;
@@ -66,9 +66,9 @@ public final class ServingNode implements LiveConfiguration.Owner, AutoCloseable
         EventLog events = context.events();
         proxy = context.proxy();
         capacity = context.capacity();
-        refusals = new RefusalEvents(context.file(), events);
+        refusals = new ConfigProblemLogger(context.file(), events);
         // On the thread that produced the health status, so that even the briefest change is logged.
-        proxy.health().listen(Runnable::run, new ProxyEvents(events));
+        proxy.health().listen(Runnable::run, new ProxyEventLogger(events));
 
         // The list of components. Those that serve clients precede the admin endpoint, so that it never reports a
         // revision that one of them does not serve yet.
@@ -78,8 +78,8 @@ public final class ServingNode implements LiveConfiguration.Owner, AutoCloseable
             limits = components.add(new RateLimitComponent(context)).limits();
             kernel = components.add(new KernelListeners(context.file(), proxy.health(), events));
             tables = components.add(new NodeTables(context, this::admin));
-            sql = components.add(new SqlPlace(context.name(), tables::cancel, tables::engine, events));
-            admin = components.add(new Admin(context, components, InstantSource.system()));
+            sql = components.add(new SqlListener(context.name(), tables::cancel, tables::engine, events));
+            admin = components.add(new NodeAdmin(context, components, InstantSource.system()));
             components.add(ConfigApi.of(context.node(), context.file()));
             components.add(new AutoscalingComponent(capacity, proxy));
             components.add(new AccessLogComponent(proxy));
@@ -94,7 +94,7 @@ public final class ServingNode implements LiveConfiguration.Owner, AutoCloseable
         return components;
     }
 
-    public Admin admin() {
+    public NodeAdmin admin() {
         return admin;
     }
 
@@ -111,18 +111,18 @@ public final class ServingNode implements LiveConfiguration.Owner, AutoCloseable
     }
 
     @Override
-    public LiveEndpoints endpoints() {
+    public DynamicEndpoints endpoints() {
         return capacity.endpoints();
     }
 
     @Override
-    public void apply(FrontDoor frontDoor, Snapshot snapshot) throws IOException {
+    public void apply(Configuration frontDoor, ProxySnapshot snapshot) throws IOException {
         refusals.accepted();
         components.change(component -> component.prepare(frontDoor, snapshot), new Swap(() -> proxy.swap(snapshot)));
     }
 
     @Override
-    public void refill(FrontDoor frontDoor, Snapshot snapshot) throws IOException {
+    public void refill(Configuration frontDoor, ProxySnapshot snapshot) throws IOException {
         components.change(
                 component -> component.prepareEndpoints(frontDoor, snapshot), new Swap(() -> proxy.refill(snapshot)));
     }
@@ -134,7 +134,7 @@ public final class ServingNode implements LiveConfiguration.Owner, AutoCloseable
     }
 
     private final class Swap implements ProxySwap {
-        private final Snapshot previous = proxy.snapshot();
+        private final ProxySnapshot previous = proxy.snapshot();
         private final SnapshotUpdate update;
 
         Swap(SnapshotUpdate update) {
@@ -178,17 +178,17 @@ public final class ServingNode implements LiveConfiguration.Owner, AutoCloseable
      *
      * @throws IOException if the address cannot be bound
      */
-    void answerAs(OwnFile own) throws IOException {
+    void answerAs(NodeConfigWatcher own) throws IOException {
         admin.become(own.now().admin());
     }
 
     /** Reloads the node file and returns whether it was accepted. The caller then reloads the configuration. */
-    boolean take(OwnFile own) {
+    boolean take(NodeConfigWatcher own) {
         return own.load(admin, this, proxy.snapshot().revision());
     }
 
     @Override
-    public void report(Problem problem) {
+    public void report(ConfigProblem problem) {
         refusals.report(problem);
     }
 
@@ -227,8 +227,8 @@ public final class ServingNode implements LiveConfiguration.Owner, AutoCloseable
     // Handover.
 
     /** Receives the sockets and health results of the previous process. Call it before the first configuration. */
-    void inherit(Predecessor predecessor) {
-        proxy.succeed(predecessor.sockets(), FoundHealth.of(predecessor.verdicts()));
+    void inherit(HandoverClient predecessor) {
+        proxy.succeed(predecessor.sockets(), HealthStateCodec.of(predecessor.verdicts()));
         components.forEach(component -> component.inherit(predecessor));
     }
 
@@ -238,11 +238,11 @@ public final class ServingNode implements LiveConfiguration.Owner, AutoCloseable
      * @param member called when the store member can be opened
      * @return false if the previous process keeps serving
      */
-    boolean takeOver(Predecessor predecessor, Predecessor.Member member) {
-        Predecessor.Sessions sessions = (lines, descriptors) -> {
-            List<UdpClient> clients = new ArrayList<>();
+    boolean takeOver(HandoverClient predecessor, HandoverClient.Member member) {
+        HandoverClient.Sessions sessions = (lines, descriptors) -> {
+            List<UdpSessionHandover> clients = new ArrayList<>();
             for (int i = 0; i < lines.size(); i++) {
-                clients.add(UdpClient.of(lines.get(i), descriptors.get(i)));
+                clients.add(UdpSessionHandover.of(lines.get(i), descriptors.get(i)));
             }
             proxy.resumeDatagrams(clients);
         };

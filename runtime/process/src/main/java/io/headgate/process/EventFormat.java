@@ -1,9 +1,9 @@
 package io.headgate.process;
 
 import io.headgate.configuration.yaml.Json;
-import io.headgate.telemetry.Event;
+import io.headgate.telemetry.DisplayText;
 import io.headgate.telemetry.EventRow;
-import io.headgate.telemetry.Shown;
+import io.headgate.telemetry.NodeEvent;
 import java.util.stream.Collectors;
 
 /** How events are written, one per line. */
@@ -11,15 +11,15 @@ public enum EventFormat {
     /** {@code TIME KIND: MESSAGE}, for people; below it where a program went wrong, if it did. */
     TEXT {
         @Override
-        String line(Event event) {
-            String line = event.time() + " " + event.kind().code() + ": " + Shown.text(event.message());
+        String line(NodeEvent event) {
+            String line = event.time() + " " + event.kind().code() + ": " + DisplayText.text(event.message());
             return event.fields().get(TRACE) instanceof String trace ? line + below(trace) : line;
         }
     },
     /** An object with {@code id}, {@code time}, {@code kind}, {@code message} and {@code fields}, for programs. */
     JSON {
         @Override
-        String line(Event event) {
+        String line(NodeEvent event) {
             return Json.line(EventRow.RELATION.json(event));
         }
     };
@@ -28,10 +28,12 @@ public enum EventFormat {
     static final String TRACE = "trace";
 
     /** The event as one line, without the line's end. */
-    abstract String line(Event event);
+    abstract String line(NodeEvent event);
 
     /** A stack trace as it stands below a line. */
     static String below(String trace) {
-        return trace.lines().map(line -> "\n    " + Shown.text(line.strip())).collect(Collectors.joining());
+        return trace.lines()
+                .map(line -> "\n    " + DisplayText.text(line.strip()))
+                .collect(Collectors.joining());
     }
 }

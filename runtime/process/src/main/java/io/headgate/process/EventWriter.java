@@ -2,9 +2,9 @@ package io.headgate.process;
 
 import static io.headgate.telemetry.EventLog.fields;
 
-import io.headgate.configuration.error.Background;
-import io.headgate.telemetry.Event;
+import io.headgate.configuration.error.BackgroundSteps;
 import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
@@ -36,12 +36,12 @@ public final class EventWriter implements AutoCloseable {
         try {
             long seen = 0;
             while (true) {
-                List<Event> next = log.awaitSince(seen);
+                List<NodeEvent> next = log.awaitSince(seen);
                 if (next.isEmpty()) {
                     return;
                 }
                 long before = seen;
-                Background.run("events", () -> write(next, before));
+                BackgroundSteps.run("events", () -> write(next, before));
                 seen = next.getLast().id();
             }
         } catch (InterruptedException _) {
@@ -49,14 +49,14 @@ public final class EventWriter implements AutoCloseable {
         }
     }
 
-    private void write(List<Event> events, long seen) {
-        Event first = events.getFirst();
+    private void write(List<NodeEvent> events, long seen) {
+        NodeEvent first = events.getFirst();
         long missed = events.getLast().id() - seen - events.size();
         if (missed > 0) {
-            out.println(format.line(new Event(
+            out.println(format.line(new NodeEvent(
                     seen + 1,
                     first.time(),
-                    Event.Kind.LOST,
+                    NodeEvent.Kind.LOST,
                     missed + " events were not written: this output is read too slowly",
                     fields(Map.entry("events", missed)))));
         }

@@ -1,21 +1,21 @@
 package io.headgate.process;
 
-import static io.headgate.telemetry.Appearance.counter;
-import static io.headgate.telemetry.Appearance.gauge;
-import static io.headgate.telemetry.Appearance.metric;
-import static io.headgate.telemetry.Column.bytes;
-import static io.headgate.telemetry.Column.count;
-import static io.headgate.telemetry.Column.distribution;
-import static io.headgate.telemetry.Column.optionalBytes;
-import static io.headgate.telemetry.Column.optionalCount;
-import static io.headgate.telemetry.Column.rows;
-import static io.headgate.telemetry.Column.seconds;
-import static io.headgate.telemetry.Column.time;
+import static io.headgate.telemetry.ColumnOutput.counter;
+import static io.headgate.telemetry.ColumnOutput.gauge;
+import static io.headgate.telemetry.ColumnOutput.metric;
+import static io.headgate.telemetry.StatusColumn.bytes;
+import static io.headgate.telemetry.StatusColumn.count;
+import static io.headgate.telemetry.StatusColumn.distribution;
+import static io.headgate.telemetry.StatusColumn.optionalBytes;
+import static io.headgate.telemetry.StatusColumn.optionalCount;
+import static io.headgate.telemetry.StatusColumn.rows;
+import static io.headgate.telemetry.StatusColumn.seconds;
+import static io.headgate.telemetry.StatusColumn.time;
 
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.headgate.telemetry.Histogram;
-import io.headgate.telemetry.Metric;
+import io.headgate.telemetry.MetricDescriptor;
 import io.headgate.telemetry.Relation;
 import java.io.IOException;
 import java.lang.management.GarbageCollectorMXBean;
@@ -63,7 +63,7 @@ public record JvmRow(OperatingSystemMXBean system) {
                     "collections",
                     "Time spent in garbage collection.",
                     JvmRow::collections,
-                    metric(Metric.Type.SUMMARY, "jvm_gc_collection_seconds")));
+                    metric(MetricDescriptor.Type.SUMMARY, "jvm_gc_collection_seconds")));
 
     public static final Relation<JvmRow> RELATION = Relation.<JvmRow>of("jvm")
             .with(

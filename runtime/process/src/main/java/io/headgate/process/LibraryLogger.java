@@ -1,8 +1,8 @@
 package io.headgate.process;
 
-import io.headgate.telemetry.Event;
+import io.headgate.telemetry.DisplayText;
 import io.headgate.telemetry.EventLog;
-import io.headgate.telemetry.Shown;
+import io.headgate.telemetry.NodeEvent;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Instant;
@@ -77,7 +77,7 @@ final class LibraryLogger extends LegacyAbstractLogger {
         if (trace != null) {
             fields.put(EventFormat.TRACE, trace);
         }
-        events.publish(Event.Kind.PROBLEM, message, fields);
+        events.publish(NodeEvent.Kind.PROBLEM, message, fields);
     }
 
     /** A message may quote what a stranger has sent. */
@@ -86,7 +86,7 @@ final class LibraryLogger extends LegacyAbstractLogger {
                 "%s %-5s %s%s",
                 Instant.now().truncatedTo(ChronoUnit.MILLIS),
                 level,
-                Shown.text(message),
+                DisplayText.text(message),
                 trace == null ? "" : EventFormat.below(trace));
     }
 

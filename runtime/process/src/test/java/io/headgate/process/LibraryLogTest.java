@@ -2,8 +2,8 @@ package io.headgate.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.telemetry.Event;
 import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -29,7 +29,7 @@ class LibraryLogTest {
         logger.info("has {} connections", 3);
         logger.warn("{} of {} connections are gone", 2, 3, new IOException("reset by peer"));
         assertThat(events.since(0)).singleElement().satisfies(event -> {
-            assertThat(event.kind()).isEqualTo(Event.Kind.PROBLEM);
+            assertThat(event.kind()).isEqualTo(NodeEvent.Kind.PROBLEM);
             assertThat(event.message()).isEqualTo("Pool: 2 of 3 connections are gone");
             assertThat(event.fields())
                     .containsEntry("level", "WARN")

@@ -8,14 +8,14 @@ import io.headgate.admin.AdminRoute.Parameter;
 import io.headgate.admin.AdminServer;
 import io.headgate.admin.AdminServer.Answer;
 import io.headgate.admin.AdminServer.Refused;
-import io.headgate.admin.Denials;
+import io.headgate.admin.DenialThrottle;
 import io.headgate.configuration.model.AdminConfig;
 import io.headgate.configuration.model.AdminRole;
-import io.headgate.configuration.yaml.Source;
-import io.headgate.handover.BoundSockets;
+import io.headgate.configuration.yaml.SourcePosition;
+import io.headgate.handover.InheritedSockets;
 import io.headgate.server.testing.RunningNode;
-import io.headgate.telemetry.Event;
 import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -38,7 +38,7 @@ class AdminServerTest {
     AdminServerTest() throws IOException {
         server = AdminServer.bind(
                 config("ops", "graphs"),
-                BoundSockets.NONE,
+                InheritedSockets.NONE,
                 List.of(
                         AdminRoute.get("/look", AdminRole.READ, "To look", null, _ -> Answer.json(200, "seen")),
                         AdminRoute.post(
@@ -64,7 +64,7 @@ class AdminServerTest {
     @SuppressWarnings("NullAway") // which does not see in another module that there may be no certificate
     private static AdminConfig config(String... names) {
         return new AdminConfig(
-                Source.wholeFile("test"),
+                SourcePosition.wholeFile("test"),
                 RunningNode.ANY_PORT,
                 null,
                 Arrays.stream(names)
@@ -96,7 +96,7 @@ class AdminServerTest {
 
     private List<String> audited(String by) {
         return log.since(0).stream()
-                .filter(event -> event.kind() == Event.Kind.AUDIT
+                .filter(event -> event.kind() == NodeEvent.Kind.AUDIT
                         && by.equals(event.fields().get("by")))
                 .map(event -> Objects.requireNonNull(event.fields().get("from")) + " "
                         + event.fields().get("outcome"))
@@ -120,20 +120,20 @@ class AdminServerTest {
     @Test
     void whoIsRefusedAgainAndAgainIsCountedAndHidesNobodyElse() throws Exception {
         assertThat(ask("ops", "POST", "/change")).isEqualTo(200);
-        for (int i = 0; i < 3 * Denials.TOLD_A_PERIOD; i++) {
+        for (int i = 0; i < 3 * DenialThrottle.TOLD_A_PERIOD; i++) {
             assertThat(ask("graphs", "POST", "/change")).isEqualTo(403);
             assertThat(ask("nobody", "GET", "/look")).isEqualTo(401);
         }
-        assertThat(audited("graphs")).hasSize(Denials.TOLD_A_PERIOD);
-        assertThat(audited("anybody")).hasSize(Denials.TOLD_A_PERIOD);
+        assertThat(audited("graphs")).hasSize(DenialThrottle.TOLD_A_PERIOD);
+        assertThat(audited("anybody")).hasSize(DenialThrottle.TOLD_A_PERIOD);
         assertThat(audited("ops")).containsExactly("127.0.0.1 done");
     }
 
     @Test
     void whatWasNotToldIsToldWithTheNextOne() {
-        var denials = new Denials();
+        var denials = new DenialThrottle();
         long began = Long.MAX_VALUE - 1; // the clock may begin anywhere
-        for (int i = 0; i < Denials.TOLD_A_PERIOD; i++) {
+        for (int i = 0; i < DenialThrottle.TOLD_A_PERIOD; i++) {
             assertThat(denials.add(began + i)).isZero();
         }
         assertThat(denials.add(began + 10)).isEqualTo(-1);
@@ -150,8 +150,8 @@ class AdminServerTest {
         assertThat(ask("ops", "GET", "/look")).isEqualTo(200);
         server.configure(config("ops"));
         assertThat(log.since(0))
-                .filteredOn(event -> event.kind() == Event.Kind.ADMIN)
-                .extracting(Event::message)
+                .filteredOn(event -> event.kind() == NodeEvent.Kind.ADMIN)
+                .extracting(NodeEvent::message)
                 .containsExactly("tokens that are known now: ops (admin)");
     }
 }

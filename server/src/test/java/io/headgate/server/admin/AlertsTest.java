@@ -3,8 +3,8 @@ package io.headgate.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.member.MemberRow;
-import io.headgate.node.status.Status;
-import io.headgate.telemetry.Metric;
+import io.headgate.node.status.NodeStatus;
+import io.headgate.telemetry.MetricDescriptor;
 import io.headgate.testkit.Counterparts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -49,8 +49,8 @@ class AlertsTest {
 
     /** Names that a scrape has, those of histograms without their endings. */
     private static Set<String> metrics() {
-        return Stream.concat(Status.RELATION.metrics().stream(), MemberRow.RELATION.metrics().stream())
-                .map(Metric::name)
+        return Stream.concat(NodeStatus.RELATION.metrics().stream(), MemberRow.RELATION.metrics().stream())
+                .map(MetricDescriptor::name)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 

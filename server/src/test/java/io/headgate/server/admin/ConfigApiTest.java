@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
-import io.headgate.admin.AdminIdentity;
+import io.headgate.admin.AdminCertificate;
 import io.headgate.configuration.model.AdminRole;
 import io.headgate.server.testing.LiveCommand;
 import io.headgate.server.testing.RunningStore;
@@ -100,7 +100,7 @@ class ConfigApiTest {
     private HttpResponse<String> ask(String authorization, String method, String path, String body)
             throws IOException, InterruptedException {
         try (HttpClient client = HttpClient.newBuilder()
-                .sslContext(AdminIdentity.client(folder.resolve("ca.pem")))
+                .sslContext(AdminCertificate.client(folder.resolve("ca.pem")))
                 .build()) {
             return client.send(
                     HttpRequest.newBuilder(URI.create("https://" + admin + path))

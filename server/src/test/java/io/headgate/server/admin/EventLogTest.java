@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.headgate.process.EventFormat;
 import io.headgate.process.EventWriter;
-import io.headgate.telemetry.Event;
 import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
@@ -30,41 +30,43 @@ final class EventLogTest {
     void theLogKeepsTheLastEventsAndTheirIdsRiseByOne() {
         int published = EventLog.CAPACITY + 10;
         for (int i = 1; i <= published; i++) {
-            log.publish(Event.Kind.ADMIN, "event " + i);
+            log.publish(NodeEvent.Kind.ADMIN, "event " + i);
         }
         assertThat(log.since(0))
-                .extracting(Event::id)
+                .extracting(NodeEvent::id)
                 .containsExactlyElementsOf(
                         LongStream.rangeClosed(11, published).boxed().toList());
-        assertThat(log.since(published - 2)).extracting(Event::message).containsExactly("event 1033", "event 1034");
+        assertThat(log.since(published - 2)).extracting(NodeEvent::message).containsExactly("event 1033", "event 1034");
         assertThat(log.since(published)).isEmpty();
     }
 
     /** Whoever can cause events could hide what others need to see. */
     @Test
     void whatHappensAllTheTimePushesOutItselfOnly() {
-        log.publish(Event.Kind.AUDIT, "a change", fields(entry("by", "ops")));
-        log.publish(Event.Kind.REJECTED, "a mistake");
+        log.publish(NodeEvent.Kind.AUDIT, "a change", fields(entry("by", "ops")));
+        log.publish(NodeEvent.Kind.REJECTED, "a mistake");
         for (int i = 0; i < 2 * EventLog.CAPACITY; i++) {
-            log.publish(Event.Kind.AUDIT, "denied", fields(entry("by", "graphs")));
-            log.publish(Event.Kind.HEALTH, "up and down");
+            log.publish(NodeEvent.Kind.AUDIT, "denied", fields(entry("by", "graphs")));
+            log.publish(NodeEvent.Kind.HEALTH, "up and down");
         }
-        assertThat(log.since(0)).hasSize(EventLog.CAPACITY).isSortedAccordingTo(Comparator.comparingLong(Event::id));
-        assertThat(log.since(0).subList(0, 2)).extracting(Event::message).containsExactly("a change", "a mistake");
+        assertThat(log.since(0))
+                .hasSize(EventLog.CAPACITY)
+                .isSortedAccordingTo(Comparator.comparingLong(NodeEvent::id));
+        assertThat(log.since(0).subList(0, 2)).extracting(NodeEvent::message).containsExactly("a change", "a mistake");
     }
 
     @Test
     void aFieldIsTextOrAWholeNumber() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> log.publish(Event.Kind.ADMIN, "", fields(entry("port", 1))))
+                .isThrownBy(() -> log.publish(NodeEvent.Kind.ADMIN, "", fields(entry("port", 1))))
                 .withMessage("port=1 (expected: a String or a Long)");
     }
 
     @Test
     void everyEventIsALineOfText() {
         try (var _ = new EventWriter(log, new PrintWriter(out), EventFormat.TEXT)) {
-            log.publish(Event.Kind.READY, "1 listener");
-            log.publish(Event.Kind.HEALTH, "pool api: said \"a\r\nb\u001b[2J\"");
+            log.publish(NodeEvent.Kind.READY, "1 listener");
+            log.publish(NodeEvent.Kind.HEALTH, "pool api: said \"a\r\nb\u001b[2J\"");
         }
         assertThat(out).hasToString("""
             2030-01-01T12:00:00Z ready: 1 listener
@@ -75,7 +77,8 @@ final class EventLogTest {
     @Test
     void everyEventIsALineOfJson() {
         try (var _ = new EventWriter(log, new PrintWriter(out), EventFormat.JSON)) {
-            log.publish(Event.Kind.PANIC_LEFT, "said \"a\n\"", fields(entry("pool", "api"), entry("available", 3L)));
+            log.publish(
+                    NodeEvent.Kind.PANIC_LEFT, "said \"a\n\"", fields(entry("pool", "api"), entry("available", 3L)));
         }
         assertThat(out).hasToString("""
             {"id":1,"time":"2030-01-01T12:00:00Z","kind":"panic-left","message":"said \\"a\\n\\"",\
@@ -106,10 +109,10 @@ final class EventLogTest {
             public void close() {}
         };
         try (var _ = new EventWriter(log, new PrintWriter(slow), EventFormat.TEXT)) {
-            log.publish(Event.Kind.READY, "first");
+            log.publish(NodeEvent.Kind.READY, "first");
             assertThat(stuck.await(20, TimeUnit.SECONDS)).isTrue();
             for (int i = 0; i < EventLog.CAPACITY + 5; i++) {
-                log.publish(Event.Kind.ADMIN, "more");
+                log.publish(NodeEvent.Kind.ADMIN, "more");
             }
             reading.countDown();
         }

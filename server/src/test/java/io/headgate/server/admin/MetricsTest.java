@@ -2,17 +2,17 @@ package io.headgate.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.drill.run.ReadyRow;
-import io.headgate.fleet.membership.SharedRow;
-import io.headgate.fleet.quota.SharesRow;
-import io.headgate.fleet.secrets.NodeSecrets;
+import io.headgate.drill.run.ReadinessStatus;
+import io.headgate.fleet.membership.SharedConfigRow;
+import io.headgate.fleet.quota.QuotaSyncRow;
+import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.node.component.NodeComponent;
 import io.headgate.node.component.StatusRows;
 import io.headgate.node.sql.SqlRow;
-import io.headgate.node.status.Status;
+import io.headgate.node.status.NodeStatus;
 import io.headgate.process.JvmRow;
 import io.headgate.server.testing.RunningNode;
-import io.headgate.telemetry.Metric;
+import io.headgate.telemetry.MetricDescriptor;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -91,7 +91,7 @@ final class MetricsTest {
     /** With {@code -Dheadgate.rewrite=true} the table is written instead of compared. */
     @Test
     void theDocumentListsEveryMetric() throws IOException {
-        String rows = metrics().map(Metric::documentRow).collect(Collectors.joining());
+        String rows = metrics().map(MetricDescriptor::documentRow).collect(Collectors.joining());
         String document = Files.readString(DOCUMENT);
         int start = document.indexOf(TABLE) + TABLE.length();
         assertThat(start).as("the table's head in " + DOCUMENT).isGreaterThan(TABLE.length());
@@ -104,14 +104,14 @@ final class MetricsTest {
     }
 
     /** All that a node has, but for those of its store, which docs/store.md lists. */
-    private static Stream<Metric> metrics() {
-        return Stream.concat(Status.RELATION.metrics().stream(), JvmRow.RELATION.metrics().stream());
+    private static Stream<MetricDescriptor> metrics() {
+        return Stream.concat(NodeStatus.RELATION.metrics().stream(), JvmRow.RELATION.metrics().stream());
     }
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "resident memory is read from /proc")
     void aScrapeGivesEveryListedMetricAndNoOther() throws Exception {
-        var shared = new SharedRow(
+        var shared = new SharedConfigRow(
                 "edge-1",
                 "east",
                 "127.0.0.1:2379",
@@ -120,16 +120,17 @@ final class MetricsTest {
                 null,
                 1,
                 List.of(),
-                NodeSecrets.first("00").known(List.of()));
+                FleetSecrets.first("00").known(List.of()));
         node.shareLimits();
         node.add(new NodeComponent() {
             @Override
             public void report(StatusRows status) {
-                status.put(SharedRow.RELATION, shared);
-                status.put(SharesRow.RELATION, new SharesRow("edge-1", 9.5, 2L, 0L));
+                status.put(SharedConfigRow.RELATION, shared);
+                status.put(QuotaSyncRow.RELATION, new QuotaSyncRow("edge-1", 9.5, 2L, 0L));
                 status.putAll(
-                        ReadyRow.RELATION,
-                        List.of(new ReadyRow("shop", "2030-01-31T08:00:00Z", 1, 0, "sites.west: it is drained")));
+                        ReadinessStatus.RELATION,
+                        List.of(new ReadinessStatus(
+                                "shop", "2030-01-31T08:00:00Z", 1, 0, "sites.west: it is drained")));
                 status.put(SqlRow.RELATION, new SqlRow("127.0.0.1:5432", /* isTls= */ false, 1, 2, 0, 3));
             }
         });
@@ -141,14 +142,15 @@ final class MetricsTest {
         Map<String, String> types = pairs(TYPE, text);
         Map<String, String> expectedHelp = new TreeMap<>();
         Map<String, String> expectedTypes = new TreeMap<>();
-        for (Metric metric : metrics().toList()) {
+        for (MetricDescriptor metric : metrics().toList()) {
             if (metric.name().startsWith("headgate_kernel_")) {
                 continue; // takes root: see KernelListenersTest
             }
             expectedHelp.put(metric.name(), metric.help());
             // The old text format has no info: it is a gauge that is always 1.
-            String type =
-                    metric.type() == Metric.Type.INFO ? "gauge" : metric.type().word();
+            String type = metric.type() == MetricDescriptor.Type.INFO
+                    ? "gauge"
+                    : metric.type().word();
             expectedTypes.put(metric.name(), type);
             assertThat(labelsOf(metric, text)).as(metric.name()).containsExactlyInAnyOrderElementsOf(metric.labels());
         }
@@ -239,7 +241,7 @@ final class MetricsTest {
     }
 
     /** The names of the labels of all its samples; those that the type brings left out. */
-    private static Set<String> labelsOf(Metric metric, String text) {
+    private static Set<String> labelsOf(MetricDescriptor metric, String text) {
         List<String> samples = text.lines()
                 .filter(line -> line.matches(metric.name() + "(_bucket|_count|_sum)?[{ ].*"))
                 .toList();

@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import com.sun.net.httpserver.HttpServer;
 import io.headgate.cli.AdminClient;
 import io.headgate.cli.node.StatusText;
-import io.headgate.configuration.model.Address;
+import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.yaml.Json;
-import io.headgate.node.status.Status;
+import io.headgate.node.status.NodeStatus;
 import io.headgate.server.Main;
 import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningNode;
-import io.headgate.telemetry.Cells;
+import io.headgate.telemetry.RowCells;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -100,7 +100,7 @@ final class StatusCommandTest {
 
             Run json = Run.of("status", "--admin", "http://" + admin + "/", "-o", "json");
             assertThat(json.exitCode()).isZero();
-            assertThat(Cells.of(Status.RELATION, Json.read(json.out().getBytes(UTF_8), Map.class))
+            assertThat(RowCells.of(NodeStatus.RELATION, Json.read(json.out().getBytes(UTF_8), Map.class))
                             .rows("listeners"))
                     .extracting(listener -> listener.count("requests"))
                     .containsExactly(1L);
@@ -206,14 +206,14 @@ final class StatusCommandTest {
     @Test
     void aTokenIsShownWithoutTlsOnThisMachineOnly() {
         for (String host : List.of("192.0.2.1", "0.0.0.0", "2001:db8::1")) {
-            var address = new Address(host, 9901);
+            var address = new EndpointAddress(host, 9901);
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> new AdminClient(address, null, "secret"))
                     .withMessage(address + " would be sent the token in plain text (expected: https://" + address
                             + ", or a loopback address)");
             assertThat(new AdminClient(address, null, null).address()).isEqualTo(address);
         }
-        assertThat(new AdminClient(new Address("127.0.0.1", 9901), null, "secret").address())
+        assertThat(new AdminClient(new EndpointAddress("127.0.0.1", 9901), null, "secret").address())
                 .hasToString("127.0.0.1:9901");
     }
 

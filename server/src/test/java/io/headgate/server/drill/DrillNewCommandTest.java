@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.drill.plan.PlanReader;
 import io.headgate.drill.plan.PlanResult;
-import io.headgate.failover.PostgresServer;
-import io.headgate.failover.StoreSpec;
+import io.headgate.failover.DataStoreSpec;
+import io.headgate.failover.PostgresServerSpec;
 import io.headgate.failover.postgres.PostgresPair;
 import io.headgate.server.Main;
 import io.headgate.server.testing.Patience;
@@ -49,22 +49,22 @@ class DrillNewCommandTest {
         return out.toString();
     }
 
-    private StoreSpec.Postgres store(String text) {
+    private DataStoreSpec.Postgres store(String text) {
         PlanResult result = PlanReader.read("shop.yaml", text, folder);
         assertThat(result).as(text).isInstanceOf(PlanResult.Valid.class);
-        return (StoreSpec.Postgres)
+        return (DataStoreSpec.Postgres)
                 ((PlanResult.Valid) result).plan().stores().firstEntry().getValue();
     }
 
-    private static void assertFound(StoreSpec.Postgres store, PostgresPair pair) throws IOException {
+    private static void assertFound(DataStoreSpec.Postgres store, PostgresPair pair) throws IOException {
         for (String site : List.of("east", "west")) {
-            PostgresServer real = pair.server(site);
+            PostgresServerSpec real = pair.server(site);
             assertThat(store.servers().get(site))
                     .extracting(
-                            PostgresServer::port,
-                            PostgresServer::data,
-                            PostgresServer::configuration,
-                            PostgresServer::programs)
+                            PostgresServerSpec::port,
+                            PostgresServerSpec::data,
+                            PostgresServerSpec::configuration,
+                            PostgresServerSpec::programs)
                     .containsExactly(real.port(), real.data(), real.configuration(), real.programs());
         }
     }
@@ -87,7 +87,7 @@ class DrillNewCommandTest {
             String west = "127.0.0.1:" + pair.server("west").port();
             String superuser = "postgresql://" + PostgresPair.USER;
 
-            StoreSpec.Postgres fromStandby =
+            DataStoreSpec.Postgres fromStandby =
                     store(draft(0, superuser + "@" + west, "--password-file", password.toString()));
             assertFound(fromStandby, pair);
             assertThat(fromStandby.login()).isEqualTo(pair.login());

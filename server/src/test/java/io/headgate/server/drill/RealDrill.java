@@ -4,17 +4,17 @@ import io.headgate.configuration.error.Attempt;
 import io.headgate.configuration.yaml.Json;
 import io.headgate.demo.DemoDrillFiles;
 import io.headgate.demo.DemoSites;
-import io.headgate.failover.PostgresServer;
+import io.headgate.failover.PostgresServerSpec;
 import io.headgate.failover.postgres.PostgresPair;
 import io.headgate.probe.Canary;
 import io.headgate.probe.CanaryLog;
-import io.headgate.probe.Measurement;
-import io.headgate.probe.Names;
-import io.headgate.probe.Probe;
-import io.headgate.probe.Probing;
-import io.headgate.probe.SiteMove;
-import io.headgate.probe.Taking;
-import io.headgate.probe.Vantage;
+import io.headgate.probe.CanarySpec;
+import io.headgate.probe.FailoverFacts;
+import io.headgate.probe.FailoverMeasurement;
+import io.headgate.probe.NameResolution;
+import io.headgate.probe.ProbeResult;
+import io.headgate.probe.ValueExtractor;
+import io.headgate.probe.VantagePoint;
 import io.headgate.server.Main;
 import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningNode;
@@ -98,21 +98,21 @@ final class RealDrill implements AutoCloseable {
         start("east", settings("east", EnumSet.noneOf(PlantedFault.class)));
         front.apply(configuration, null);
         var door = new InetSocketAddress(InetAddress.getLoopbackAddress(), sites.web());
-        Probing usual = Probing.of("shop", "http://" + DemoSites.NAME + ":" + sites.web() + "/orders");
+        CanarySpec usual = CanarySpec.of("shop", "http://" + DemoSites.NAME + ":" + sites.web() + "/orders");
         canary = Canary.start(
-                new Probing(
+                new CanarySpec(
                         usual.name(),
                         usual.write(),
                         usual.read(),
-                        new Taking.Field("site"),
+                        new ValueExtractor.Field("site"),
                         usual.interval(),
                         usual.keepers()),
-                Vantage.ofMachine().with(new Names.At(door)),
+                VantagePoint.ofMachine().with(new NameResolution.At(door)),
                 log);
         Patience.until(
                 () -> "a client is served: "
                         + Attempt.at(() -> CanaryLog.read(log).probes()),
-                () -> CanaryLog.read(log).probes().stream().anyMatch(Probe::passed));
+                () -> CanaryLog.read(log).probes().stream().anyMatch(ProbeResult::passed));
     }
 
     private String database(String site, String more) throws IOException {
@@ -209,7 +209,7 @@ final class RealDrill implements AutoCloseable {
     }
 
     /** A server as plans name it. */
-    static String inPlan(PostgresServer server) {
+    static String inPlan(PostgresServerSpec server) {
         Map<String, Object> entry = new LinkedHashMap<>();
         entry.put("host", server.host());
         entry.put("port", server.port());
@@ -315,12 +315,13 @@ final class RealDrill implements AutoCloseable {
         Set<String> kept = orders("west");
         Set<String> real = seen.probes().stream()
                 .filter(probe -> probe.write().passed())
-                .map(Probe::id)
+                .map(ProbeResult::id)
                 .filter(id -> !kept.contains("/orders/" + id))
                 .collect(Collectors.toSet());
         return new Lost(
-                Set.copyOf(
-                        Measurement.of(seen, SiteMove.of("east", "west")).lost().ids()),
+                Set.copyOf(FailoverMeasurement.of(seen, FailoverFacts.of("east", "west"))
+                        .lost()
+                        .ids()),
                 real);
     }
 
@@ -344,7 +345,7 @@ final class RealDrill implements AutoCloseable {
     }
 
     /** What clients have met since the first of them was served. */
-    List<Probe> failures() throws IOException {
+    List<ProbeResult> failures() throws IOException {
         return CanaryLog.read(log).probes().stream()
                 .dropWhile(probe -> !probe.passed())
                 .filter(probe -> !probe.passed())

@@ -1,6 +1,6 @@
 package io.headgate.server.drill;
 
-import io.headgate.process.ScratchFolder;
+import io.headgate.process.TemporaryDirectory;
 import io.headgate.server.drill.SteadyCustomer.Order;
 import io.headgate.server.testing.Patience;
 import java.time.Instant;
@@ -31,7 +31,7 @@ final class RealFailover {
         if (arguments.contains("kills")) {
             return RunnerKills.run();
         }
-        try (var folder = ScratchFolder.create("headgate-drills-");
+        try (var folder = TemporaryDirectory.create("headgate-drills-");
                 var drill = RealDrill.start(folder.path())) {
             for (PlantedFault fault : arguments.contains("failover") ? new PlantedFault[0] : PlantedFault.values()) {
                 String report = drill.rehearse(List.of(fault)).toString();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.yaml.Json;
 import io.headgate.failover.postgres.PostgresPair;
-import io.headgate.sandbox.Bubble;
+import io.headgate.sandbox.Sandbox;
 import io.headgate.server.testing.RunningStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ class RunbookRehearsalTest {
 
     @Test
     void databaseAndTrafficStepsRunAndCommandsOnlyInTheirRehearsalForm() throws Exception {
-        Assumptions.assumeTrue(Bubble.missing().isEmpty(), "this machine cannot create a sandbox");
+        Assumptions.assumeTrue(Sandbox.missing().isEmpty(), "this machine cannot create a sandbox");
         try (PostgresPair pair = PostgresPair.start();
                 var store = RunningStore.in(directory.resolve("store"))) {
             Path front = Files.writeString(directory.resolve("front.yaml"), """

@@ -1,8 +1,8 @@
 package io.headgate.server.drill;
 
 import io.headgate.failover.postgres.PostgresPair;
-import io.headgate.process.OwnProgram;
-import io.headgate.process.ScratchFolder;
+import io.headgate.process.SelfCommand;
+import io.headgate.process.TemporaryDirectory;
 import io.headgate.server.Main;
 import io.headgate.server.drill.SiteWriter.Written;
 import io.headgate.server.testing.Patience;
@@ -90,7 +90,7 @@ final class RunnerKills implements AutoCloseable {
     /** Gives whether each of them has ended well. */
     static boolean run() throws Exception {
         var findings = new Findings();
-        try (var folder = ScratchFolder.create("headgate-kills-");
+        try (var folder = TemporaryDirectory.create("headgate-kills-");
                 var kills = new RunnerKills(folder.path())) {
             for (int number = 1; number <= KILLS; number++) {
                 kills.kill(number, findings);
@@ -170,7 +170,7 @@ final class RunnerKills implements AutoCloseable {
 
     /** Begins a run in a process of its own, and kills that after so many lines about its steps. */
     private String begin(String what, int lines) throws IOException, InterruptedException {
-        List<String> words = new ArrayList<>(OwnProgram.words());
+        List<String> words = new ArrayList<>(SelfCommand.words());
         words.addAll(List.of("drill", what, plan.toString(), "--force", "--yes"));
         words.addAll(List.of("--folder", databases.copies().toString()));
         words.addAll(List.of("--endpoints", store.place().endpoint()));

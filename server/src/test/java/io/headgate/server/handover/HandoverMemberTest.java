@@ -3,7 +3,7 @@ package io.headgate.server.handover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.headgate.member.ServedMember;
+import io.headgate.member.StandaloneMember;
 import io.headgate.member.StoreMember;
 import io.headgate.server.testing.NodeProcess;
 import io.headgate.server.testing.Patience;
@@ -69,7 +69,7 @@ class HandoverMemberTest {
     @Test
     void aMemberThatNobodyElseCouldOpenIsOpenedAgain() throws Exception {
         var events = new EventLog(InstantSource.system());
-        try (var served = new ServedMember(() -> RunningStore.in(folder).member, null, events, () -> {})) {
+        try (var served = new StandaloneMember(() -> RunningStore.in(folder).member, null, events, () -> {})) {
             served.open();
             StoreMember first = Objects.requireNonNull(served.member());
             long id = first.member().status().memberId();
@@ -88,13 +88,13 @@ class HandoverMemberTest {
         var events = new EventLog(InstantSource.system());
         var openings = new AtomicInteger();
         var ended = new AtomicBoolean();
-        ServedMember.Opening opening = () -> {
+        StandaloneMember.Opening opening = () -> {
             if (openings.incrementAndGet() > 1) {
                 throw new IOException("somebody else has the folder");
             }
             return RunningStore.in(folder).member;
         };
-        try (var served = new ServedMember(opening, null, events, () -> ended.set(true))) {
+        try (var served = new StandaloneMember(opening, null, events, () -> ended.set(true))) {
             served.open();
             served.giveMember();
             assertThat(ended).isFalse();

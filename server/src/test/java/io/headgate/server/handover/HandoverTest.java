@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.cli.node.StatusText;
 import io.headgate.configuration.yaml.Json;
-import io.headgate.server.testing.FrontClients;
+import io.headgate.server.testing.FakeServiceManager;
 import io.headgate.server.testing.NodeProcess;
-import io.headgate.server.testing.NotifiedManager;
 import io.headgate.server.testing.Patience;
+import io.headgate.server.testing.ProxyClients;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -30,14 +30,14 @@ class HandoverTest {
     private final HttpClient client = HttpClient.newHttpClient();
 
     @AutoClose
-    private final HandoverFront front;
+    private final HandoverProxy front;
 
     @AutoClose
-    private final NotifiedManager systemd;
+    private final FakeServiceManager systemd;
 
     HandoverTest(@TempDir Path folder) throws Exception {
-        front = HandoverFront.start(folder);
-        systemd = new NotifiedManager(folder);
+        front = HandoverProxy.start(folder);
+        systemd = new FakeServiceManager(folder);
     }
 
     private HttpResponse<String> admin(String path) throws IOException, InterruptedException {
@@ -48,7 +48,7 @@ class HandoverTest {
     @Test
     void noClientNoticesThatProcessesTakeOverFromOneAnother() throws Exception {
         try (NodeProcess node = front.run(systemd.environment(), "--workers", "2");
-                var clients = new FrontClients(front.ports())) {
+                var clients = new ProxyClients(front.ports())) {
             clients.awaitMore(5);
             for (int i = 0; i < 2; i++) {
                 long before = node.now().pid();
@@ -87,7 +87,7 @@ class HandoverTest {
     @Test
     void aNewProcessThatDoesNotComeToServeChangesNothing() throws Exception {
         try (NodeProcess node = front.run(systemd.environment(), "--workers", "1")) {
-            try (var clients = new FrontClients(front.ports())) {
+            try (var clients = new ProxyClients(front.ports())) {
                 front.write("hosts: { nonsense");
                 NodeProcess.Answer answer = node.handOver();
                 assertThat(answer.exitCode()).isEqualTo(1);

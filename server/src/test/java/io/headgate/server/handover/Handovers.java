@@ -1,8 +1,8 @@
 package io.headgate.server.handover;
 
-import io.headgate.process.ScratchFolder;
-import io.headgate.server.testing.FrontClients;
+import io.headgate.process.TemporaryDirectory;
 import io.headgate.server.testing.NodeProcess;
+import io.headgate.server.testing.ProxyClients;
 import java.util.Locale;
 import java.util.Map;
 
@@ -19,10 +19,10 @@ final class Handovers {
     public static void main(String[] arguments) throws Exception {
         int times = arguments.length == 0 ? TIMES : Integer.parseInt(arguments[0]);
         boolean isWell;
-        try (var scratch = ScratchFolder.create("headgate-handovers-");
-                HandoverFront front = HandoverFront.start(scratch.path());
+        try (var scratch = TemporaryDirectory.create("headgate-handovers-");
+                HandoverProxy front = HandoverProxy.start(scratch.path());
                 NodeProcess node = front.run(Map.of(), "--workers", "4")) {
-            var clients = new FrontClients(front.ports());
+            var clients = new ProxyClients(front.ports());
             try (clients) {
                 for (int i = 1; i <= times && clients.lost().isEmpty(); i++) {
                     clients.awaitMore(ANSWERS_BETWEEN);
@@ -41,7 +41,7 @@ final class Handovers {
         System.exit(isWell ? 0 : 1);
     }
 
-    private static void handOver(NodeProcess node, FrontClients clients, String which) {
+    private static void handOver(NodeProcess node, ProxyClients clients, String which) {
         long beganNanos = System.nanoTime();
         NodeProcess.Answer answer = node.handOver();
         if (answer.exitCode() != 0) {

@@ -22,10 +22,10 @@ class StopTest {
     private static final int PATIENCE_MILLIS = 20_000;
 
     @AutoClose
-    private final HandoverFront front;
+    private final HandoverProxy front;
 
     StopTest(@TempDir Path folder) throws Exception {
-        front = HandoverFront.start(folder);
+        front = HandoverProxy.start(folder);
         // Nobody waits for that long: what ends earlier was told to.
         front.write("announce: 10m");
     }

@@ -2,14 +2,14 @@ package io.headgate.server.node;
 
 import io.headgate.configuration.objects.ConfigFiles;
 import io.headgate.configuration.objects.ConfigObjects;
-import io.headgate.configuration.yaml.Problems;
+import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlReader;
 import io.headgate.fleet.config.ConfigEditor;
-import io.headgate.fleet.config.ConfigEditor.Signature;
-import io.headgate.fleet.config.ConfigEditor.Wish;
-import io.headgate.fleet.config.SharedConfiguration;
-import io.headgate.member.StoreAccess;
+import io.headgate.fleet.config.ConfigEditor.Attribution;
+import io.headgate.fleet.config.ConfigEditor.EditRequest;
+import io.headgate.fleet.config.ConfigRepository;
+import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
 import io.headgate.server.testing.Patience;
 import io.headgate.server.torture.StoreMemberProcess;
@@ -118,9 +118,10 @@ final class ApplyLatency implements Callable<Integer> {
                     "--data",
                     folder.resolve("edge-" + i).toString());
         }
-        var access = new StoreAccess(List.of(StoreEndpoint.parse(endpoint).orElseThrow()), null);
+        var access = new StoreConnectionSettings(
+                List.of(StoreEndpoint.parse(endpoint).orElseThrow()), null);
         try (Store store = access.connect(Duration.ofSeconds(60))) {
-            var shared = new SharedConfiguration(store);
+            var shared = new ConfigRepository(store);
             var editor = new ConfigEditor(shared, ConfigFiles.elsewhere(folder));
             apply(editor, configuration());
             awaitAll("-1");
@@ -189,11 +190,12 @@ final class ApplyLatency implements Callable<Integer> {
     }
 
     private static void apply(ConfigEditor editor, String yaml) {
-        var document = (Mapping) Objects.requireNonNull(YamlReader.read("change", yaml, new Problems()));
+        var document = (Mapping) Objects.requireNonNull(YamlReader.read("change", yaml, new ProblemCollector()));
         @Nullable Long base = null;
         editor.apply(
-                new Wish(ConfigObjects.split(document), Set.of(), /* isWhole= */ false, base, /* force= */ false),
-                new Signature(Instant.now().toString(), "bench", ""));
+                new EditRequest(
+                        ConfigObjects.split(document), Set.of(), /* isWhole= */ false, base, /* force= */ false),
+                new Attribution(Instant.now().toString(), "bench", ""));
     }
 
     /** Asks each node until it answers so. */

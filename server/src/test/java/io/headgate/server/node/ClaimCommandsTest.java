@@ -2,8 +2,8 @@ package io.headgate.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.coordination.Piece;
-import io.headgate.coordination.Promised;
+import io.headgate.coordination.NamedGuarantee;
+import io.headgate.coordination.NamedSpecification;
 import io.headgate.server.Main;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -80,12 +80,12 @@ class ClaimCommandsTest {
 
     @Test
     void theDocumentHasAllPiecesAndPromises() throws Exception {
-        String pieces = Arrays.stream(Piece.values())
+        String pieces = Arrays.stream(NamedSpecification.values())
                 .map(piece ->
                         "| `" + piece.word() + "` | " + piece.meaning() + " | " + range(piece.promises()) + " |\n")
                 .collect(Collectors.joining());
-        String promises = Arrays.stream(Promised.values())
-                .filter(promise -> promise != Promised.ITS_OWN)
+        String promises = Arrays.stream(NamedGuarantee.values())
+                .filter(promise -> promise != NamedGuarantee.ITS_OWN)
                 .map(promise -> "| `" + promise.word() + "` | " + promise.meaning() + " |\n")
                 .collect(Collectors.joining());
         assertThat(Files.readString(Path.of("../docs/coordination.md")))
@@ -93,9 +93,9 @@ class ClaimCommandsTest {
                 .contains(promises);
     }
 
-    private static String range(List<Promised> promises) {
-        return promises.equals(List.of(Promised.ITS_OWN))
-                ? Promised.ITS_OWN.meaning()
+    private static String range(List<NamedGuarantee> promises) {
+        return promises.equals(List.of(NamedGuarantee.ITS_OWN))
+                ? NamedGuarantee.ITS_OWN.meaning()
                 : "`" + promises.getFirst().word() + "` to `"
                         + promises.getLast().word() + "`";
     }

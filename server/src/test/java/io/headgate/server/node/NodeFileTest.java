@@ -3,8 +3,8 @@ package io.headgate.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.objects.ConfigObjects;
-import io.headgate.configuration.yaml.Problem;
-import io.headgate.configuration.yaml.Problems;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlReader;
 import io.headgate.node.config.NodeFile;
@@ -30,7 +30,7 @@ class NodeFileTest {
 
     private List<String> warnings(String text) throws IOException {
         return ((NodeFile.Result.Valid) read(text).orElseThrow())
-                .warnings().stream().map(Problem::toString).toList();
+                .warnings().stream().map(ConfigProblem::toString).toList();
     }
 
     @Test
@@ -122,7 +122,7 @@ class NodeFileTest {
                         dns: { bind: ["192.0.2.9:53"], rate-limit: 5 }
                         listeners: { web: { bind: "0.0.0.0:80", protocol: http }, tls: { bind: "0.0.0.0:443" } }
                         drain: 5s
-                        """, new Problems()));
+                        """, new ProblemCollector()));
         assertThat(ConfigObjects.text(node.over(shared)))
                 .isEqualTo(
                         "{\"admin\":{\"bind\":\"127.0.0.1:9902\"},\"dns\":{\"bind\":[\"192.0.2.1:53\"],\"rate-limit\":5},"

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.demo.LoopbackHttpServer;
 import io.headgate.node.config.SecretFile;
-import io.headgate.server.testing.RunningFront;
+import io.headgate.server.testing.RunningProxy;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +34,7 @@ class SecretFileTest {
                     """.formatted(FreePorts.next(), one.port(), two.port()));
             String cookie;
             String endpoint;
-            try (var before = new RunningFront(file, data())) {
+            try (var before = new RunningProxy(file, data())) {
                 String answer = before.get("/");
                 cookie = Pattern.compile("(?i)set-cookie: (hg=[^;]+)")
                         .matcher(answer)
@@ -44,7 +44,7 @@ class SecretFileTest {
                         .group(1);
                 endpoint = answer.substring(answer.lastIndexOf("\r\n\r\n") + 4);
             }
-            try (var after = new RunningFront(file, data())) {
+            try (var after = new RunningProxy(file, data())) {
                 for (int i = 0; i < 10; i++) {
                     assertThat(after.get("/", "Cookie: " + cookie + "\r\n")).endsWith(endpoint);
                 }
@@ -71,7 +71,7 @@ class SecretFileTest {
                 hosts: { "*": { routes: [{ pool: p }] } }
                 pools: { p: { persistence: { header: x-user }, endpoints: ["127.0.0.1:1"] } }
                 """.formatted(FreePorts.next()));
-        try (var _ = new RunningFront(file, data())) {
+        try (var _ = new RunningProxy(file, data())) {
             assertThat(data()).doesNotExist();
         }
     }

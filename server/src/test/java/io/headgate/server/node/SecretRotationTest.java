@@ -6,10 +6,10 @@ import io.headgate.cli.ConfigCommit;
 import io.headgate.cli.node.SecretCommand;
 import io.headgate.configuration.yaml.Json;
 import io.headgate.demo.LoopbackHttpServer;
-import io.headgate.fleet.secrets.NodeSecrets;
+import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.server.testing.LiveCommand;
 import io.headgate.server.testing.Patience;
-import io.headgate.server.testing.RunningFront;
+import io.headgate.server.testing.RunningProxy;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
 import io.headgate.testkit.FreePorts;
@@ -115,8 +115,8 @@ class SecretRotationTest {
     }
 
     /** A way to the store that can be cut. */
-    private RunningFront way(int port) throws IOException {
-        return new RunningFront(
+    private RunningProxy way(int port) throws IOException {
+        return new RunningProxy(
                 Files.writeString(folder.resolve("way.yaml"), """
                     listeners: { way: { bind: "127.0.0.1:%d", protocol: tcp, pool: store } }
                     pools: { store: { endpoints: ["%s"] } }
@@ -147,7 +147,7 @@ class SecretRotationTest {
     void noClientLosesItsEndpointAndNoNodeAnotherAlsoWhileOneIsWithoutTheStore() throws Exception {
         backends();
         int wayPort = FreePorts.next();
-        RunningFront way = way(wayPort);
+        RunningProxy way = way(wayPort);
         List<Edge> edges = List.of(
                 edge("edge-1", store.endpoint), edge("edge-2", store.endpoint), edge("edge-3", "127.0.0.1:" + wayPort));
         for (Edge edge : edges) {
@@ -306,7 +306,7 @@ class SecretRotationTest {
 
     @Test
     void whatPeopleReadOfTheSecretsHasNoneOfThem() {
-        NodeSecrets known = NodeSecrets.first("0a".repeat(32)).begin("0b".repeat(32), "", "", Duration.ofHours(1));
+        FleetSecrets known = FleetSecrets.first("0a".repeat(32)).begin("0b".repeat(32), "", "", Duration.ofHours(1));
         SecretCommand.Overview overview = SecretCommand.Overview.of(known, List.of());
         assertThat(Json.line(overview) + overview.text())
                 .contains("used next")

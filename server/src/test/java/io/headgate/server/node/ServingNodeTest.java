@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.node.component.NodeComponent;
 import io.headgate.node.component.NodeComponent.Change;
-import io.headgate.proxy.route.Snapshot;
+import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningNode;
-import io.headgate.telemetry.Cells;
+import io.headgate.telemetry.RowCells;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.BindException;
@@ -75,7 +75,7 @@ class ServingNodeTest {
         }
 
         @Override
-        public Change prepare(FrontDoor next, Snapshot snapshot) {
+        public Change prepare(Configuration next, ProxySnapshot snapshot) {
             run(Step.PREPARE);
             return this;
         }
@@ -185,7 +185,7 @@ class ServingNodeTest {
         assertThat(address(version.port(Port.DNS))).endsWith("\u00c0\0\u0002" + (char) version.version());
         assertThat(node.adminAddress().getPort()).isEqualTo(version.port(Port.ADMIN));
         assertThat(node.revision()).isEqualTo(version.version());
-        Cells status = node.status();
+        RowCells status = node.status();
         assertThat(Objects.requireNonNull(status.part("sql")).text("bind")).endsWith(":" + version.port(Port.SQL));
         assertThat(status.rows("inquiries").getFirst().text("bind")).endsWith(":" + version.port(Port.ENVOY));
         assertThat(status.rows("limits")).map(row -> row.text("name")).containsExactly(name);

@@ -2,7 +2,7 @@ package io.headgate.server.node;
 
 import io.headgate.demo.StubResolver;
 import io.headgate.demo.StubResolver.Network;
-import io.headgate.process.ScratchFolder;
+import io.headgate.process.TemporaryDirectory;
 import io.headgate.server.Main;
 import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningStore;
@@ -131,7 +131,7 @@ final class SiteCuts implements Callable<Integer> {
     List<Cut> run(StoreNetwork network) throws Exception {
         var atExit = new Thread(() -> processes.forEach(StoreMemberProcess::close), "sites-exit");
         Runtime.getRuntime().addShutdownHook(atExit);
-        try (var folder = ScratchFolder.create("headgate-sites-")) {
+        try (var folder = TemporaryDirectory.create("headgate-sites-")) {
             try {
                 begin(folder.path(), network);
                 List<Cut> seen = new ArrayList<>();

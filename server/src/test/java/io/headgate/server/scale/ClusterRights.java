@@ -1,12 +1,12 @@
 package io.headgate.server.scale;
 
-import io.headgate.autoscale.kubernetes.Kubernetes;
-import io.headgate.autoscale.kubernetes.PodSizes;
-import io.headgate.autoscale.kubernetes.PodUsage;
-import io.headgate.autoscale.kubernetes.Scale;
-import io.headgate.autoscale.kubernetes.Workloads;
-import io.headgate.autoscale.metrics.RemoteException;
-import io.headgate.autoscale.recommend.Resource;
+import io.headgate.autoscale.kubernetes.KubernetesClient;
+import io.headgate.autoscale.kubernetes.PodResizer;
+import io.headgate.autoscale.kubernetes.PodUsageSource;
+import io.headgate.autoscale.kubernetes.WorkloadScale;
+import io.headgate.autoscale.kubernetes.WorkloadScaler;
+import io.headgate.autoscale.metrics.RemoteApiException;
+import io.headgate.autoscale.recommend.ScalingResource;
 import io.headgate.server.drill.Findings;
 import io.headgate.server.testing.Patience;
 import java.io.IOException;
@@ -44,8 +44,8 @@ final class ClusterRights {
 
     void look() throws Exception {
         for (String context : List.of("stranger", "token", "certificate")) {
-            try (Kubernetes client = cluster.client(cluster.server().address(), context)) {
-                String said = String.join("", refused(() -> new Workloads(client).scale(RealCluster.API)));
+            try (KubernetesClient client = cluster.client(cluster.server().address(), context)) {
+                String said = String.join("", refused(() -> new WorkloadScaler(client).scale(RealCluster.API)));
                 findings.say(
                         said.contains(context.equals("stranger") ? "401: Unauthorized" : "403: deployments.apps"),
                         context + " without rights: " + said);
@@ -53,10 +53,10 @@ final class ClusterRights {
         }
         grant();
         for (String context : List.of("token", "certificate")) {
-            try (Kubernetes client = cluster.client(cluster.server().address(), context)) {
+            try (KubernetesClient client = cluster.client(cluster.server().address(), context)) {
                 Patience.until(
                         "rights of " + context,
-                        () -> refused(() -> new Workloads(client).scale(RealCluster.API))
+                        () -> refused(() -> new WorkloadScaler(client).scale(RealCluster.API))
                                 .isEmpty());
                 findings.say(true, context + " with rights is answered");
             }
@@ -65,7 +65,7 @@ final class ClusterRights {
                 {"metadata": {"name": "lone", "labels": {"app": "lone"}},
                  "spec": {"containers": [{"name": "app", "image": "api"}]}}""");
         cluster.server().change(PODS + "/lone/status", "{\"status\":{\"phase\":\"Running\"}}");
-        try (Kubernetes client = cluster.client(cluster.translator().address(), "token")) {
+        try (KubernetesClient client = cluster.client(cluster.translator().address(), "token")) {
             leaveOutEach(client);
         }
         cluster.server().ask("DELETE", PODS + "/lone?gracePeriodSeconds=0");
@@ -92,7 +92,7 @@ final class ClusterRights {
         return (ObjectNode) new YAMLMapper().readTree(shown.group(1));
     }
 
-    private void leaveOutEach(Kubernetes client) throws Exception {
+    private void leaveOutEach(KubernetesClient client) throws Exception {
         ObjectNode role = documented();
         String path = RBAC + "roles/headgate-scaling";
         var rules = (ArrayNode) role.path("rules");
@@ -115,20 +115,20 @@ final class ClusterRights {
     }
 
     /** What people read of all that Headgate asks for and this one must not. */
-    private static List<String> refusals(Kubernetes client) throws Exception {
-        var workloads = new Workloads(client);
-        var sizes = new PodSizes(client);
+    private static List<String> refusals(KubernetesClient client) throws Exception {
+        var workloads = new WorkloadScaler(client);
+        var sizes = new PodResizer(client);
         List<String> refusals = new ArrayList<>();
         refusals.addAll(refused(() -> {
-            Scale now = workloads.scale(RealCluster.API);
+            WorkloadScale now = workloads.scale(RealCluster.API);
             return workloads.scale(RealCluster.API, Set.of(now.wanted()), 5 - now.wanted());
         }));
         refusals.addAll(refused(() -> workloads.steerers(RealCluster.API)));
         refusals.addAll(refused(() -> endpoints(client)));
-        refusals.addAll(refused(() -> new PodUsage(client, "shop", "app=lone", InstantSource.system())
+        refusals.addAll(refused(() -> new PodUsageSource(client, "shop", "app=lone", InstantSource.system())
                 .read(Instant.EPOCH, Instant.MAX)
                 .problems()));
-        refusals.addAll(refused(() -> sizes.resize("shop", "app=lone", "app", Map.of(Resource.CPU, 1.0))));
+        refusals.addAll(refused(() -> sizes.resize("shop", "app=lone", "app", Map.of(ScalingResource.CPU, 1.0))));
         return refusals.stream().distinct().toList();
     }
 
@@ -137,7 +137,7 @@ final class ClusterRights {
         Object said;
         try {
             said = asking.call();
-        } catch (RemoteException e) {
+        } catch (RemoteApiException e) {
             said = String.valueOf(e.getMessage());
         }
         List<?> all = said instanceof List<?> several ? several : List.of(said);
@@ -148,7 +148,7 @@ final class ClusterRights {
     }
 
     /** Why the endpoints of a service are not known, if they are not. */
-    private static List<String> endpoints(Kubernetes client) throws Exception {
+    private static List<String> endpoints(KubernetesClient client) throws Exception {
         try (var service = new FollowedService(client, "api")) {
             Patience.until(
                     "endpoints, or why there are none",

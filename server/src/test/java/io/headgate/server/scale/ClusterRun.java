@@ -40,7 +40,7 @@ final class ClusterRun {
                 + cluster.kubeconfig(cluster.translator().address()) + " }";
         try (var _ = server.controllers(
                         programs.resolve("kube-controller-manager"), "deployment,replicaset,endpointslice");
-                var _ = new PlayedKubelet(server, port);
+                var _ = new FakeKubelet(server, port);
                 var node = new ScaledNode(folder, scaling(4), actuator)) {
             node.process().await("ready:");
             sleepAndWake(node);

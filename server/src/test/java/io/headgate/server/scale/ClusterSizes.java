@@ -1,11 +1,11 @@
 package io.headgate.server.scale;
 
-import io.headgate.autoscale.kubernetes.Kubernetes;
-import io.headgate.autoscale.kubernetes.Scale;
-import io.headgate.autoscale.kubernetes.Steerer;
+import io.headgate.autoscale.kubernetes.CompetingAutoscaler;
+import io.headgate.autoscale.kubernetes.KubernetesClient;
 import io.headgate.autoscale.kubernetes.Workload;
-import io.headgate.autoscale.kubernetes.Workloads;
-import io.headgate.autoscale.metrics.RemoteException;
+import io.headgate.autoscale.kubernetes.WorkloadScale;
+import io.headgate.autoscale.kubernetes.WorkloadScaler;
+import io.headgate.autoscale.metrics.RemoteApiException;
 import io.headgate.server.drill.Findings;
 import io.headgate.server.testing.Patience;
 import java.util.Locale;
@@ -28,37 +28,37 @@ final class ClusterSizes {
 
     void look() throws Exception {
         cluster.server().change(PATH, "{\"spec\":{\"replicas\":2}}");
-        try (Kubernetes client = cluster.client(cluster.translator().address(), "token")) {
-            var workloads = new Workloads(client);
-            Scale.Outcome ordered = workloads.scale(RealCluster.API, Set.of(2), 3);
+        try (KubernetesClient client = cluster.client(cluster.translator().address(), "token")) {
+            var workloads = new WorkloadScaler(client);
+            WorkloadScale.Outcome ordered = workloads.scale(RealCluster.API, Set.of(2), 3);
             findings.say(
-                    ordered.equals(new Scale.Outcome.Ordered(new Scale(3, 0, "app=api")))
+                    ordered.equals(new WorkloadScale.Outcome.Ordered(new WorkloadScale(3, 0, "app=api")))
                             && ordered.equals(workloads.scale(RealCluster.API, Set.of(2), 3)),
                     "an order that is given twice: " + ordered);
             conflicts(workloads);
             steerers(workloads);
         }
         Workload gone = Workload.statefulSet("shop", "api");
-        try (Kubernetes client = cluster.client(cluster.server().address(), "token")) {
-            new Workloads(client).scale(gone);
+        try (KubernetesClient client = cluster.client(cluster.server().address(), "token")) {
+            new WorkloadScaler(client).scale(gone);
             findings.say(false, gone + " is not there");
-        } catch (RemoteException e) {
+        } catch (RemoteApiException e) {
             findings.say(e.status() == 404, "what is not there: " + e.getMessage());
         }
     }
 
     /** Every change of a status is a new version, and some come in between. */
-    private void conflicts(Workloads workloads) throws InterruptedException {
+    private void conflicts(WorkloadScaler workloads) throws InterruptedException {
         var changes = new AtomicInteger();
         cluster.translator().first(asked -> {
             if (asked.startsWith("PATCH") && changes.get() < 3) {
                 change("{\"metadata\":{\"annotations\":{\"change\":\"" + changes.incrementAndGet() + "\"}}}");
             }
         });
-        Scale.Outcome ordered = workloads.scale(RealCluster.API, Set.of(3), 4);
+        WorkloadScale.Outcome ordered = workloads.scale(RealCluster.API, Set.of(3), 4);
         int conflicts = cluster.translator().heard("\"code\":409").size();
         findings.say(
-                conflicts == 3 && ordered instanceof Scale.Outcome.Ordered(var scale) && scale.wanted() == 4,
+                conflicts == 3 && ordered instanceof WorkloadScale.Outcome.Ordered(var scale) && scale.wanted() == 4,
                 "after " + conflicts + " conflicts: " + ordered);
         changes.set(0);
         cluster.translator().first(asked -> {
@@ -66,9 +66,9 @@ final class ClusterSizes {
                 change("{\"spec\":{\"replicas\":2}}");
             }
         });
-        Scale.Outcome changed = workloads.scale(RealCluster.API, Set.of(4), 5);
+        WorkloadScale.Outcome changed = workloads.scale(RealCluster.API, Set.of(4), 5);
         findings.say(
-                changed instanceof Scale.Outcome.Changed(var scale) && scale.wanted() == 2,
+                changed instanceof WorkloadScale.Outcome.Changed(var scale) && scale.wanted() == 2,
                 "somebody puts another number back in between: " + changed);
         cluster.translator().first(_ -> {});
     }
@@ -81,7 +81,7 @@ final class ClusterSizes {
         }
     }
 
-    private void steerers(Workloads workloads) throws InterruptedException {
+    private void steerers(WorkloadScaler workloads) throws InterruptedException {
         findings.say(workloads.steerers(RealCluster.API).isEmpty(), "nobody else steers it");
         String hpas = "/apis/autoscaling/v1/namespaces/shop/horizontalpodautoscalers";
         cluster.server().make(hpas, """
@@ -91,9 +91,9 @@ final class ClusterSizes {
         cluster.server().ask("DELETE", hpas + "/real");
     }
 
-    private static String names(Workloads workloads) throws InterruptedException {
+    private static String names(WorkloadScaler workloads) throws InterruptedException {
         return workloads.steerers(RealCluster.API).stream()
-                .map(Steerer::toString)
+                .map(CompetingAutoscaler::toString)
                 .collect(Collectors.joining(", "));
     }
 
@@ -101,8 +101,8 @@ final class ClusterSizes {
     void lookAtExtensions() throws Exception {
         make("keda.sh", "v1alpha1", "ScaledObject", "{\"scaleTargetRef\":{\"name\":\"api\"}}");
         make("autoscaling.k8s.io", "v1", "VerticalPodAutoscaler", "{\"targetRef\":" + TARGET + "}");
-        try (Kubernetes client = cluster.client(cluster.server().address(), "token")) {
-            String names = names(new Workloads(client));
+        try (KubernetesClient client = cluster.client(cluster.server().address(), "token")) {
+            String names = names(new WorkloadScaler(client));
             findings.say(
                     names.endsWith("ScaledObject real, VerticalPodAutoscaler real"), "and with extensions: " + names);
         }
@@ -131,7 +131,7 @@ final class ClusterSizes {
         Patience.until("a cluster that knows " + kind, () -> {
             try {
                 return cluster.server().make(path, object).has("spec");
-            } catch (RemoteException e) {
+            } catch (RemoteApiException e) {
                 if (e.status() != 404) {
                     throw e;
                 }

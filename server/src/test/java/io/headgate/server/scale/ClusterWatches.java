@@ -1,6 +1,6 @@
 package io.headgate.server.scale;
 
-import io.headgate.autoscale.kubernetes.Kubernetes;
+import io.headgate.autoscale.kubernetes.KubernetesClient;
 import io.headgate.server.drill.Findings;
 import io.headgate.server.testing.Patience;
 import java.util.List;
@@ -23,13 +23,13 @@ final class ClusterWatches {
     }
 
     void look() throws Exception {
-        try (Kubernetes client = cluster.client(cluster.server().address(), "token");
+        try (KubernetesClient client = cluster.client(cluster.server().address(), "token");
                 var service = new FollowedService(client, "api")) {
             Patience.until("why there is nothing", () -> !service.reasons().isEmpty());
             String said = service.reasons().getFirst();
             findings.say(said.contains("expected: Kubernetes 1.21"), "without a translator: " + said);
         }
-        try (Kubernetes client = cluster.client(cluster.translator().address(), "token")) {
+        try (KubernetesClient client = cluster.client(cluster.translator().address(), "token")) {
             parts(client);
             try (var service = new FollowedService(client, WATCHED)) {
                 service.await(0);
@@ -53,7 +53,7 @@ final class ClusterWatches {
     }
 
     /** After the first part of a list its past is forgotten. */
-    private void parts(Kubernetes client) throws Exception {
+    private void parts(KubernetesClient client) throws Exception {
         for (int i = 0; i < MANY; i++) {
             put("many-" + i, "many", "10.8." + i / 200 + "." + (i % 200 + 1));
         }

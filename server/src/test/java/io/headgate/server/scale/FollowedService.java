@@ -1,7 +1,7 @@
 package io.headgate.server.scale;
 
 import io.headgate.autoscale.kubernetes.EndpointWatch;
-import io.headgate.autoscale.kubernetes.Kubernetes;
+import io.headgate.autoscale.kubernetes.KubernetesClient;
 import io.headgate.autoscale.kubernetes.PodEndpoint;
 import io.headgate.server.testing.Patience;
 import java.util.List;
@@ -17,7 +17,7 @@ final class FollowedService implements EndpointWatch.Listener, AutoCloseable {
     /** Null until they are known. */
     private volatile @Nullable List<PodEndpoint> endpoints;
 
-    FollowedService(Kubernetes client, String service) {
+    FollowedService(KubernetesClient client, String service) {
         var watch = new EndpointWatch(client, "shop", service, /* port= */ null, this);
         thread = Thread.ofVirtual().start(() -> {
             try {

@@ -1,10 +1,10 @@
 package io.headgate.server.scale;
 
 import io.headgate.autoscale.kubernetes.Kubeconfig;
-import io.headgate.autoscale.kubernetes.Kubernetes;
+import io.headgate.autoscale.kubernetes.KubernetesClient;
 import io.headgate.autoscale.kubernetes.Workload;
 import io.headgate.pki.CertifiedKey;
-import io.headgate.process.ScratchFolder;
+import io.headgate.process.TemporaryDirectory;
 import io.headgate.server.drill.Findings;
 import io.headgate.server.testing.KubernetesServer;
 import java.io.IOException;
@@ -51,7 +51,7 @@ final class RealCluster implements AutoCloseable {
 
     public static void main(String[] arguments) throws Exception {
         var findings = new Findings();
-        try (var scratch = ScratchFolder.create("headgate-kubernetes-");
+        try (var scratch = TemporaryDirectory.create("headgate-kubernetes-");
                 var cluster = new RealCluster(Path.of(arguments[0]), scratch.path())) {
             findings.of(() -> new ClusterRights(cluster, findings).look());
             var sizes = new ClusterSizes(cluster, findings);
@@ -105,8 +105,8 @@ final class RealCluster implements AutoCloseable {
     }
 
     /** Reaches it as somebody does whom {@link #kubeconfig} knows. */
-    Kubernetes client(String address, @Nullable String context) throws Exception {
-        return Kubernetes.of(Kubeconfig.read(kubeconfig(address), context));
+    KubernetesClient client(String address, @Nullable String context) throws Exception {
+        return KubernetesClient.of(Kubeconfig.read(kubeconfig(address), context));
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.headgate.server.scale;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.headgate.pki.ClientTls;
+import io.headgate.pki.JdkClientTls;
 import io.headgate.pki.PemFile;
 import io.headgate.server.testing.KubernetesServer;
 import java.io.IOException;
@@ -51,7 +51,7 @@ final class SliceTranslator implements AutoCloseable {
         this.cluster = URI.create(cluster.address());
         client = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
-                .sslContext(ClientTls.context(PemFile.read(cluster.authorityFile()), null))
+                .sslContext(JdkClientTls.context(PemFile.read(cluster.authorityFile()), null))
                 .executor(Executors.newVirtualThreadPerTaskExecutor())
                 .build();
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

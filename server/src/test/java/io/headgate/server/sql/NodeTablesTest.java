@@ -3,7 +3,7 @@ package io.headgate.server.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.node.config.NodeFile;
-import io.headgate.node.status.Status;
+import io.headgate.node.status.NodeStatus;
 import io.headgate.node.tables.NodeTables;
 import io.headgate.server.testing.RunningNode;
 import io.headgate.sql.SqlAnswer;
@@ -13,11 +13,11 @@ import io.headgate.sql.SqlStatement;
 import io.headgate.sql.SqlUser;
 import io.headgate.sql.SystemTable;
 import io.headgate.sql.SystemTable.Asked;
-import io.headgate.systables.KnownColumn;
-import io.headgate.systables.KnownTable;
-import io.headgate.telemetry.Column;
+import io.headgate.systables.SystemColumn;
+import io.headgate.systables.SystemTableDefinition;
+import io.headgate.telemetry.ColumnValue;
 import io.headgate.telemetry.Relation;
-import io.headgate.telemetry.Value;
+import io.headgate.telemetry.StatusColumn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,10 +90,10 @@ final class NodeTablesTest {
     }
 
     private static void collect(Relation<?> relation, Set<String> helps) {
-        for (Column<?> column : relation.inJson()) {
+        for (StatusColumn<?> column : relation.inJson()) {
             switch (column.value()) {
-                case Value.Part<?, ?>(var inside, var _) -> collect(inside, helps);
-                case Value.Rows<?, ?>(var inside, var _) -> {
+                case ColumnValue.Part<?, ?>(var inside, var _) -> collect(inside, helps);
+                case ColumnValue.Rows<?, ?>(var inside, var _) -> {
                     helps.add(column.help());
                     collect(inside, helps);
                 }
@@ -107,17 +107,17 @@ final class NodeTablesTest {
         Set<String> told = new HashSet<>();
         Set<String> names = new HashSet<>();
         for (SystemTable each : tablesOfFleet()) {
-            var table = (KnownTable) each;
+            var table = (SystemTableDefinition) each;
             assertThat(names.add(table.name())).as(table.name()).isTrue();
             told.add(table.comment());
-            List<String> columns = table.told().stream().map(KnownColumn::name).toList();
+            List<String> columns = table.told().stream().map(SystemColumn::name).toList();
             assertThat(columns).as(table.name()).doesNotHaveDuplicates().allMatch(name -> name.matches("[a-z0-9_]+"));
             assertThat(columns).as(table.name()).doesNotContainAnyElementsOf(RESERVED);
             table.told().forEach(column -> told.add(column.help()));
         }
         assertThat(names).doesNotContainAnyElementsOf(RESERVED);
         Set<String> wanted = new HashSet<>();
-        collect(Status.RELATION, wanted);
+        collect(NodeStatus.RELATION, wanted);
         // The table has more of them than /status.
         wanted.remove("The newest, oldest first.");
         assertThat(wanted).allMatch(help -> told.stream().anyMatch(each -> each.endsWith(help)));
@@ -147,8 +147,8 @@ final class NodeTablesTest {
             node.request("web", "/nowhere");
         }
         for (SystemTable table : all) {
-            for (List<@Nullable Object> row :
-                    ((KnownTable) table).rows(new Asked("ada", /* mayReadAll= */ true, /* revision= */ 0, Set.of()))) {
+            for (List<@Nullable Object> row : ((SystemTableDefinition) table)
+                    .rows(new Asked("ada", /* mayReadAll= */ true, /* revision= */ 0, Set.of()))) {
                 for (int i = 0; i < row.size(); i++) {
                     Class<?> type = table.columns().get(i).type().javaType();
                     assertThat(row.get(i) == null || type.isInstance(row.get(i)))
@@ -194,7 +194,7 @@ final class NodeTablesTest {
     void theDocumentListsEveryTableAndColumn() throws IOException {
         var list = new StringBuilder();
         for (SystemTable each : tablesOfFleet()) {
-            var table = (KnownTable) each;
+            var table = (SystemTableDefinition) each;
             list.append("### ").append(table.name()).append("\n\n").append(table.comment());
             list.append("\n\n| column | type | meaning |\n|---|---|---|\n");
             table.told()

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.headgate.admin.AdminServer;
-import io.headgate.server.SelfSigned;
+import io.headgate.server.SelfSignedCertificate;
 import io.headgate.server.testing.RunningNode;
 import io.headgate.server.testing.WebSocketEcho;
 import io.headgate.testkit.Counterparts;
@@ -63,7 +63,7 @@ class RealClientsTest {
         backend.start();
         authority = folder.resolve("cert.pem");
         Path key = folder.resolve("key.pem");
-        SelfSigned.write(authority, key, "localhost");
+        SelfSignedCertificate.write(authority, key, "localhost");
         serve(backend.getAddress().getPort());
     }
 

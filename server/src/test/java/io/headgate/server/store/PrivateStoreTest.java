@@ -2,7 +2,7 @@ package io.headgate.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.server.testing.HeardLibraries;
+import io.headgate.server.testing.CapturedLibraryLog;
 import io.headgate.server.testing.LiveCommand;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.torture.StoreLoopback;
@@ -63,7 +63,7 @@ class PrivateStoreTest {
 
     @Test
     void whatAStoreWritesIsItsOwnersAndSoIsWhatAnEarlierVersionLeft() throws Exception {
-        try (var log = new HeardLibraries()) {
+        try (var log = new CapturedLibraryLog()) {
             serveOnce();
             assertThat(openToOthers()).isEmpty();
             try (Stream<Path> files = Files.list(store())) {

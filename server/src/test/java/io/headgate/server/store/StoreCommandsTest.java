@@ -3,16 +3,16 @@ package io.headgate.server.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.model.AdminConfig;
-import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.fleet.membership.NodeReport;
+import io.headgate.member.MemberAdmin;
 import io.headgate.member.MemberFile;
 import io.headgate.member.MemberRow;
-import io.headgate.member.StoreAdmin;
 import io.headgate.member.StoreEndpoint;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
 import io.headgate.telemetry.EventLog;
-import io.headgate.telemetry.Metric;
+import io.headgate.telemetry.MetricDescriptor;
 import io.headgate.testkit.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -395,8 +395,8 @@ final class StoreCommandsTest {
     @Test
     void aScrapeGivesEveryMetricAndTheDocumentListsThem() throws Exception {
         var where = new StoreEndpoint("127.0.0.1", FreePorts.next(), false);
-        try (StoreAdmin admin = StoreAdmin.start(
-                        AdminConfig.onLoopback(Source.wholeFile("test"), where.address()),
+        try (MemberAdmin admin = MemberAdmin.start(
+                        AdminConfig.onLoopback(SourcePosition.wholeFile("test"), where.address()),
                         store.member,
                         new EventLog(InstantSource.system()));
                 HttpClient client = HttpClient.newHttpClient()) {
@@ -428,7 +428,7 @@ final class StoreCommandsTest {
             assertThat(get(client, admin.url() + "/ready").statusCode()).isEqualTo(200);
         }
         String document = Files.readString(DOCUMENT);
-        for (Metric metric : MemberRow.RELATION.metrics()) {
+        for (MetricDescriptor metric : MemberRow.RELATION.metrics()) {
             assertThat(document)
                     .contains("| `" + metric.name() + "` | " + metric.type().word() + " | " + metric.help() + " |\n");
         }

@@ -3,12 +3,12 @@ package io.headgate.server.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.headgate.cli.Contexts;
+import io.headgate.cli.StoreContexts;
 import io.headgate.cli.StoreDefaults;
 import io.headgate.cli.StoreDefaults.Said;
-import io.headgate.configuration.error.ConfigRefused;
+import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.etcd.EtcdClientTls;
-import io.headgate.member.StoreAccess;
+import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
 import io.headgate.server.testing.NodeProcess;
 import io.headgate.server.testing.RunningStore;
@@ -40,18 +40,18 @@ class StoreDefaultsTest {
         return Files.writeString(folder.resolve("contexts.yaml"), text);
     }
 
-    private StoreAccess access(Map<String, String> environment, Said given, @Nullable String context) {
+    private StoreConnectionSettings access(Map<String, String> environment, Said given, @Nullable String context) {
         return new StoreDefaults(
                         environment,
                         List.of("HEADGATE_", "ETCDCTL_"),
-                        () -> Contexts.read(folder.resolve("contexts.yaml")))
+                        () -> StoreContexts.read(folder.resolve("contexts.yaml")))
                 .access(given, context);
     }
 
     @Test
     void withoutAWordTheStoreIsOnThisMachine() {
         assertThat(access(Map.of(), NOTHING, null))
-                .isEqualTo(new StoreAccess(List.of(new StoreEndpoint("127.0.0.1", 2379, false)), null));
+                .isEqualTo(new StoreConnectionSettings(List.of(new StoreEndpoint("127.0.0.1", 2379, false)), null));
     }
 
     @Test
@@ -63,7 +63,7 @@ class StoreDefaultsTest {
                 "ETCDCTL_KEY", "etcd.key",
                 "HEADGATE_ENDPOINTS", "https://ours:1",
                 "HEADGATE_CERT", "ours.pem");
-        StoreAccess all = access(environment, NOTHING, null);
+        StoreConnectionSettings all = access(environment, NOTHING, null);
         assertThat(all.endpoints()).containsExactly(new StoreEndpoint("ours", 1, true));
         assertThat(all.tls())
                 .as("a key belongs to the certificate that it was named with")
@@ -71,7 +71,7 @@ class StoreDefaultsTest {
 
         var given =
                 new Said(List.of(new StoreEndpoint("given", 1, false)), null, Path.of("mine.pem"), Path.of("mine.key"));
-        StoreAccess told = access(environment, given, null);
+        StoreConnectionSettings told = access(environment, given, null);
         assertThat(told.endpoints()).isEqualTo(given.endpoints());
         assertThat(told.tls())
                 .isEqualTo(new EtcdClientTls(Path.of("etcd-ca.pem"), Path.of("mine.pem"), Path.of("mine.key")));
@@ -92,9 +92,9 @@ class StoreDefaultsTest {
                 .extracting(StoreEndpoint::port)
                 .containsExactly(2379);
 
-        Contexts.read(file).use("shop");
+        StoreContexts.read(file).use("shop");
         assertThat(Files.readString(file)).startsWith("current: shop\n# My stores.\n");
-        var shop = new StoreAccess(
+        var shop = new StoreConnectionSettings(
                 List.of(new StoreEndpoint("shop", 1, true)),
                 new EtcdClientTls(folder.resolve("ca.pem"), folder.resolve("me.pem"), null));
         assertThat(access(Map.of(), NOTHING, null)).isEqualTo(shop);
@@ -104,11 +104,11 @@ class StoreDefaultsTest {
                 .isNull();
         assertThat(access(elsewhere, NOTHING, "shop")).isEqualTo(shop);
 
-        Contexts.read(file).use("lab");
+        StoreContexts.read(file).use("lab");
         assertThat(Files.readString(file)).startsWith("current: lab\n# My stores.\n");
         assertThat(access(Map.of(), NOTHING, null).toString()).isEqualTo("127.0.0.1:1");
-        assertThatThrownBy(() -> Contexts.read(file).use("shpo"))
-                .isInstanceOf(ConfigRefused.class)
+        assertThatThrownBy(() -> StoreContexts.read(file).use("shpo"))
+                .isInstanceOf(ConfigRejectedException.class)
                 .hasMessageContaining("context shpo, did you mean shop?");
     }
 
@@ -119,10 +119,10 @@ class StoreDefaultsTest {
                   lab: { endpoints: ["127.0.0.1:1"] }
                   shop: { endpoints: ["https://shop:1"], ca: moved.pem }
                 """);
-        Contexts contexts = Contexts.read(file);
+        StoreContexts contexts = StoreContexts.read(file);
         assertThat(contexts.store("lab").toString()).isEqualTo("127.0.0.1:1");
         assertThatThrownBy(() -> contexts.store("shop"))
-                .isInstanceOf(ConfigRefused.class)
+                .isInstanceOf(ConfigRejectedException.class)
                 .hasMessageContaining(":3:")
                 .hasMessageContaining("moved.pem");
     }
@@ -130,17 +130,17 @@ class StoreDefaultsTest {
     @Test
     void whatIsWrongWithAContextIsSaidWithItsPlace() throws IOException {
         Path file = contexts("contexts:\n  lab: { endpoint: [\"127.0.0.1:1\"] }\n");
-        assertThatThrownBy(() -> Contexts.read(file))
-                .isInstanceOf(ConfigRefused.class)
+        assertThatThrownBy(() -> StoreContexts.read(file))
+                .isInstanceOf(ConfigRejectedException.class)
                 .hasMessageContaining(":2:10 contexts.lab.endpoint: unknown key, did you mean endpoints?");
     }
 
     @Test
     void theFileIsWhereOthersKeepTheirs() {
-        assertThat(Contexts.place(Map.of(), "mine")).hasToString("mine/.config/headgate/contexts.yaml");
-        assertThat(Contexts.place(Map.of("XDG_CONFIG_HOME", "conf"), "mine"))
+        assertThat(StoreContexts.place(Map.of(), "mine")).hasToString("mine/.config/headgate/contexts.yaml");
+        assertThat(StoreContexts.place(Map.of("XDG_CONFIG_HOME", "conf"), "mine"))
                 .hasToString("conf/headgate/contexts.yaml");
-        assertThat(Contexts.place(Map.of("HEADGATE_CONTEXTS", "mine.yaml"), "mine"))
+        assertThat(StoreContexts.place(Map.of("HEADGATE_CONTEXTS", "mine.yaml"), "mine"))
                 .hasToString("mine.yaml");
     }
 

@@ -2,9 +2,9 @@ package io.headgate.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.server.SelfSigned;
+import io.headgate.server.SelfSignedCertificate;
+import io.headgate.server.testing.CapturedLibraryLog;
 import io.headgate.server.testing.Etcdctl;
-import io.headgate.server.testing.HeardLibraries;
 import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
@@ -236,14 +236,14 @@ final class StoreMembersTest {
         ok("member add", fourth.peerUrl());
         List<String> join = new ArrayList<>(List.of("--join", places.getFirst().clientUrl()));
         join.addAll(List.of(peerTls("other")));
-        try (HeardLibraries log = new HeardLibraries()) {
+        try (CapturedLibraryLog log = new CapturedLibraryLog()) {
             start(fourth, join.toArray(String[]::new)).ready();
             log.await("PeerNetwork", "does not listen to a peer at 127.0.0.1", "a certificate for its address");
             log.await("PeerNetwork", "cannot speak to member 1 at", "a certificate for its address");
             demandOutside(fourth);
         }
         Place plain = new Place(fourth.name(), "http", fourth.clientPort(), fourth.peerPort());
-        try (HeardLibraries log = new HeardLibraries()) {
+        try (CapturedLibraryLog log = new CapturedLibraryLog()) {
             start(plain).ready();
             log.await("PeerNetwork", "does not listen to a peer at 127.0.0.1", "not an SSL/TLS record");
             log.await("PeerNetwork", "cannot speak to member 1 at", "it has ended the connection");
@@ -268,7 +268,7 @@ final class StoreMembersTest {
         String cluster = places.stream()
                 .map(place -> place.name() + "=" + place.peerUrl())
                 .collect(Collectors.joining(","));
-        try (HeardLibraries log = new HeardLibraries()) {
+        try (CapturedLibraryLog log = new CapturedLibraryLog()) {
             for (Place place : places) {
                 String file = authority + "/" + place.name();
                 start(
@@ -289,7 +289,7 @@ final class StoreMembersTest {
 
     /** A certificate that is its own authority. */
     private void certificate(String name) throws Exception {
-        SelfSigned.write(folder.resolve(name + ".pem"), folder.resolve(name + "-key.pem"), "127.0.0.1");
+        SelfSignedCertificate.write(folder.resolve(name + ".pem"), folder.resolve(name + "-key.pem"), "127.0.0.1");
     }
 
     /** Options for who shows this certificate and trusts the known authority. */

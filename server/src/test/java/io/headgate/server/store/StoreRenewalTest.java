@@ -3,12 +3,12 @@ package io.headgate.server.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.etcd.EtcdServerSettings;
-import io.headgate.member.Founding;
+import io.headgate.member.ClusterBootstrap;
 import io.headgate.member.StoreMember;
 import io.headgate.member.TlsFiles;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.replica.ReplicaSettings;
-import io.headgate.server.SelfSigned;
+import io.headgate.server.SelfSignedCertificate;
 import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.testkit.FreePorts;
@@ -36,9 +36,9 @@ class StoreRenewalTest {
 
     @Test
     void everyPortShowsTheRenewedCertificateAsSoonAsItsKeyIsThere() throws Exception {
-        Certificate before = SelfSigned.write(file("member.pem"), file("member.key"), "127.0.0.1");
-        Certificate after = SelfSigned.write(file("next.pem"), file("next.key"), "127.0.0.1");
-        SelfSigned.write(file("known.pem"), file("known.key"), "known");
+        Certificate before = SelfSignedCertificate.write(file("member.pem"), file("member.key"), "127.0.0.1");
+        Certificate after = SelfSignedCertificate.write(file("next.pem"), file("next.key"), "127.0.0.1");
+        SelfSignedCertificate.write(file("known.pem"), file("known.key"), "known");
         Files.writeString(
                 file("trusted.pem"), Files.readString(file("member.pem")) + Files.readString(file("next.pem")));
         var files = new TlsFiles(file("known.pem"), file("member.pem"), file("member.key"));
@@ -46,7 +46,7 @@ class StoreRenewalTest {
         URI peers = URI.create("https://127.0.0.1:" + FreePorts.next());
         var settings = new StoreMember.Settings(
                 Files.createDirectory(file("data")),
-                new Founding(Map.of("default", peers), "headgate", "").identity("default", List.of()),
+                new ClusterBootstrap(Map.of("default", peers), "headgate", "").identity("default", List.of()),
                 clients,
                 peers,
                 files.forClients(),

@@ -2,12 +2,12 @@ package io.headgate.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.autoscale.metrics.Login;
-import io.headgate.autoscale.metrics.RemoteAnswer;
-import io.headgate.autoscale.metrics.RemoteApi;
-import io.headgate.autoscale.metrics.RemoteApi.Request;
-import io.headgate.autoscale.metrics.RemoteException;
-import io.headgate.autoscale.metrics.RemoteTls;
+import io.headgate.autoscale.metrics.ApiCredentials;
+import io.headgate.autoscale.metrics.JsonApiClient;
+import io.headgate.autoscale.metrics.JsonApiClient.Request;
+import io.headgate.autoscale.metrics.RemoteApiException;
+import io.headgate.autoscale.metrics.RemoteApiTls;
+import io.headgate.autoscale.metrics.RemoteResponse;
 import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.QuickJava;
 import io.headgate.server.testing.RunningStore;
@@ -107,8 +107,8 @@ class StoreUnderKubernetesTest {
         for (Member member : members) {
             awaitReady(member);
         }
-        try (RemoteApi api = startApiServer();
-                RemoteAnswer watch =
+        try (JsonApiClient api = startApiServer();
+                RemoteResponse watch =
                         api.open(Request.get(CONFIG_MAPS + "?watch=true&allowWatchBookmarks=true", WATCH_TIMEOUT));
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<Set<String>> watched = threads.submit(() -> addedUntil(watch, "last"));
@@ -142,16 +142,16 @@ class StoreUnderKubernetesTest {
     }
 
     /** The API server's cache reaches the current revision for a quiet resource only through progress responses. */
-    private static void assertStreamingListOfQuietResourceCompletes(RemoteApi api) throws InterruptedException {
+    private static void assertStreamingListOfQuietResourceCompletes(JsonApiClient api) throws InterruptedException {
         String path = "/api/v1/namespaces/default/secrets?watch=true&allowWatchBookmarks=true"
                 + "&sendInitialEvents=true&resourceVersionMatch=NotOlderThan";
-        try (RemoteAnswer stream = api.open(Request.get(path, TIMEOUT))) {
+        try (RemoteResponse stream = api.open(Request.get(path, TIMEOUT))) {
             assertThat(stream.next().orElseThrow().toString()).contains("BOOKMARK", "k8s.io/initial-events-end");
         }
     }
 
     /** Returns the names of all created objects; each must be reported once, and in order. */
-    private static Set<String> addedUntil(RemoteAnswer watch, String last) throws InterruptedException {
+    private static Set<String> addedUntil(RemoteResponse watch, String last) throws InterruptedException {
         Set<String> names = new HashSet<>();
         long version = 0;
         while (!names.contains(last)) {
@@ -169,18 +169,18 @@ class StoreUnderKubernetesTest {
         return names;
     }
 
-    private Void write(RemoteApi api, String prefix) throws InterruptedException {
+    private Void write(JsonApiClient api, String prefix) throws InterruptedException {
         for (int i = 0; isWriting.get(); i++) {
             try {
                 create(api, prefix + i);
-            } catch (RemoteException _) {
+            } catch (RemoteApiException _) {
                 // A write in flight at the killed member may or may not have been applied.
             }
         }
         return null;
     }
 
-    private void create(RemoteApi api, String name) throws InterruptedException {
+    private void create(JsonApiClient api, String name) throws InterruptedException {
         var body = new Request.Body("application/json", "{\"metadata\":{\"name\":\"" + name + "\"}}");
         acknowledged.add(name(api.json(new Request("POST", CONFIG_MAPS, body, TIMEOUT))));
     }
@@ -194,7 +194,7 @@ class StoreUnderKubernetesTest {
         return object.at("/metadata/name").asString();
     }
 
-    private RemoteApi startApiServer() throws Exception {
+    private JsonApiClient startApiServer() throws Exception {
         int port = FreePorts.next();
         Path tokens = Files.writeString(folder.resolve("tokens"), TOKEN + ",administrator,1,system:masters\n");
         String certificate = file("kubernetes.pem");
@@ -219,24 +219,24 @@ class StoreUnderKubernetesTest {
                         "--service-account-signing-key-file=" + key,
                         "--service-cluster-ip-range=10.96.0.0/16",
                         "--feature-gates=WatchList=true"));
-        RemoteApi api = RemoteApi.of("https://127.0.0.1:" + port, new Login.Token(TOKEN), tls());
+        JsonApiClient api = JsonApiClient.of("https://127.0.0.1:" + port, new ApiCredentials.Token(TOKEN), tls());
         await(api, "/api/v1/namespaces/default", processes.getLast());
         return api;
     }
 
     private void awaitReady(Member member) throws Exception {
-        try (RemoteApi api = RemoteApi.of(member.client, new Login.Nobody(), tls())) {
+        try (JsonApiClient api = JsonApiClient.of(member.client, new ApiCredentials.Anonymous(), tls())) {
             await(api, "/health", processes.get(members.indexOf(member)));
         }
     }
 
-    private static void await(RemoteApi api, String path, StoreMemberProcess process) throws Exception {
+    private static void await(JsonApiClient api, String path, StoreMemberProcess process) throws Exception {
         var failure = new AtomicReference<String>();
         Patience.until(WAIT, () -> path + ": " + failure.get(), () -> {
             assertThat(process.ownEnd()).isNull();
             try {
                 return api.ask(Request.get(path, TIMEOUT)).length > 0;
-            } catch (RemoteException e) {
+            } catch (RemoteApiException e) {
                 failure.set(e.getMessage() + "\n" + process.lastWords());
                 return false;
             }
@@ -248,7 +248,7 @@ class StoreUnderKubernetesTest {
         var leader = new AtomicInteger();
         Patience.until(WAIT, () -> "a leader", () -> {
             Member member = members.get(leader.updateAndGet(index -> (index + 1) % members.size()));
-            try (RemoteApi api = RemoteApi.of(member.client, new Login.Nobody(), tls())) {
+            try (JsonApiClient api = JsonApiClient.of(member.client, new ApiCredentials.Anonymous(), tls())) {
                 JsonNode status = api.json(new Request(
                         "POST", "/v3/maintenance/status", new Request.Body("application/json", "{}"), TIMEOUT));
                 return status.path("leader").equals(status.at("/header/member_id"));
@@ -257,8 +257,8 @@ class StoreUnderKubernetesTest {
         return leader.get();
     }
 
-    private RemoteTls tls() throws IOException {
-        return RemoteTls.ofFiles(
+    private RemoteApiTls tls() throws IOException {
+        return RemoteApiTls.ofFiles(
                 Path.of(file("ca.pem")), Path.of(file("kubernetes.pem")), Path.of(file("kubernetes.key")));
     }
 

@@ -4,19 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.headgate.cli.store.StoreKeys;
+import io.headgate.cli.store.KeyRangeOptions;
 import io.headgate.cli.store.TxnScript;
 import io.headgate.etcd.EtcdProto.Compare;
 import io.headgate.etcd.EtcdProto.Member;
 import io.headgate.etcd.EtcdProto.MemberListResponse;
 import io.headgate.etcd.EtcdProto.ResponseHeader;
 import io.headgate.etcd.EtcdProto.TxnRequest;
-import io.headgate.member.Founding;
-import io.headgate.member.Joining;
+import io.headgate.member.ClusterBootstrap;
+import io.headgate.member.ClusterJoin;
 import io.headgate.member.MemberFile;
 import io.headgate.member.MemberValues;
+import io.headgate.replica.HistoryRetention;
 import io.headgate.replica.MemberIdentity;
-import io.headgate.replica.Retention;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
 import java.io.IOException;
@@ -113,11 +113,13 @@ final class StoreUsageTest {
 
     @Test
     void historyIsKeptAsEtcdWouldKeepIt() {
-        assertThat(MemberValues.retention("periodic", "0")).isEqualTo(new Retention.All());
-        assertThat(MemberValues.retention("periodic", "10")).isEqualTo(new Retention.Age(Duration.ofHours(10)));
-        assertThat(MemberValues.retention("periodic", "1h30m")).isEqualTo(new Retention.Age(Duration.ofMinutes(90)));
-        assertThat(MemberValues.retention("periodic", "1.5h")).isEqualTo(new Retention.Age(Duration.ofMinutes(90)));
-        assertThat(MemberValues.retention("revision", "1000")).isEqualTo(new Retention.Revisions(1_000));
+        assertThat(MemberValues.retention("periodic", "0")).isEqualTo(new HistoryRetention.All());
+        assertThat(MemberValues.retention("periodic", "10")).isEqualTo(new HistoryRetention.Age(Duration.ofHours(10)));
+        assertThat(MemberValues.retention("periodic", "1h30m"))
+                .isEqualTo(new HistoryRetention.Age(Duration.ofMinutes(90)));
+        assertThat(MemberValues.retention("periodic", "1.5h"))
+                .isEqualTo(new HistoryRetention.Age(Duration.ofMinutes(90)));
+        assertThat(MemberValues.retention("revision", "1000")).isEqualTo(new HistoryRetention.Revisions(1_000));
     }
 
     @Test
@@ -145,30 +147,35 @@ final class StoreUsageTest {
 
     @Test
     void aPrefixEndsBeforeTheFirstKeyThatDoesNotHaveIt() {
-        assertThat(StoreKeys.afterPrefix(ByteString.copyFromUtf8("ab"))).isEqualTo(ByteString.copyFromUtf8("ac"));
-        assertThat(StoreKeys.afterPrefix(ByteString.fromHex("61ffff"))).isEqualTo(ByteString.fromHex("62"));
-        assertThat(StoreKeys.afterPrefix(ByteString.fromHex("ff"))).isEqualTo(ByteString.fromHex("00"));
+        assertThat(KeyRangeOptions.afterPrefix(ByteString.copyFromUtf8("ab"))).isEqualTo(ByteString.copyFromUtf8("ac"));
+        assertThat(KeyRangeOptions.afterPrefix(ByteString.fromHex("61ffff"))).isEqualTo(ByteString.fromHex("62"));
+        assertThat(KeyRangeOptions.afterPrefix(ByteString.fromHex("ff"))).isEqualTo(ByteString.fromHex("00"));
     }
 
     @Test
     void foundersAgreeOnIdsAndAnotherTokenOrBackupIsAnotherCluster() {
         Map<String, URI> founders = Map.of("a", URI.create("http://h:1"), "b", URI.create("http://h:2"));
-        MemberIdentity first = new Founding(founders, "t", "").identity("a", List.of());
-        MemberIdentity second = new Founding(founders, "t", "").identity("b", List.of());
+        MemberIdentity first = new ClusterBootstrap(founders, "t", "").identity("a", List.of());
+        MemberIdentity second = new ClusterBootstrap(founders, "t", "").identity("b", List.of());
 
         assertThat(first.clusterId()).isEqualTo(second.clusterId());
         assertThat(first.self().id()).isEqualTo(1);
         assertThat(second.self().id()).isEqualTo(2);
         assertThat(second.others().getFirst().id()).isEqualTo(1);
-        assertThat(new Founding(founders, "u", "").identity("a", List.of()).clusterId())
+        assertThat(new ClusterBootstrap(founders, "u", "")
+                        .identity("a", List.of())
+                        .clusterId())
                 .isNotEqualTo(first.clusterId());
-        assertThat(new Founding(founders, "t", "d").identity("a", List.of()).clusterId())
+        assertThat(new ClusterBootstrap(founders, "t", "d")
+                        .identity("a", List.of())
+                        .clusterId())
                 .isNotEqualTo(first.clusterId());
     }
 
     @Test
     void whoAMemberIsStandsInItsFolder() throws IOException {
-        var founding = new Founding(Map.of("a", URI.create("http://h:1"), "b", URI.create("http://h:2")), "t", "");
+        var founding =
+                new ClusterBootstrap(Map.of("a", URI.create("http://h:1"), "b", URI.create("http://h:2")), "t", "");
         MemberIdentity written = founding.identity("b", List.of("http://h:3"));
         MemberFile.of(written, founding.origin()).write(folder);
 
@@ -211,15 +218,15 @@ final class StoreUsageTest {
                 .addMembers(Member.newBuilder().setID(1).setName("a").addPeerURLs("http://h:1"))
                 .addMembers(Member.newBuilder().setID(5).addPeerURLs("http://h:2"))
                 .build();
-        MemberIdentity joined = Joining.identity(there, members, "b", URI.create("http://h:2"), List.of());
+        MemberIdentity joined = ClusterJoin.identity(there, members, "b", URI.create("http://h:2"), List.of());
 
         assertThat(joined.clusterId()).isEqualTo(77);
         assertThat(joined.self().id()).isEqualTo(5);
         assertThat(joined.isJoining()).isTrue();
         assertThat(joined.others()).hasSize(1);
-        assertThatThrownBy(() -> Joining.identity(there, members, "b", URI.create("http://h:1"), List.of()))
+        assertThatThrownBy(() -> ClusterJoin.identity(there, members, "b", URI.create("http://h:1"), List.of()))
                 .hasMessageContaining("is member 1, a, which has been started before");
-        assertThatThrownBy(() -> Joining.identity(there, members, "b", URI.create("http://h:3"), List.of()))
+        assertThatThrownBy(() -> ClusterJoin.identity(there, members, "b", URI.create("http://h:3"), List.of()))
                 .hasMessageContaining("no member with peer URL http://h:3");
     }
 }

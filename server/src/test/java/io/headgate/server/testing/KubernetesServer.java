@@ -1,12 +1,12 @@
 package io.headgate.server.testing;
 
-import io.headgate.autoscale.metrics.Login;
-import io.headgate.autoscale.metrics.RemoteApi;
-import io.headgate.autoscale.metrics.RemoteApi.Request;
-import io.headgate.autoscale.metrics.RemoteException;
-import io.headgate.autoscale.metrics.RemoteTls;
+import io.headgate.autoscale.metrics.ApiCredentials;
+import io.headgate.autoscale.metrics.JsonApiClient;
+import io.headgate.autoscale.metrics.JsonApiClient.Request;
+import io.headgate.autoscale.metrics.RemoteApiException;
+import io.headgate.autoscale.metrics.RemoteApiTls;
+import io.headgate.pki.CertificateIssuer;
 import io.headgate.pki.CertifiedKey;
-import io.headgate.pki.Issuer;
 import io.headgate.server.torture.StoreMemberProcess;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
@@ -38,10 +38,10 @@ public final class KubernetesServer implements AutoCloseable {
     private final Path folder;
     private final int port = FreePorts.next();
     private final Instant since = Instant.now().minus(LIFE.dividedBy(2));
-    private final Issuer authority = Issuer.create("cluster", since, LIFE);
+    private final CertificateIssuer authority = CertificateIssuer.create("cluster", since, LIFE);
     private final ServedEtcd etcd;
-    private final RemoteApi store;
-    private final RemoteApi administrator;
+    private final JsonApiClient store;
+    private final JsonApiClient administrator;
     private StoreMemberProcess process;
 
     /**
@@ -61,11 +61,11 @@ public final class KubernetesServer implements AutoCloseable {
         }
         Files.writeString(folder.resolve("tokens"), ADMINISTRATOR + "," + ADMINISTRATOR + ",1,system:masters\n");
         etcd = ServedEtcd.start(folder);
-        store = RemoteApi.of("http://" + etcd.endpoint(), new Login.Nobody(), RemoteTls.ofMachine());
-        administrator = RemoteApi.of(
+        store = JsonApiClient.of("http://" + etcd.endpoint(), new ApiCredentials.Anonymous(), RemoteApiTls.ofMachine());
+        administrator = JsonApiClient.of(
                 address(),
-                new Login.Token(ADMINISTRATOR),
-                RemoteTls.ofFiles(authorityFile(), /* certificate= */ null, /* key= */ null));
+                new ApiCredentials.Token(ADMINISTRATOR),
+                RemoteApiTls.ofFiles(authorityFile(), /* certificate= */ null, /* key= */ null));
         process = started(List.of());
     }
 
@@ -119,7 +119,7 @@ public final class KubernetesServer implements AutoCloseable {
     private boolean answers() throws InterruptedException {
         try {
             return ask("GET", "/api/v1/namespaces/kube-system").has("metadata");
-        } catch (RemoteException _) {
+        } catch (RemoteApiException _) {
             return false;
         }
     }
@@ -177,7 +177,7 @@ public final class KubernetesServer implements AutoCloseable {
         post(store, "/v3/kv/compaction", "{\"revision\":\"" + revision + "\",\"physical\":true}");
     }
 
-    private static JsonNode post(RemoteApi api, String path, String json) throws InterruptedException {
+    private static JsonNode post(JsonApiClient api, String path, String json) throws InterruptedException {
         return api.json(new Request("POST", path, new Request.Body("application/json", json), TIMEOUT));
     }
 

@@ -1,29 +1,29 @@
 package io.headgate.server.testing;
 
-import io.headgate.autoscale.Capacity;
+import io.headgate.autoscale.Autoscaler;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
-import io.headgate.configuration.compile.PersistenceSecret;
+import io.headgate.configuration.compile.PersistenceSecretSource;
 import io.headgate.configuration.compile.SnapshotCompiler;
 import io.headgate.configuration.model.AdminConfig;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.DnsConfig;
-import io.headgate.configuration.model.FrontDoor;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.yaml.Json;
-import io.headgate.drill.PracticeLoop;
-import io.headgate.node.ProxyEvents;
+import io.headgate.drill.PracticeController;
+import io.headgate.node.ProxyEventLogger;
 import io.headgate.node.RateLimitComponent;
 import io.headgate.node.ServingNode;
-import io.headgate.node.api.Admin;
+import io.headgate.node.api.NodeAdmin;
 import io.headgate.node.component.NodeComponent;
 import io.headgate.node.component.NodeContext;
 import io.headgate.node.config.NodeFile;
-import io.headgate.node.status.Status;
-import io.headgate.process.ScratchFolder;
+import io.headgate.node.status.NodeStatus;
+import io.headgate.process.TemporaryDirectory;
 import io.headgate.proxy.Proxy;
-import io.headgate.proxy.io.Transport;
-import io.headgate.telemetry.Cells;
+import io.headgate.proxy.io.IoTransport;
 import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.RowCells;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,11 +49,11 @@ public final class RunningNode implements AutoCloseable {
     public static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     public final EventLog log = new EventLog(InstantSource.system());
-    public final Proxy proxy = new Proxy(WORKERS, Transport.AUTO, new ProxyEvents(log));
+    public final Proxy proxy = new Proxy(WORKERS, IoTransport.AUTO, new ProxyEventLogger(log));
     public final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final ScratchFolder data = newDataDirectory();
-    private final Capacity capacity = new Capacity(new Capacity.Surroundings(
+    private final TemporaryDirectory data = newDataDirectory();
+    private final Autoscaler capacity = new Autoscaler(new Autoscaler.Environment(
             /* node= */ null,
             /* store= */ null,
             InetAddress.getLoopbackAddress(),
@@ -64,14 +64,14 @@ public final class RunningNode implements AutoCloseable {
             _ -> Map.of(),
             () -> {}));
     private final ServingNode node = new ServingNode(context(Path.of("front.yaml"), /* own= */ null));
-    public final Admin admin = node.admin();
+    public final NodeAdmin admin = node.admin();
     private final SnapshotCompiler compiler =
-            new SnapshotCompiler("", PersistenceSecret.lasting(new byte[32]), node.filterProviders());
+            new SnapshotCompiler("", PersistenceSecretSource.lasting(new byte[32]), node.filterProviders());
     private long revision;
 
-    private static ScratchFolder newDataDirectory() {
+    private static TemporaryDirectory newDataDirectory() {
         try {
-            return ScratchFolder.create("headgate-node-");
+            return TemporaryDirectory.create("headgate-node-");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -89,12 +89,12 @@ public final class RunningNode implements AutoCloseable {
                 /* isSuccessor= */ false,
                 proxy,
                 capacity,
-                new PracticeLoop("", data.path(), _ -> {}),
+                new PracticeController("", data.path(), _ -> {}),
                 log);
     }
 
     /** What a text says, which has to be valid. */
-    public static FrontDoor read(String yaml) {
+    public static Configuration read(String yaml) {
         return switch (ConfigReader.read("front.yaml", yaml)) {
             case ConfigResult.Valid(var frontDoor, var _) -> frontDoor;
             case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems + "\n" + yaml);
@@ -106,8 +106,8 @@ public final class RunningNode implements AutoCloseable {
      * adminBind}, as {@code run} does.
      */
     public void apply(String yaml, @Nullable InetSocketAddress adminBind) throws IOException {
-        FrontDoor written = read(yaml);
-        FrontDoor frontDoor = new FrontDoor(
+        Configuration written = read(yaml);
+        Configuration frontDoor = new Configuration(
                 written.source(),
                 written.objects(),
                 adminBind == null ? null : AdminConfig.onLoopback(written.source(), adminBind),
@@ -165,8 +165,8 @@ public final class RunningNode implements AutoCloseable {
                         tcp.headTimeout(),
                         tcp.idleTimeout(),
                         tcp.connections());
-            case ListenerConfig.Inquiries inquiries ->
-                new ListenerConfig.Inquiries(
+            case ListenerConfig.RateLimit inquiries ->
+                new ListenerConfig.RateLimit(
                         inquiries.source(),
                         inquiries.name(),
                         anyPort(inquiries.bind()),
@@ -233,8 +233,9 @@ public final class RunningNode implements AutoCloseable {
     }
 
     /** What it answers at {@code /status}. */
-    public Cells status() throws IOException, InterruptedException {
-        return Cells.of(Status.RELATION, Json.read(ask("/status").body().getBytes(StandardCharsets.UTF_8), Map.class));
+    public RowCells status() throws IOException, InterruptedException {
+        return RowCells.of(
+                NodeStatus.RELATION, Json.read(ask("/status").body().getBytes(StandardCharsets.UTF_8), Map.class));
     }
 
     /** The revision that it says is in force. */

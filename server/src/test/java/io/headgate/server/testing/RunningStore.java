@@ -1,7 +1,7 @@
 package io.headgate.server.testing;
 
 import io.headgate.etcd.EtcdServerSettings;
-import io.headgate.member.Founding;
+import io.headgate.member.ClusterBootstrap;
 import io.headgate.member.MemberFile;
 import io.headgate.member.StoreMember;
 import io.headgate.replica.ReplicaSettings;
@@ -49,7 +49,7 @@ public final class RunningStore implements AutoCloseable {
         URI peer = URI.create("http://127.0.0.1:" + FreePorts.next());
         var members = new TreeMap<>(others);
         members.put("default", peer);
-        var founding = new Founding(members, "headgate", "");
+        var founding = new ClusterBootstrap(members, "headgate", "");
         Optional<MemberFile> before = MemberFile.read(folder);
         MemberFile file =
                 before.orElseGet(() -> MemberFile.of(founding.identity("default", List.of()), founding.origin()));

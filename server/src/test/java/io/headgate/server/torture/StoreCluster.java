@@ -2,7 +2,7 @@ package io.headgate.server.torture;
 
 import io.headgate.member.MemberFile;
 import io.headgate.server.Main;
-import io.headgate.server.SelfSigned;
+import io.headgate.server.SelfSignedCertificate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -124,7 +124,7 @@ public final class StoreCluster implements AutoCloseable {
                     .mapToObj(member -> network.peer(member).getAddress().getHostAddress())
                     .toArray(String[]::new);
             try {
-                SelfSigned.write(tls.certificate, tls.key, names);
+                SelfSignedCertificate.write(tls.certificate, tls.key, names);
             } catch (GeneralSecurityException failed) {
                 throw new IOException(failed);
             }

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.headgate.configuration.model.AccessLogConfig;
-import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.node.AccessLogFile;
-import io.headgate.server.testing.HeardLibraries;
+import io.headgate.server.testing.CapturedLibraryLog;
 import io.headgate.server.testing.Patience;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -25,7 +25,7 @@ class AccessLogFileTest {
     Path folder;
 
     private AccessLogFile open(Path path) throws IOException {
-        return AccessLogFile.open(new AccessLogConfig.File(new Source("front.yaml", 3, 13), path));
+        return AccessLogFile.open(new AccessLogConfig.File(new SourcePosition("front.yaml", 3, 13), path));
     }
 
     @Test
@@ -77,7 +77,8 @@ class AccessLogFileTest {
             }
             throw new IOException("stale file handle");
         };
-        try (AccessLogFile log = AccessLogFile.open(new Source("front.yaml", 3, 13), Path.of("access.log"), opening)) {
+        try (AccessLogFile log =
+                AccessLogFile.open(new SourcePosition("front.yaml", 3, 13), Path.of("access.log"), opening)) {
             isWaitedForNoMore.countDown();
             log.accept(new byte[] {'x'});
             assertThat(written.await(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
@@ -123,7 +124,7 @@ class AccessLogFileTest {
     void aFullDiskLosesLinesAndSaysSo() throws Exception {
         Path full = Path.of("/dev/full");
         assumeTrue(Files.exists(full), "no /dev/full on this system");
-        try (var heard = new HeardLibraries()) {
+        try (var heard = new CapturedLibraryLog()) {
             try (AccessLogFile log = open(full)) {
                 log.accept("lost\n".getBytes(US_ASCII));
             }

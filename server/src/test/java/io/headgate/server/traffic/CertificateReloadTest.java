@@ -3,9 +3,9 @@ package io.headgate.server.traffic;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.configuration.model.FrontDoor;
-import io.headgate.server.SelfSigned;
-import io.headgate.server.testing.RunningFront;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.server.SelfSignedCertificate;
+import io.headgate.server.testing.RunningProxy;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -39,10 +39,12 @@ class CertificateReloadTest {
 
     @Test
     void aNewCertificateIsShownToNewConnectionsAndOpenOnesGoOn() throws Exception {
-        X509Certificate before = SelfSigned.write(folder.resolve("c.pem"), folder.resolve("k.pem"), "localhost");
-        X509Certificate after = SelfSigned.write(folder.resolve("c2.pem"), folder.resolve("k2.pem"), "localhost");
+        X509Certificate before =
+                SelfSignedCertificate.write(folder.resolve("c.pem"), folder.resolve("k.pem"), "localhost");
+        X509Certificate after =
+                SelfSignedCertificate.write(folder.resolve("c2.pem"), folder.resolve("k2.pem"), "localhost");
         X509Certificate[] trusted = {before, after};
-        try (var front = new RunningFront(file, folder.resolve("data"));
+        try (var front = new RunningProxy(file, folder.resolve("data"));
                 SSLSocket open = connect(trusted, front)) {
             assertThat(shown(open)).isEqualTo(before);
             assertThat(ask(open)).startsWith("HTTP/1.1 200");
@@ -69,9 +71,9 @@ class CertificateReloadTest {
 
     @Test
     void whatHasNotChangedIsNotReadAgain() throws Exception {
-        SelfSigned.write(folder.resolve("c.pem"), folder.resolve("k.pem"), "localhost");
-        try (var front = new RunningFront(file, folder.resolve("data"))) {
-            FrontDoor inForce = front.configuration().inForce();
+        SelfSignedCertificate.write(folder.resolve("c.pem"), folder.resolve("k.pem"), "localhost");
+        try (var front = new RunningProxy(file, folder.resolve("data"))) {
+            Configuration inForce = front.configuration().inForce();
             front.configuration().loadIfChanged();
             assertThat(front.configuration().inForce()).isSameAs(inForce);
 
@@ -87,7 +89,7 @@ class CertificateReloadTest {
         Files.move(folder.resolve(from), folder.resolve(to), StandardCopyOption.REPLACE_EXISTING);
     }
 
-    private static SSLSocket connect(X509Certificate[] trusted, RunningFront front) throws Exception {
+    private static SSLSocket connect(X509Certificate[] trusted, RunningProxy front) throws Exception {
         InetSocketAddress address = front.address("tls");
         var socket =
                 (SSLSocket) trusting(trusted).getSocketFactory().createSocket(address.getAddress(), address.getPort());

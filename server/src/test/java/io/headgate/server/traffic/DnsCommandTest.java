@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.cli.dns.DnsMapCommand;
 import io.headgate.configuration.yaml.Json;
-import io.headgate.node.dns.DnsAnswers;
-import io.headgate.node.dns.DnsPages;
+import io.headgate.node.dns.DnsExplainer;
+import io.headgate.node.dns.DnsReports;
 import io.headgate.server.Main;
 import io.headgate.server.testing.RunningNode;
 import java.io.PrintWriter;
@@ -65,10 +65,12 @@ class DnsCommandTest {
             assertThat(Run.of("dns", "explain", "www.example.com", "198.51.100.7", "--admin", admin))
                     .isEqualTo(new Run(0, explained.formatted("every pool has an endpoint that is alive"), ""));
             Run json = Run.of("dns", "explain", "api.example.com", "2001:db8::1", "--admin", admin, "-o", "json");
-            var explanation = Json.read(json.out().getBytes(UTF_8), DnsAnswers.Explanation.class);
+            var explanation = Json.read(json.out().getBytes(UTF_8), DnsExplainer.Explanation.class);
             assertThat(explanation.network()).isEqualTo("::/0");
             assertThat(explanation.answer()).containsExactly("192.0.2.10", "2001:db8::10");
-            assertThat(explanation.sites()).extracting(DnsAnswers.Site::percent).containsExactly(100, 0);
+            assertThat(explanation.sites())
+                    .extracting(DnsExplainer.Site::percent)
+                    .containsExactly(100, 0);
         }
     }
 
@@ -125,8 +127,8 @@ class DnsCommandTest {
 
     @Test
     void aPageHasRoomForSoManyNetworksAndSaysHowManyMoreThereAre() {
-        var answers = DnsAnswers.ofFile(RunningNode.read(FRONT));
-        DnsPages.Networks networks = DnsPages.networks(answers, "", 3);
+        var answers = DnsExplainer.ofFile(RunningNode.read(FRONT));
+        DnsReports.Networks networks = DnsReports.networks(answers, "", 3);
         assertThat(networks.networks()).hasSize(3);
         assertThat(networks.more()).isEqualTo(1);
         assertThat(DnsMapCommand.render(networks)).endsWith("and 1 more: --file FILE\n");

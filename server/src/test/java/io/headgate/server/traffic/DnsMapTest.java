@@ -14,20 +14,20 @@ import io.headgate.cli.dns.DnsMapChange;
 import io.headgate.cli.dns.DnsMapSolution;
 import io.headgate.configuration.read.DnsMapFile;
 import io.headgate.configuration.yaml.Json;
+import io.headgate.dns.steering.AllSitesDownPolicy;
 import io.headgate.dns.steering.SiteChoice;
-import io.headgate.dns.steering.SiteHost;
 import io.headgate.dns.steering.SiteMap;
-import io.headgate.dns.steering.SitePolicy;
 import io.headgate.dns.steering.SiteStates;
-import io.headgate.dns.steering.WhenAllDown;
+import io.headgate.dns.steering.SteeredHost;
+import io.headgate.dns.steering.SteeringPolicy;
 import io.headgate.dns.wire.DnsName;
 import io.headgate.dns.wire.IpAddress;
 import io.headgate.dns.wire.IpPrefix;
-import io.headgate.node.dns.DnsRoundTrips;
+import io.headgate.node.dns.RoundTripRecorder;
 import io.headgate.property.Generator;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
-import io.headgate.proxy.io.Transport;
+import io.headgate.proxy.io.IoTransport;
 import io.headgate.server.Main;
 import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.QuickJava;
@@ -62,12 +62,12 @@ class DnsMapTest {
     private static final Generator<Map<IpPrefix, List<String>>> MAPS =
             maps(NETWORKS, lists(sampledFrom(SITES)).minSize(1).maxSize(2)).maxSize(5);
 
-    private static SiteHost host(Map<IpPrefix, List<String>> networks) {
-        return new SiteHost(
+    private static SteeredHost host(Map<IpPrefix, List<String>> networks) {
+        return new SteeredHost(
                 DnsName.parse("shop.example.com."),
                 20,
-                new SitePolicy.Nearest(SiteMap.of(networks, List.of()), SITES),
-                WhenAllDown.USE_ALL,
+                new SteeringPolicy.Nearest(SiteMap.of(networks, List.of()), SITES),
+                AllSitesDownPolicy.USE_ALL,
                 Map.of(
                         "east", List.of(new IpAddress.V4(1)),
                         "north", List.of(new IpAddress.V4(2)),
@@ -76,8 +76,8 @@ class DnsMapTest {
 
     @HegelTest(testCases = 500)
     void aClientMovesExactlyIfItIsAnsweredAnotherSite(TestCase tc) {
-        SiteHost now = host(tc.draw(MAPS, "now"));
-        SiteHost then = host(tc.draw(MAPS, "then"));
+        SteeredHost now = host(tc.draw(MAPS, "now"));
+        SteeredHost then = host(tc.draw(MAPS, "then"));
         var drained = new SiteStates(
                 Set.of(), Map.of(tc.draw(sampledFrom(SITES), "drained"), SiteStates.ALL_CLIENTS), Map.of());
         DnsMapChange change = DnsMapChange.of(now, SiteStates.ALL_UP, then, drained, SITES, List.of());
@@ -233,7 +233,7 @@ class DnsMapTest {
     void whatANodeHasMeasuredOutlivesIt(@TempDir Path folder) throws IOException {
         Path file = folder.resolve("east-1.txt");
         for (int life = 1; life <= 2; life++) {
-            try (var roundTrips = new DnsRoundTrips(file, "east")) {
+            try (var roundTrips = new RoundTripRecorder(file, "east")) {
                 for (int i = 0; i < 10; i++) {
                     roundTrips.took(InetAddress.getByName("192.0.2." + i), 20_000);
                 }
@@ -246,7 +246,7 @@ class DnsMapTest {
 
     @Test
     void aNodeSaysWhereItsClientsAreWhenItEnds(@TempDir Path folder) throws Exception {
-        assumeTrue(Transport.EPOLL.unavailability().isEmpty(), "only epoll tells");
+        assumeTrue(IoTransport.EPOLL.unavailability().isEmpty(), "only epoll tells");
         int port = FreePorts.next();
         Path front = Files.writeString(folder.resolve("front.yaml"), """
                 sites: { east: {}, west: {} }

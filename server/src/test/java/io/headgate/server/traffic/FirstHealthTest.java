@@ -3,9 +3,9 @@ package io.headgate.server.traffic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.headgate.balance.Health;
+import io.headgate.balance.EndpointHealth;
 import io.headgate.proxy.health.HealthFeed;
-import io.headgate.proxy.health.Verdict;
+import io.headgate.proxy.health.HealthUpdate;
 import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningNode;
 import java.net.InetAddress;
@@ -65,7 +65,7 @@ final class FirstHealthTest {
     @Test
     void whoeverListensToHealthIsWaitedFor() throws Exception {
         Queue<Runnable> withheld = new ArrayDeque<>();
-        List<Verdict> heard = new ArrayList<>();
+        List<HealthUpdate> heard = new ArrayList<>();
         try (var accepts = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
                 var node = new RunningNode();
                 HealthFeed.Subscription _ = node.proxy.health().listen(withheld::add, heard::addAll)) {
@@ -81,7 +81,7 @@ final class FirstHealthTest {
 
             withheld.remove().run();
             assertThat(node.proxy.awaitFirstHealth(Duration.ofSeconds(20))).isTrue();
-            assertThat(heard).extracting(Verdict::to).containsExactly(Health.HEALTHY);
+            assertThat(heard).extracting(HealthUpdate::to).containsExactly(EndpointHealth.HEALTHY);
         }
     }
 

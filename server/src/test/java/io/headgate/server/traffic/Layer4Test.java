@@ -6,7 +6,7 @@ import io.headgate.server.testing.Etcdctl;
 import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningNode;
 import io.headgate.server.testing.RunningStore;
-import io.headgate.telemetry.Cells;
+import io.headgate.telemetry.RowCells;
 import io.headgate.testkit.FreePorts;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -46,7 +46,7 @@ final class Layer4Test {
                     .isEqualTo("OK\n");
             assertThat(etcdctl.ok("--endpoints", endpoint, "get", "greeting")).isEqualTo("greeting\nhello\n");
 
-            Cells listener = node.status().rows("listeners").getFirst();
+            RowCells listener = node.status().rows("listeners").getFirst();
             assertThat(listener.text("protocol")).isEqualTo("tcp");
             assertThat(listener.count("accepted")).isGreaterThanOrEqualTo(2);
             assertThat(listener.count("sent")).isPositive();
@@ -74,7 +74,7 @@ final class Layer4Test {
                 datagrams.send(hello(node.proxy.localAddress("u")));
                 udp.receive(new DatagramPacket(new byte[10], 10));
 
-                for (Cells pool : node.status().rows("pools")) {
+                for (RowCells pool : node.status().rows("pools")) {
                     assertThat(pool.rows("endpoints").getFirst().count("openConnections"))
                             .as(pool.text("name"))
                             .isEqualTo(1);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.headgate.server.testing.RunningNode;
-import io.headgate.telemetry.Cells;
+import io.headgate.telemetry.RowCells;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ final class LimitsExampleTest {
                 .statusCode();
     }
 
-    private Cells limit(String name) throws IOException, InterruptedException {
+    private RowCells limit(String name) throws IOException, InterruptedException {
         return node.status().rows("limits").stream()
                 .filter(limit -> limit.text("name").equals(name))
                 .findFirst()

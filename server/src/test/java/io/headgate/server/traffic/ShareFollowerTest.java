@@ -2,12 +2,12 @@ package io.headgate.server.traffic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.fleet.quota.ShareFollower;
-import io.headgate.fleet.quota.ShareLimit;
-import io.headgate.fleet.quota.ShareLimits;
-import io.headgate.limit.Claims;
-import io.headgate.limit.Share;
-import io.headgate.member.StoreAccess;
+import io.headgate.fleet.quota.GlobalLimit;
+import io.headgate.fleet.quota.GlobalLimits;
+import io.headgate.fleet.quota.QuotaSyncLoop;
+import io.headgate.limit.RateShare;
+import io.headgate.limit.TokenClaims;
+import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
 import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.ServedEtcd;
@@ -22,21 +22,21 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes that keep a limit together by a real etcd, in real time. */
 @Tag("system-limits")
 class ShareFollowerTest {
-    private static final Share LIMIT = new Share(1_000, 1_000);
+    private static final RateShare LIMIT = new RateShare(1_000, 1_000);
     private static final long CLIENT = 42;
 
     @TempDir
     private Path folder = Path.of("");
 
     private static final class Node implements AutoCloseable {
-        private final ShareLimit limit = new ShareLimit(LIMIT, ShareLimit.Away.HOLD, 100, System.nanoTime());
-        private final ShareFollower follower;
-        private final Claims claims = new Claims();
-        private final ShareLimits limits = new ShareLimits();
+        private final GlobalLimit limit = new GlobalLimit(LIMIT, GlobalLimit.Away.HOLD, 100, System.nanoTime());
+        private final QuotaSyncLoop follower;
+        private final TokenClaims claims = new TokenClaims();
+        private final GlobalLimits limits = new GlobalLimits();
 
-        Node(String name, StoreAccess store) {
+        Node(String name, StoreConnectionSettings store) {
             limits.set(Map.of("api", limit), System.nanoTime());
-            follower = new ShareFollower(name, () -> store.connect(Duration.ofSeconds(5)), limits, _ -> {});
+            follower = new QuotaSyncLoop(name, () -> store.connect(Duration.ofSeconds(5)), limits, _ -> {});
         }
 
         double perSecond(long key) {
@@ -61,8 +61,8 @@ class ShareFollowerTest {
     @Test
     void aShareGoesWhereItIsWantedAndBackWhenItsNodeEnds() throws Exception {
         try (ServedEtcd etcd = ServedEtcd.in(folder)) {
-            var store =
-                    new StoreAccess(List.of(StoreEndpoint.parse(etcd.endpoint()).orElseThrow()), null);
+            var store = new StoreConnectionSettings(
+                    List.of(StoreEndpoint.parse(etcd.endpoint()).orElseThrow()), null);
             try (Node one = new Node("one", store)) {
                 try (Node other = new Node("other", store)) {
                     Patience.until(

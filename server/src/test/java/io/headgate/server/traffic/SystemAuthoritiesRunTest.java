@@ -2,10 +2,10 @@ package io.headgate.server.traffic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.server.SelfSigned;
+import io.headgate.server.SelfSignedCertificate;
 import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.QuickJava;
-import io.headgate.server.testing.RunningFront;
+import io.headgate.server.testing.RunningProxy;
 import io.headgate.server.torture.StoreMemberProcess;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
@@ -31,14 +31,14 @@ class SystemAuthoritiesRunTest {
 
     @Test
     void anEndpointIsTrustedAsSoonAsTheMachineTrustsItsAuthority() throws Exception {
-        SelfSigned.write(folder.resolve("other.pem"), folder.resolve("other.key"), "localhost");
-        SelfSigned.write(folder.resolve("c.pem"), folder.resolve("k.pem"), "localhost");
+        SelfSignedCertificate.write(folder.resolve("other.pem"), folder.resolve("other.key"), "localhost");
+        SelfSignedCertificate.write(folder.resolve("c.pem"), folder.resolve("k.pem"), "localhost");
         Path served = Files.writeString(folder.resolve("endpoint.yaml"), """
                 listeners: { tls: { bind: "127.0.0.1:%d", protocol: https, certificates: [{ cert: c.pem, key: k.pem }] } }
                 hosts: { "*": { routes: [{ respond: { body: "ok" } }] } }
                 """.formatted(FreePorts.next()));
         int port = FreePorts.next();
-        try (var endpoint = new RunningFront(served, folder.resolve("endpoint"))) {
+        try (var endpoint = new RunningProxy(served, folder.resolve("endpoint"))) {
             Path front = Files.writeString(folder.resolve("front.yaml"), """
                     listeners: { web: { bind: "127.0.0.1:%d" } }
                     hosts: { "*": { routes: [{ pool: api }] } }

@@ -14,15 +14,15 @@ import java.util.function.LongConsumer;
 /** A file of bbolt that is sound. Confined to the thread that opened it. */
 public final class BoltFile implements AutoCloseable {
     private final Arena arena = Arena.ofConfined();
-    private final Bucket root;
+    private final BoltBucket root;
     private final long usedBytes;
 
     private BoltFile(FileChannel channel, long bytes, LongConsumer progress) throws IOException {
         try {
             MemorySegment mapped = channel.map(MapMode.READ_ONLY, 0, Math.min(bytes, channel.size()), arena);
-            var pages = new Pages(mapped, Meta.of(mapped));
-            usedBytes = StructureCheck.run(pages, progress);
-            root = new Bucket(pages);
+            var pages = new BoltPageTable(mapped, BoltMetaPage.of(mapped));
+            usedBytes = BoltStructureCheck.run(pages, progress);
+            root = new BoltBucket(pages);
         } catch (IOException | RuntimeException | Error e) {
             arena.close();
             throw e;
@@ -33,8 +33,8 @@ public final class BoltFile implements AutoCloseable {
     public static boolean isOne(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             ByteBuffer magic = ByteBuffer.allocate(Integer.BYTES);
-            return channel.read(magic, Page.HEAD_BYTES) == Integer.BYTES
-                    && magic.order(ByteOrder.LITTLE_ENDIAN).getInt(0) == Meta.MAGIC;
+            return channel.read(magic, BoltPage.HEAD_BYTES) == Integer.BYTES
+                    && magic.order(ByteOrder.LITTLE_ENDIAN).getInt(0) == BoltMetaPage.MAGIC;
         }
     }
 
@@ -53,7 +53,7 @@ public final class BoltFile implements AutoCloseable {
     }
 
     /** The outermost bucket; what is in it are buckets. */
-    public Bucket root() {
+    public BoltBucket root() {
         return root;
     }
 

@@ -54,11 +54,11 @@ class BoltFileTest {
     void entriesAreFoundByTheirKeys() throws IOException {
         Path file = Files.write(folder.resolve("found"), sample(SMALL_PAGES));
         try (BoltFile open = BoltFile.open(file, Files.size(file), _ -> {})) {
-            Bucket many = open.root().bucket(bytes("many")).orElseThrow();
+            BoltBucket many = open.root().bucket(bytes("many")).orElseThrow();
             for (int i = 0; i < 7 * 300; i++) {
                 byte[] key = ByteBuffer.allocate(Long.BYTES).putLong(0, i).array();
                 boolean isThere = i % 7 == 0 && (i / 7 < 50 || i / 7 >= 150);
-                assertThat(many.entry(key).map(Entry::valueBytes))
+                assertThat(many.entry(key).map(BoltEntry::valueBytes))
                         .as("%s", i)
                         .isEqualTo(isThere ? Optional.of((long) (i / 7 % 40)) : Optional.empty());
             }
@@ -102,7 +102,7 @@ class BoltFileTest {
     void aFileWithADamagedMetaPageIsRefused(TestCase tc) throws IOException {
         byte[] sample = sample(SMALL_PAGES);
         int page = tc.draw(integers(0, 1), "page");
-        int at = 1_024 * page + tc.draw(integers(Page.HEAD_BYTES, Page.HEAD_BYTES + 63), "at");
+        int at = 1_024 * page + tc.draw(integers(BoltPage.HEAD_BYTES, BoltPage.HEAD_BYTES + 63), "at");
         sample[at] ^= (byte) (1 << tc.draw(integers(0, 7), "bit"));
         assertThatThrownBy(() -> content(sample)).isInstanceOf(BoltException.class);
     }
@@ -117,7 +117,7 @@ class BoltFileTest {
         return text.toString();
     }
 
-    private static void append(Bucket bucket, String indent, StringBuilder text) {
+    private static void append(BoltBucket bucket, String indent, StringBuilder text) {
         bucket.forEach(entry -> {
             String key = indent + HexFormat.of().formatHex(entry.key());
             if (entry.isBucket()) {

@@ -54,7 +54,7 @@ final class Acceptor {
     /** When more of {@link #matched} will be durable. */
     private final Deque<Milestone> milestones = new ArrayDeque<>();
 
-    Acceptor(Recovered recovered, PaxosSettings.Limits limits, Outbox outbox) {
+    Acceptor(RecoveredState recovered, PaxosSettings.Limits limits, Outbox outbox) {
         this.limits = limits;
         this.outbox = outbox;
         HardState state = recovered.hardState();
@@ -78,7 +78,7 @@ final class Acceptor {
         log.set(vote);
         // A vote is a promise, too.
         promised = vote.ballot().isAbove(promised) ? vote.ballot() : promised;
-        if (vote instanceof Entry entry) {
+        if (vote instanceof LogEntry entry) {
             memberships.set(entry);
         }
     }
@@ -154,12 +154,12 @@ final class Acceptor {
      *
      * @return the slot it wants the leader to go on from if these begin too late, otherwise 0
      */
-    long accept(long first, List<Entry> entries) {
+    long accept(long first, List<LogEntry> entries) {
         if (first > matched + 1) {
             return matched + 1;
         }
         long through = matched;
-        for (Entry entry : entries) {
+        for (LogEntry entry : entries) {
             if (entry.slot() > through) {
                 if (isFullFor(entry)) {
                     break;
@@ -173,13 +173,13 @@ final class Acceptor {
     }
 
     /** Votes, as the leader of the promised ballot, for what it takes over and its opening entry. */
-    void lead(List<Entry> entries) {
+    void lead(List<LogEntry> entries) {
         follow(promised, entries.getLast().slot());
         entries.forEach(this::append);
     }
 
     /** Votes, as a leader, for its next entry. */
-    void append(Entry entry) {
+    void append(LogEntry entry) {
         if (entry.slot() != matched + 1) {
             throw new IllegalStateException("append " + entry + " (expected: slot " + (matched + 1) + ")");
         }
@@ -193,8 +193,8 @@ final class Acceptor {
     }
 
     /** Takes what another member knows to be chosen, as far as it goes on from what is known here. */
-    void learn(List<Entry> entries) {
-        for (Entry entry : entries) {
+    void learn(List<LogEntry> entries) {
+        for (LogEntry entry : entries) {
             if (entry.slot() == chosenThrough + 1 && !isFullFor(entry)) {
                 learn(entry);
             }
@@ -205,13 +205,13 @@ final class Acceptor {
      * An entry's ballot is at or above that in which it was chosen. So if it is not above that of the leader gone with,
      * the leader's entry is the same; otherwise that leader is one of the past. Likewise with what is held in the slot.
      */
-    private void learn(Entry entry) {
+    private void learn(LogEntry entry) {
         if (entry.ballot().isAbove(following)) {
             following = Ballot.NONE;
             matched(chosenThrough);
         }
         if (entry.slot() > matched) {
-            boolean isHeld = log.get(entry.slot()) instanceof Entry held
+            boolean isHeld = log.get(entry.slot()) instanceof LogEntry held
                     && !entry.ballot().isAbove(held.ballot());
             if (!isHeld) {
                 // Nobody can be misled by a vote for what is chosen. But a vote is a promise, too.
@@ -248,11 +248,11 @@ final class Acceptor {
     }
 
     /** Whether the log has no room for one more entry. What it repeats, or what closes a gap, always has. */
-    private boolean isFullFor(Entry entry) {
+    private boolean isFullFor(LogEntry entry) {
         return entry.slot() > log.last() && (log.slots() >= limits.logSlots() || log.bytes() >= limits.logBytes());
     }
 
-    private void put(Entry entry) {
+    private void put(LogEntry entry) {
         if (entry.slot() <= chosenThrough) {
             throw new IllegalStateException(
                     "vote for " + entry + " (expected: a slot after " + chosenThrough + ", up to which all is chosen)");

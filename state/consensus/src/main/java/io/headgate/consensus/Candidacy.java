@@ -43,7 +43,7 @@ final class Candidacy {
         /** Whether it has told everything. */
         boolean isDone;
 
-        final List<Faulty> faulty = new ArrayList<>();
+        final List<FaultyVote> faulty = new ArrayList<>();
 
         Report(long from) {
             next = from;
@@ -56,7 +56,7 @@ final class Candidacy {
     private final Membership known;
 
     private final Map<Long, Report> reports = new TreeMap<>();
-    private final NavigableMap<Long, Entry> best = new TreeMap<>();
+    private final NavigableMap<Long, LogEntry> best = new TreeMap<>();
 
     /** The highest that was told, and its opening. */
     private Ballot logBallot = Ballot.NONE;
@@ -67,7 +67,7 @@ final class Candidacy {
      * Nothing told so far.
      *
      * @param from up to here the candidate knows what is chosen
-     * @param released see {@link Message.Prepare}
+     * @param released see {@link PaxosMessage.Prepare}
      * @param known the membership before that slot
      */
     Candidacy(Ballot ballot, long from, Ballot released, Membership known) {
@@ -82,12 +82,12 @@ final class Candidacy {
     }
 
     /** What to ask a member next, null if it has told everything. */
-    Message.@Nullable Prepare question(long member) {
+    PaxosMessage.@Nullable Prepare question(long member) {
         Report report = reports.get(member);
         if (report == null) {
-            return new Message.Prepare(ballot, from, released);
+            return new PaxosMessage.Prepare(ballot, from, released);
         }
-        return report.isDone ? null : new Message.Prepare(ballot, report.next, released);
+        return report.isDone ? null : new PaxosMessage.Prepare(ballot, report.next, released);
     }
 
     /**
@@ -95,15 +95,15 @@ final class Candidacy {
      *
      * @return whether it is news
      */
-    boolean add(long member, Message.Promise promise) {
+    boolean add(long member, PaxosMessage.Promise promise) {
         Report report = reports.computeIfAbsent(member, _ -> new Report(from));
         if (report.isDone || promise.from() != report.next) {
             return false;
         }
         for (Vote vote : promise.votes()) {
             switch (vote) {
-                case Entry entry -> offer(vote.slot() <= promise.chosenThrough() ? entry.at(CHOSEN) : entry);
-                case Faulty faulty -> report.faulty.add(faulty);
+                case LogEntry entry -> offer(vote.slot() <= promise.chosenThrough() ? entry.at(CHOSEN) : entry);
+                case FaultyVote faulty -> report.faulty.add(faulty);
             }
         }
         if (promise.logBallot().isAbove(logBallot)) {
@@ -115,8 +115,8 @@ final class Candidacy {
         return true;
     }
 
-    private void offer(Entry entry) {
-        Entry other = best.get(entry.slot());
+    private void offer(LogEntry entry) {
+        LogEntry other = best.get(entry.slot());
         if (other == null || entry.ballot().isAbove(other.ballot())) {
             best.put(entry.slot(), entry);
         }
@@ -142,13 +142,13 @@ final class Candidacy {
     }
 
     /** The log from the first slot asked for on, at the new ballot: what was told, with nothing in the holes. */
-    List<Entry> takeover() {
-        List<Entry> entries = new ArrayList<>();
+    List<LogEntry> takeover() {
+        List<LogEntry> entries = new ArrayList<>();
         long slot = from;
-        for (Entry entry : best.values()) {
+        for (LogEntry entry : best.values()) {
             if (isLive(entry)) {
                 for (; slot < entry.slot(); slot++) {
-                    entries.add(Entry.noop(slot, ballot));
+                    entries.add(LogEntry.noop(slot, ballot));
                 }
                 entries.add(entry.at(ballot));
                 slot++;
@@ -158,7 +158,7 @@ final class Candidacy {
     }
 
     private Membership latest() {
-        for (Entry entry : best.descendingMap().values()) {
+        for (LogEntry entry : best.descendingMap().values()) {
             if (entry.kind() == EntryKind.MEMBERSHIP && isLive(entry)) {
                 return MembershipEntry.of(entry.payload()).membership();
             }
@@ -166,8 +166,8 @@ final class Candidacy {
         return known;
     }
 
-    private boolean isHarmless(Faulty faulty) {
-        Entry told = best.get(faulty.slot());
+    private boolean isHarmless(FaultyVote faulty) {
+        LogEntry told = best.get(faulty.slot());
         return !isLive(faulty) || (told != null && !faulty.ballot().isAbove(told.ballot()));
     }
 

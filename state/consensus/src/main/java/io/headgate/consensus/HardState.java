@@ -8,7 +8,7 @@ package io.headgate.consensus;
  * @param opening the slot of that opening entry, 0 if there was none; every vote from there on in a ballot below
  *     {@code logBallot} is dead: it was not chosen and never will be
  * @param chosenThrough everything up to this slot is chosen; a hint, there may be more
- * @param isForgetful whether the member once lost this state: see {@link Recovered#forgetful}
+ * @param isForgetful whether the member once lost this state: see {@link RecoveredState#forgetful}
  */
 public record HardState(Ballot promised, Ballot logBallot, long opening, long chosenThrough, boolean isForgetful) {
     /** Of a member that has never promised anything. */

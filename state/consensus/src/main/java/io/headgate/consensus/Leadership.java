@@ -18,15 +18,15 @@ final class Leadership {
     private final Outbox outbox;
     private final Ballot ballot;
     private final long opening;
-    private final Reads reads = new Reads();
+    private final PendingReads reads = new PendingReads();
 
     /** All members but this one: of the latest membership, and of the chosen one. By id. */
-    private List<Peer> peers = new ArrayList<>();
+    private List<FollowerProgress> peers = new ArrayList<>();
 
     /** The latest membership, and its voters' peers in its order, null for this member. */
     private Membership membership;
 
-    private @Nullable Peer[] voters = new Peer[0];
+    private @Nullable FollowerProgress[] voters = new FollowerProgress[0];
 
     /** Of each voter, in the order of the membership. */
     private long[] values = new long[0];
@@ -63,7 +63,7 @@ final class Leadership {
     private boolean isReleased;
 
     /** What was last sent to a peer in this step, for others that are equally far. */
-    private List<Entry> batch = List.of();
+    private List<LogEntry> batch = List.of();
 
     Leadership(long self, PaxosSettings settings, Acceptor acceptor, Outbox outbox, long nowNanos) {
         this.self = self;
@@ -94,12 +94,12 @@ final class Leadership {
     // Requests.
 
     void propose(long tag, Payload commands, long asker) {
-        Refusal refusal = refusal();
+        PaxosRejection refusal = refusal();
         if (refusal != null) {
-            outbox.effect(new Effect.Refused(tag, refusal, self));
+            outbox.effect(new PaxosEffect.Refused(tag, refusal, self));
         } else {
             append(tag, EntryKind.COMMANDS, commands);
-            Peer peer = peer(asker);
+            FollowerProgress peer = peer(asker);
             if (peer != null) {
                 peer.awaits(acceptor.matched());
             }
@@ -107,12 +107,12 @@ final class Leadership {
     }
 
     void changeMembership(long tag, MembershipEntry next) {
-        Refusal refusal = refusal();
+        PaxosRejection refusal = refusal();
         if (refusal == null) {
             refusal = refusalOf(next.membership());
         }
         if (refusal != null) {
-            outbox.effect(new Effect.Refused(tag, refusal, self));
+            outbox.effect(new PaxosEffect.Refused(tag, refusal, self));
             return;
         }
         append(tag, EntryKind.MEMBERSHIP, next.toPayload());
@@ -121,14 +121,14 @@ final class Leadership {
 
     void read(long tag, long asker, long nowNanos) {
         if (isServing() && holdsLease(nowNanos)) {
-            Peer peer = peer(asker);
+            FollowerProgress peer = peer(asker);
             if (peer != null) {
                 // Who waits for a round, below, is told by its message.
                 peer.isNewsOwed |= peer.toldChosen < acceptor.chosenThrough();
             }
-            outbox.effect(new Effect.ReadReady(tag, acceptor.chosenThrough()));
+            outbox.effect(new PaxosEffect.ReadReady(tag, acceptor.chosenThrough()));
         } else if (reads.count() >= settings.limits().waitingReads()) {
-            outbox.effect(new Effect.Refused(tag, Refusal.OVERLOADED, self));
+            outbox.effect(new PaxosEffect.Refused(tag, PaxosRejection.OVERLOADED, self));
         } else {
             reads.add(tag);
         }
@@ -137,7 +137,7 @@ final class Leadership {
     /** Begins to hand over; once the other has everything it is told to stand. */
     void transfer(long to, long nowNanos) {
         if (transferTo != 0 || to == self || !membership.isVoter(to)) {
-            outbox.effect(new Effect.TransferEnded(to, /* isDone= */ to == self));
+            outbox.effect(new PaxosEffect.TransferEnded(to, /* isDone= */ to == self));
             return;
         }
         transferTo = to;
@@ -160,35 +160,35 @@ final class Leadership {
         reads.refuse(outbox, leader);
     }
 
-    private @Nullable Refusal refusal() {
+    private @Nullable PaxosRejection refusal() {
         PaxosSettings.Limits limits = settings.limits();
         if (transferTo != 0) {
-            return Refusal.TRANSFERRING;
+            return PaxosRejection.TRANSFERRING;
         }
         boolean isFull = acceptor.log.last() - acceptor.chosenThrough() >= limits.windowSlots()
                 || acceptor.log.slots() >= limits.logSlots()
                 || acceptor.log.bytes() >= limits.logBytes();
-        return isFull ? Refusal.OVERLOADED : null;
+        return isFull ? PaxosRejection.OVERLOADED : null;
     }
 
-    private @Nullable Refusal refusalOf(Membership next) {
+    private @Nullable PaxosRejection refusalOf(Membership next) {
         if (!isServing() || acceptor.memberships.latestSlot() > acceptor.chosenThrough()) {
-            return Refusal.CHANGE_UNDER_WAY;
+            return PaxosRejection.CHANGE_UNDER_WAY;
         }
         if (next.equals(membership) || next.problemAfter(membership).isPresent()) {
-            return Refusal.NOT_ADJACENT;
+            return PaxosRejection.NOT_ADJACENT;
         }
-        for (Peer peer : peers) {
+        for (FollowerProgress peer : peers) {
             boolean isPromoted = next.isVoter(peer.id) && !membership.isVoter(peer.id);
             if (isPromoted && !isCaughtUp(peer)) {
-                return Refusal.NOT_CAUGHT_UP;
+                return PaxosRejection.NOT_CAUGHT_UP;
             }
         }
         return null;
     }
 
     /** A log that is shorter than the window says nothing: who has never answered may not even be there. */
-    private boolean isCaughtUp(Peer peer) {
+    private boolean isCaughtUp(FollowerProgress peer) {
         return peer.counts
                 && peer.matched > 0
                 && peer.matched + settings.limits().windowSlots() >= acceptor.log.last();
@@ -196,14 +196,14 @@ final class Leadership {
 
     private void append(long tag, EntryKind kind, Payload payload) {
         long slot = acceptor.matched() + 1;
-        acceptor.append(new Entry(slot, ballot, kind, payload));
-        outbox.effect(new Effect.Proposed(tag, slot, ballot));
+        acceptor.append(new LogEntry(slot, ballot, kind, payload));
+        outbox.effect(new PaxosEffect.Proposed(tag, slot, ballot));
     }
 
     // What others say.
 
-    void voted(long from, Message.Voted voted) {
-        Peer peer = peer(from);
+    void voted(long from, PaxosMessage.Voted voted) {
+        FollowerProgress peer = peer(from);
         if (peer == null || !voted.ballot().equals(ballot)) {
             return;
         }
@@ -222,7 +222,7 @@ final class Leadership {
                 if (voted.wanted() == 0) {
                     peer.isPaused = false;
                     peer.replicate();
-                } else if (peer.state == Peer.State.REPLICATE || peer.next != voted.wanted()) {
+                } else if (peer.state == FollowerProgress.State.REPLICATE || peer.next != voted.wanted()) {
                     // Otherwise it is what was just sent, and messages sent before that are still coming in.
                     peer.probe(voted.wanted());
                 }
@@ -232,26 +232,26 @@ final class Leadership {
 
     /** Sends a part of a checkpoint that was read; false if it is not this leader that wanted it. */
     boolean snapshotRead(long to, SnapshotPart part) {
-        Peer peer = peer(to);
-        if (peer == null || peer.state != Peer.State.SNAPSHOT) {
+        FollowerProgress peer = peer(to);
+        if (peer == null || peer.state != FollowerProgress.State.SNAPSHOT) {
             return false;
         }
         boolean isOther = part.slot() != peer.snapshotSlot;
         if (part.offset() == (isOther ? 0 : peer.snapshotOffset)) {
             peer.snapshotSlot = part.slot();
             peer.snapshotOffset = part.offset();
-            outbox.send(to, new Message.Install(ballot, opening, part));
+            outbox.send(to, new PaxosMessage.Install(ballot, opening, part));
         }
         return true;
     }
 
-    void stored(long from, Message.Stored stored, long nowNanos) {
-        Peer peer = peer(from);
+    void stored(long from, PaxosMessage.Stored stored, long nowNanos) {
+        FollowerProgress peer = peer(from);
         if (peer == null || !stored.ballot().equals(ballot)) {
             return;
         }
         peer.isHeard = true;
-        boolean isNews = peer.state == Peer.State.SNAPSHOT
+        boolean isNews = peer.state == FollowerProgress.State.SNAPSHOT
                 && stored.slot() == peer.snapshotSlot
                 && stored.end() != peer.snapshotOffset;
         if (isNews && (stored.end() > peer.snapshotOffset || peer.mayHaveLess(nowNanos, settings.heartbeatNanos()))) {
@@ -277,15 +277,15 @@ final class Leadership {
         }
         if (heartbeatAtNanos - nowNanos <= 0) {
             beat(nowNanos);
-            for (Peer peer : peers) {
+            for (FollowerProgress peer : peers) {
                 peer.isPaused = false;
-                if (peer.state == Peer.State.SNAPSHOT && peer.retryAtNanos - nowNanos <= 0) {
+                if (peer.state == FollowerProgress.State.SNAPSHOT && peer.retryAtNanos - nowNanos <= 0) {
                     readSnapshot(peer, nowNanos);
                 }
             }
         }
         if (transferTo != 0 && transferEndNanos - nowNanos <= 0) {
-            outbox.effect(new Effect.TransferEnded(transferTo, /* isDone= */ false));
+            outbox.effect(new PaxosEffect.TransferEnded(transferTo, /* isDone= */ false));
             transferTo = 0;
         }
         return true;
@@ -307,7 +307,7 @@ final class Leadership {
         }
         boolean isLate = isNoticeDue && noticeAtNanos - nowNanos <= 0;
         boolean isBehind = false;
-        for (Peer peer : peers) {
+        for (FollowerProgress peer : peers) {
             pump(peer, nowNanos);
             if (peer.toldRound < round || peer.isNewsOwed || (isLate && peer.toldChosen < acceptor.chosenThrough())) {
                 send(peer, List.of());
@@ -324,7 +324,7 @@ final class Leadership {
 
     private void advance() {
         for (int i = 0; i < voters.length; i++) {
-            Peer peer = voters[i];
+            FollowerProgress peer = voters[i];
             values[i] = peer == null ? acceptor.durableMatched() : peer.counts ? peer.matched : 0;
         }
         long decided = membership.decided(values);
@@ -334,7 +334,7 @@ final class Leadership {
         if (decided >= opening && decided > acceptor.chosenThrough()) {
             boolean changes = acceptor.memberships.latestSlot() > acceptor.chosenThrough();
             acceptor.learnChosen(decided);
-            for (Peer peer : peers) {
+            for (FollowerProgress peer : peers) {
                 peer.chosen(decided);
             }
             if (changes && acceptor.memberships.latestSlot() <= decided) {
@@ -346,7 +346,7 @@ final class Leadership {
 
     private void confirm() {
         for (int i = 0; i < voters.length; i++) {
-            Peer peer = voters[i];
+            FollowerProgress peer = voters[i];
             values[i] = peer == null ? round : peer.counts ? peer.answeredRound : 0;
         }
         long decided = membership.decided(values);
@@ -387,25 +387,25 @@ final class Leadership {
         peers.stream()
                 .filter(peer -> membership.isVoter(peer.id))
                 .max(Comparator.comparingLong(peer -> peer.matched))
-                .ifPresent(peer -> outbox.send(peer.id, new Message.StandNow(ballot)));
+                .ifPresent(peer -> outbox.send(peer.id, new PaxosMessage.StandNow(ballot)));
     }
 
     private boolean isQuorumHeard() {
         int heard = membership.bit(self);
-        for (Peer peer : peers) {
+        for (FollowerProgress peer : peers) {
             heard |= peer.isHeard ? membership.bit(peer.id) : 0;
         }
         return membership.decides(heard);
     }
 
     private void handOver() {
-        Peer peer = transferTo == 0 || isTold ? null : peer(transferTo);
+        FollowerProgress peer = transferTo == 0 || isTold ? null : peer(transferTo);
         if (peer != null && peer.matched == acceptor.log.last()) {
             // From here on nobody need be loyal to this leader any more, however late the message arrives.
             isReleased = true;
             hasLease = false;
             isTold = true;
-            outbox.send(peer.id, new Message.StandNow(ballot));
+            outbox.send(peer.id, new PaxosMessage.StandNow(ballot));
         }
     }
 
@@ -421,16 +421,16 @@ final class Leadership {
             ids.addAll(each.learners());
         }
         ids.remove(self);
-        List<Peer> before = peers;
+        List<FollowerProgress> before = peers;
         peers = new ArrayList<>();
         for (long id : ids) {
             peers.add(before.stream()
                     .filter(peer -> peer.id == id)
                     .findAny()
-                    .orElseGet(() -> new Peer(
+                    .orElseGet(() -> new FollowerProgress(
                             id, acceptor.log.last() + 1, settings.limits().flights())));
         }
-        voters = new Peer[membership.voterCount()];
+        voters = new FollowerProgress[membership.voterCount()];
         values = new long[voters.length];
         for (int i = 0; i < voters.length; i++) {
             voters[i] = peer(membership.voterAt(i));
@@ -439,15 +439,15 @@ final class Leadership {
 
     /** Who is removed learns it from the last message it gets. */
     private void tellRemoved() {
-        for (Peer peer : peers) {
+        for (FollowerProgress peer : peers) {
             if (!membership.contains(peer.id)) {
                 send(peer, List.of());
             }
         }
     }
 
-    private @Nullable Peer peer(long id) {
-        for (Peer peer : peers) {
+    private @Nullable FollowerProgress peer(long id) {
+        for (FollowerProgress peer : peers) {
             if (peer.id == id) {
                 return peer;
             }
@@ -455,7 +455,7 @@ final class Leadership {
         return null;
     }
 
-    private void pump(Peer peer, long nowNanos) {
+    private void pump(FollowerProgress peer, long nowNanos) {
         switch (peer.state) {
             case SNAPSHOT -> {}
             case PROBE -> {
@@ -473,7 +473,7 @@ final class Leadership {
     }
 
     /** Sends the entries from the peer's next on, as many as a message holds; false if it needs a checkpoint first. */
-    private boolean sendEntries(Peer peer, long nowNanos) {
+    private boolean sendEntries(FollowerProgress peer, long nowNanos) {
         if (peer.next <= acceptor.log.compactedThrough()) {
             peer.snapshot();
             readSnapshot(peer, nowNanos);
@@ -482,7 +482,7 @@ final class Leadership {
         if (batch.isEmpty() || batch.getFirst().slot() != peer.next) {
             batch = entriesFrom(peer.next);
         }
-        List<Entry> entries = batch;
+        List<LogEntry> entries = batch;
         send(peer, entries);
         if (!entries.isEmpty()) {
             peer.next += entries.size();
@@ -491,29 +491,30 @@ final class Leadership {
         return true;
     }
 
-    private List<Entry> entriesFrom(long slot) {
-        List<Entry> entries = new ArrayList<>();
+    private List<LogEntry> entriesFrom(long slot) {
+        List<LogEntry> entries = new ArrayList<>();
         int bytes = 0;
         for (long next = slot;
                 next <= acceptor.log.last() && bytes < settings.limits().messageBytes();
                 next++) {
-            Entry entry = acceptor.log.entry(next);
+            LogEntry entry = acceptor.log.entry(next);
             bytes += entry.weightBytes();
             entries.add(entry.at(ballot));
         }
         return List.copyOf(entries);
     }
 
-    private void send(Peer peer, List<Entry> entries) {
+    private void send(FollowerProgress peer, List<LogEntry> entries) {
         peer.toldRound = round;
         peer.toldChosen = acceptor.chosenThrough();
         peer.isNewsOwed = false;
-        outbox.send(peer.id, new Message.Accept(ballot, opening, acceptor.chosenThrough(), round, peer.next, entries));
+        outbox.send(
+                peer.id, new PaxosMessage.Accept(ballot, opening, acceptor.chosenThrough(), round, peer.next, entries));
     }
 
-    private void readSnapshot(Peer peer, long nowNanos) {
+    private void readSnapshot(FollowerProgress peer, long nowNanos) {
         peer.retryAtNanos = nowNanos + settings.electionNanos();
-        outbox.effect(new Effect.ReadSnapshot(
+        outbox.effect(new PaxosEffect.ReadSnapshot(
                 peer.id,
                 peer.snapshotSlot,
                 peer.snapshotOffset,

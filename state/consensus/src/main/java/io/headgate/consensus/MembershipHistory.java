@@ -36,7 +36,7 @@ final class MembershipHistory {
     }
 
     /** An entry takes the place of what its slot held. */
-    void set(Entry entry) {
+    void set(LogEntry entry) {
         boolean isChange = entry.kind() == EntryKind.MEMBERSHIP;
         if (isChange) {
             changes.put(entry.slot(), MembershipEntry.of(entry.payload()).membership());

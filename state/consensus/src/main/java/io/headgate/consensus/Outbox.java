@@ -10,19 +10,19 @@ import java.util.function.Consumer;
 /**
  * Gathers the effects of a step, and holds messages back until what they state is durable. Confined to its machine.
  *
- * <p>Everything that must be durable gets a sequence. What is gathered in a step becomes one {@link Effect.Persist}; a
- * message waits for the sequence it is given.
+ * <p>Everything that must be durable gets a sequence. What is gathered in a step becomes one {@link
+ * PaxosEffect.Persist}; a message waits for the sequence it is given.
  */
 final class Outbox {
     /** Beyond this, messages are dropped, as a network may: a disk that stands still is asked again and again. */
     private static final int MOST_HELD = 4_096;
 
-    private record Held(long sequence, Effect.Send send) {}
+    private record Held(long sequence, PaxosEffect.Send send) {}
 
-    private final List<Effect> durables = new ArrayList<>();
-    private final List<Effect> effects = new ArrayList<>();
+    private final List<PaxosEffect> durables = new ArrayList<>();
+    private final List<PaxosEffect> effects = new ArrayList<>();
     private final Deque<Held> held = new ArrayDeque<>();
-    private List<Entry> entries = new ArrayList<>();
+    private List<LogEntry> entries = new ArrayList<>();
     private boolean isHardStateChanged;
 
     /** The last sequence given out. */
@@ -40,7 +40,7 @@ final class Outbox {
         return hasUnissued() ? issued + 1 : issued;
     }
 
-    void persist(Entry entry) {
+    void persist(LogEntry entry) {
         entries.add(entry);
     }
 
@@ -51,7 +51,7 @@ final class Outbox {
     /** After what was to be persisted before. */
     void install(long slot, Membership membership, HardState hardState) {
         issue(hardState);
-        durables.add(new Effect.InstallSnapshot(++issued, slot, membership));
+        durables.add(new PaxosEffect.InstallSnapshot(++issued, slot, membership));
     }
 
     void persisted(long sequence) {
@@ -72,25 +72,25 @@ final class Outbox {
     }
 
     /** Sends what states nothing that has to be durable. */
-    void send(long to, Message message) {
-        effects.add(new Effect.Send(to, message));
+    void send(long to, PaxosMessage message) {
+        effects.add(new PaxosEffect.Send(to, message));
     }
 
     /** Sends when everything up to a sequence is durable. */
-    void sendAfter(long sequence, long to, Message message) {
+    void sendAfter(long sequence, long to, PaxosMessage message) {
         if (sequence <= durable) {
             send(to, message);
         } else if (held.size() < MOST_HELD) {
-            held.add(new Held(sequence, new Effect.Send(to, message)));
+            held.add(new Held(sequence, new PaxosEffect.Send(to, message)));
         }
     }
 
-    void effect(Effect effect) {
+    void effect(PaxosEffect effect) {
         effects.add(effect);
     }
 
     /** Hands everything out: first what must be durable, in the order of sequences. */
-    void drainTo(Consumer<? super Effect> sink, HardState hardState) {
+    void drainTo(Consumer<? super PaxosEffect> sink, HardState hardState) {
         issue(hardState);
         durables.forEach(sink);
         durables.clear();
@@ -100,7 +100,7 @@ final class Outbox {
 
     private void issue(HardState hardState) {
         if (hasUnissued()) {
-            durables.add(new Effect.Persist(++issued, entries, hardState));
+            durables.add(new PaxosEffect.Persist(++issued, entries, hardState));
             entries = new ArrayList<>();
             isHardStateChanged = false;
         }

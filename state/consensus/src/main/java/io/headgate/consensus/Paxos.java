@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Who leads</h2>
  *
- * Who has heard of a leader lately promises nothing to others and would not ({@link Message.PreVote}), so a member that
- * was cut off or removed disturbs nobody when it comes back. A leader that a quorum has not answered for {@link
+ * Who has heard of a leader lately promises nothing to others and would not ({@link PaxosMessage.PreVote}), so a member
+ * that was cut off or removed disturbs nobody when it comes back. A leader that a quorum has not answered for {@link
  * PaxosSettings#electionNanos} stops leading. Both need no clocks to agree.
  *
  * <h2>Who is told what is chosen</h2>
@@ -62,9 +62,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Disks that forget</h2>
  *
- * An entry that was persisted and cannot be read is {@link Faulty}: told as such to candidates ({@link Candidacy}),
+ * An entry that was persisted and cannot be read is {@link FaultyVote}: told as such to candidates ({@link Candidacy}),
  * never as absent, and repaired by the next leader's entries. Lost promises cannot be repaired: {@link
- * Recovered#forgetful}.
+ * RecoveredState#forgetful}.
  */
 public final class Paxos {
     private final long self;
@@ -72,7 +72,7 @@ public final class Paxos {
     private final RandomGenerator random;
     private final Outbox outbox = new Outbox();
     private final Acceptor acceptor;
-    private final CatchUp catchUp;
+    private final LogCatchUp catchUp;
 
     private Role role = Role.FOLLOWER;
 
@@ -125,7 +125,7 @@ public final class Paxos {
      * @param random decides how long it waits before it stands; no two members may draw alike
      * @param nowNanos monotonic nanoseconds
      */
-    public Paxos(long self, PaxosSettings settings, Recovered recovered, RandomGenerator random, long nowNanos) {
+    public Paxos(long self, PaxosSettings settings, RecoveredState recovered, RandomGenerator random, long nowNanos) {
         if (self < 1) {
             throw new IllegalArgumentException("self: " + self + " (expected: 1 or more)");
         }
@@ -133,7 +133,7 @@ public final class Paxos {
         this.settings = settings;
         this.random = random;
         acceptor = new Acceptor(recovered, settings.limits(), outbox);
-        catchUp = new CatchUp(self, settings, acceptor, outbox);
+        catchUp = new LogCatchUp(self, settings, acceptor, outbox);
         handedOut = acceptor.log.compactedThrough();
         lastNanos = nowNanos;
         // Before it stopped it may have become loyal to a leader just now, and that one may count on it.
@@ -147,15 +147,16 @@ public final class Paxos {
 
     /**
      * Takes what has happened since the last step, and says what is to be done. What comes in one step goes out
-     * together: proposals become one {@link Effect.Persist} and one message to each member, as far as the limits allow.
+     * together: proposals become one {@link PaxosEffect.Persist} and one message to each member, as far as the limits
+     * allow.
      *
      * @param inputs in the order in which they happened
      * @param nowNanos monotonic nanoseconds, never earlier than before
      * @param effects takes what is to be done, in this order, before this method returns
      */
-    public void step(List<? extends Input> inputs, long nowNanos, Consumer<? super Effect> effects) {
+    public void step(List<? extends PaxosInput> inputs, long nowNanos, Consumer<? super PaxosEffect> effects) {
         lastNanos = nowNanos;
-        for (Input input : inputs) {
+        for (PaxosInput input : inputs) {
             take(input, nowNanos);
         }
         tick(nowNanos);
@@ -165,8 +166,8 @@ public final class Paxos {
     }
 
     /**
-     * When it wants to be stepped at the latest, with {@link Input.Tick} if nothing else happens; in the past if there
-     * is something left to do.
+     * When it wants to be stepped at the latest, with {@link PaxosInput.Tick} if nothing else happens; in the past if
+     * there is something left to do.
      */
     public long nextTickNanos() {
         if (handedOut < acceptor.chosenThrough()) {
@@ -204,60 +205,60 @@ public final class Paxos {
                 acceptor.memberships.latest());
     }
 
-    private void take(Input input, long nowNanos) {
+    private void take(PaxosInput input, long nowNanos) {
         switch (input) {
-            case Input.Tick _ -> {}
-            case Input.Received(var from, var message) -> receive(from, message, nowNanos);
-            case Input.Propose(var tag, var commands, var asker) -> {
+            case PaxosInput.Tick _ -> {}
+            case PaxosInput.Received(var from, var message) -> receive(from, message, nowNanos);
+            case PaxosInput.Propose(var tag, var commands, var asker) -> {
                 if (leadership != null) {
                     leadership.propose(tag, commands, asker);
                 } else {
                     refuse(tag);
                 }
             }
-            case Input.Read(var tag, var asker) -> {
+            case PaxosInput.Read(var tag, var asker) -> {
                 if (leadership != null) {
                     leadership.read(tag, asker, nowNanos);
                 } else {
                     refuse(tag);
                 }
             }
-            case Input.ChangeMembership(var tag, var next) -> {
+            case PaxosInput.ChangeMembership(var tag, var next) -> {
                 if (leadership != null) {
                     leadership.changeMembership(tag, next);
                 } else {
                     refuse(tag);
                 }
             }
-            case Input.TransferLeadership(var to) -> {
+            case PaxosInput.TransferLeadership(var to) -> {
                 if (leadership != null) {
                     leadership.transfer(to, nowNanos);
                 } else {
-                    outbox.effect(new Effect.TransferEnded(to, /* isDone= */ false));
+                    outbox.effect(new PaxosEffect.TransferEnded(to, /* isDone= */ false));
                 }
             }
-            case Input.StepAside() -> {
+            case PaxosInput.StepAside() -> {
                 if (leadership != null) {
                     leadership.stepAside(nowNanos);
                 }
             }
-            case Input.Persisted(var sequence) -> {
+            case PaxosInput.Persisted(var sequence) -> {
                 outbox.persisted(sequence);
                 acceptor.settle();
             }
-            case Input.Compacted(var through) -> compacted(through);
-            case Input.Shelved(var through) -> shelved(through);
-            case Input.SnapshotRead(var to, var part) -> {
+            case PaxosInput.Compacted(var through) -> compacted(through);
+            case PaxosInput.Shelved(var through) -> shelved(through);
+            case PaxosInput.SnapshotRead(var to, var part) -> {
                 if (leadership == null || !leadership.snapshotRead(to, part)) {
-                    outbox.send(to, new Message.Part(acceptor.promised(), part));
+                    outbox.send(to, new PaxosMessage.Part(acceptor.promised(), part));
                 }
             }
-            case Input.PartStored(var slot, var end) -> partStored(slot, end);
+            case PaxosInput.PartStored(var slot, var end) -> partStored(slot, end);
         }
     }
 
     private void refuse(long tag) {
-        outbox.effect(new Effect.Refused(tag, Refusal.NOT_LEADER, leader));
+        outbox.effect(new PaxosEffect.Refused(tag, PaxosRejection.NOT_LEADER, leader));
     }
 
     private void compacted(long through) {
@@ -276,26 +277,26 @@ public final class Paxos {
         acceptor.log.shelve(through);
     }
 
-    private void receive(long from, Message message, long nowNanos) {
+    private void receive(long from, PaxosMessage message, long nowNanos) {
         highestRound = Math.max(highestRound, message.ballot().round());
         switch (message) {
-            case Message.PreVote preVote -> preVote(from, preVote, nowNanos);
-            case Message.PreVoteAnswer answer -> preVoteAnswer(from, answer, nowNanos);
-            case Message.Prepare prepare -> prepare(from, prepare, nowNanos);
-            case Message.Promise promise -> promise(from, promise, nowNanos);
-            case Message.Reject reject -> rejected(reject, nowNanos);
-            case Message.Accept accept -> accept(from, accept, nowNanos);
-            case Message.Voted voted -> {
+            case PaxosMessage.PreVote preVote -> preVote(from, preVote, nowNanos);
+            case PaxosMessage.PreVoteAnswer answer -> preVoteAnswer(from, answer, nowNanos);
+            case PaxosMessage.Prepare prepare -> prepare(from, prepare, nowNanos);
+            case PaxosMessage.Promise promise -> promise(from, promise, nowNanos);
+            case PaxosMessage.Reject reject -> rejected(reject, nowNanos);
+            case PaxosMessage.Accept accept -> accept(from, accept, nowNanos);
+            case PaxosMessage.Voted voted -> {
                 if (leadership != null) {
                     leadership.voted(from, voted);
                 }
             }
-            case Message.Fetch fetch -> catchUp.answer(from, fetch);
-            case Message.Learn learn -> learn(from, learn);
-            case Message.Part part -> takePart(from, part.part(), nowNanos);
-            case Message.StandNow standNow -> standNow(standNow, nowNanos);
-            case Message.Install install -> install(from, install, nowNanos);
-            case Message.Stored stored -> {
+            case PaxosMessage.Fetch fetch -> catchUp.answer(from, fetch);
+            case PaxosMessage.Learn learn -> learn(from, learn);
+            case PaxosMessage.Part part -> takePart(from, part.part(), nowNanos);
+            case PaxosMessage.StandNow standNow -> standNow(standNow, nowNanos);
+            case PaxosMessage.Install install -> install(from, install, nowNanos);
+            case PaxosMessage.Stored stored -> {
                 if (leadership != null) {
                     leadership.stored(from, stored, nowNanos);
                 }
@@ -310,7 +311,7 @@ public final class Paxos {
         return !isReleased && (leadership != null || loyalUntilNanos - nowNanos > 0);
     }
 
-    private void preVote(long from, Message.PreVote asked, long nowNanos) {
+    private void preVote(long from, PaxosMessage.PreVote asked, long nowNanos) {
         boolean isGranted = !acceptor.isForgetful()
                 && asked.ballot().isAbove(acceptor.promised())
                 && asked.from() > acceptor.log.compactedThrough()
@@ -318,10 +319,11 @@ public final class Paxos {
         outbox.sendAfter(
                 acceptor.promiseSequence(),
                 from,
-                new Message.PreVoteAnswer(asked.ballot(), isGranted, acceptor.promised(), acceptor.chosenThrough()));
+                new PaxosMessage.PreVoteAnswer(
+                        asked.ballot(), isGranted, acceptor.promised(), acceptor.chosenThrough()));
     }
 
-    private void prepare(long from, Message.Prepare asked, long nowNanos) {
+    private void prepare(long from, PaxosMessage.Prepare asked, long nowNanos) {
         Ballot ballot = asked.ballot();
         boolean isTooFarBehind = asked.from() <= acceptor.log.compactedThrough();
         if (acceptor.isForgetful() || isTooFarBehind || ballot.equals(acceptor.following())) {
@@ -342,7 +344,7 @@ public final class Paxos {
     }
 
     /** The votes from a slot on, as many as a message holds. */
-    private Message.Promise report(Ballot ballot, long from) {
+    private PaxosMessage.Promise report(Ballot ballot, long from) {
         List<Vote> votes = new ArrayList<>();
         int bytes = 0;
         long slot = from;
@@ -350,10 +352,10 @@ public final class Paxos {
             Vote vote = acceptor.log.get(slot);
             if (vote != null) {
                 votes.add(vote);
-                bytes += vote instanceof Entry entry ? entry.weightBytes() : Entry.OVERHEAD_BYTES;
+                bytes += vote instanceof LogEntry entry ? entry.weightBytes() : LogEntry.OVERHEAD_BYTES;
             }
         }
-        return new Message.Promise(
+        return new PaxosMessage.Promise(
                 ballot,
                 from,
                 slot,
@@ -365,7 +367,7 @@ public final class Paxos {
     }
 
     private void reject(long from, Ballot ballot) {
-        outbox.sendAfter(acceptor.promiseSequence(), from, new Message.Reject(ballot, acceptor.promised()));
+        outbox.sendAfter(acceptor.promiseSequence(), from, new PaxosMessage.Reject(ballot, acceptor.promised()));
     }
 
     // As a follower.
@@ -394,7 +396,7 @@ public final class Paxos {
         return true;
     }
 
-    private void accept(long from, Message.Accept accept, long nowNanos) {
+    private void accept(long from, PaxosMessage.Accept accept, long nowNanos) {
         if (!hear(from, accept.ballot(), accept.opening(), nowNanos)) {
             return;
         }
@@ -417,11 +419,11 @@ public final class Paxos {
         answeredThrough = acceptor.durableMatched();
         outbox.send(
                 leader,
-                new Message.Voted(acceptor.following(), answeredThrough, wanted, round, !acceptor.isForgetful()));
+                new PaxosMessage.Voted(acceptor.following(), answeredThrough, wanted, round, !acceptor.isForgetful()));
         wanted = 0;
     }
 
-    private void install(long from, Message.Install install, long nowNanos) {
+    private void install(long from, PaxosMessage.Install install, long nowNanos) {
         if (!hear(from, install.ballot(), install.opening(), nowNanos)) {
             return;
         }
@@ -448,7 +450,7 @@ public final class Paxos {
 
     // As somebody whom no leader tells what is chosen, and who learns it from others.
 
-    private void learn(long from, Message.Learn learn) {
+    private void learn(long from, PaxosMessage.Learn learn) {
         if (role == Role.LEADER || role == Role.CANDIDATE) {
             return;
         }
@@ -474,7 +476,7 @@ public final class Paxos {
         return !acceptor.isForgetful() && acceptor.memberships.latest().isVoter(self);
     }
 
-    private void standNow(Message.StandNow told, long nowNanos) {
+    private void standNow(PaxosMessage.StandNow told, long nowNanos) {
         if (role == Role.FOLLOWER && told.ballot().equals(acceptor.following()) && leader != 0 && mayStand()) {
             prepareToStand(nowNanos);
             askForPromises(told.ballot(), nowNanos);
@@ -504,12 +506,12 @@ public final class Paxos {
         askAgainAtNanos = nowNanos + settings.heartbeatNanos();
         for (long voter : acceptor.memberships.latest().voters()) {
             if (!willing.contains(voter)) {
-                outbox.send(voter, new Message.PreVote(intended, acceptor.chosenThrough() + 1));
+                outbox.send(voter, new PaxosMessage.PreVote(intended, acceptor.chosenThrough() + 1));
             }
         }
     }
 
-    private void preVoteAnswer(long from, Message.PreVoteAnswer answer, long nowNanos) {
+    private void preVoteAnswer(long from, PaxosMessage.PreVoteAnswer answer, long nowNanos) {
         highestRound = Math.max(highestRound, answer.promised().round());
         if (leader == 0 && role != Role.CANDIDATE && answer.chosenThrough() > acceptor.chosenThrough()) {
             catchUp.askFor(from);
@@ -550,13 +552,13 @@ public final class Paxos {
     }
 
     private void askOne(Candidacy candidate, long voter) {
-        Message.Prepare question = candidate.question(voter);
+        PaxosMessage.Prepare question = candidate.question(voter);
         if (question != null && voter != self) {
             outbox.sendAfter(acceptor.promiseSequence(), voter, question);
         }
     }
 
-    private void promise(long from, Message.Promise promise, long nowNanos) {
+    private void promise(long from, PaxosMessage.Promise promise, long nowNanos) {
         Candidacy candidate = candidacy;
         if (candidate == null || !promise.ballot().equals(candidate.ballot())) {
             return;
@@ -572,14 +574,14 @@ public final class Paxos {
 
     /** Its own promise is like the others', once it is durable. */
     private void promiseItself(Candidacy candidate) {
-        Message.Prepare question = candidate.question(self);
+        PaxosMessage.Prepare question = candidate.question(self);
         while (question != null && acceptor.promiseSequence() <= outbox.durable()) {
             candidate.add(self, report(candidate.ballot(), question.from()));
             question = candidate.question(self);
         }
     }
 
-    private void rejected(Message.Reject reject, long nowNanos) {
+    private void rejected(PaxosMessage.Reject reject, long nowNanos) {
         highestRound = Math.max(highestRound, reject.promised().round());
         boolean isMine = reject.ballot().member() == self && reject.ballot().equals(acceptor.promised());
         if (isMine && reject.promised().isAbove(reject.ballot()) && (leadership != null || candidacy != null)) {
@@ -590,9 +592,9 @@ public final class Paxos {
     // As a leader.
 
     private void lead(Candidacy won, long nowNanos) {
-        List<Entry> entries = won.takeover();
+        List<LogEntry> entries = won.takeover();
         long opening = acceptor.chosenThrough() + entries.size() + 1;
-        entries.add(Entry.noop(opening, won.ballot()));
+        entries.add(LogEntry.noop(opening, won.ballot()));
         acceptor.lead(entries);
         candidacy = null;
         role = Role.LEADER;
@@ -645,7 +647,7 @@ public final class Paxos {
         long through =
                 Math.min(acceptor.chosenThrough(), handedOut + settings.limits().chosenPerStep());
         while (handedOut < through) {
-            outbox.effect(new Effect.Chosen(acceptor.log.entry(++handedOut)));
+            outbox.effect(new PaxosEffect.Chosen(acceptor.log.entry(++handedOut)));
         }
     }
 
@@ -670,9 +672,9 @@ public final class Paxos {
             return;
         }
         leader = now;
-        outbox.effect(new Effect.LeadershipChanged(leader, acceptor.following()));
+        outbox.effect(new PaxosEffect.LeadershipChanged(leader, acceptor.following()));
         if (handedTo != 0 && leader != 0) {
-            outbox.effect(new Effect.TransferEnded(handedTo, leader == handedTo));
+            outbox.effect(new PaxosEffect.TransferEnded(handedTo, leader == handedTo));
             handedTo = 0;
         }
     }

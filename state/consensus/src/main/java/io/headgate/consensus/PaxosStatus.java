@@ -10,7 +10,7 @@ package io.headgate.consensus;
  * @param lastSlot the last slot with a vote
  * @param compactedThrough the last slot that its checkpoint covers
  * @param firstFaulty the first slot whose entry it cannot read and does not have from others yet, 0 if there is none
- * @param isForgetful see {@link Recovered#forgetful}
+ * @param isForgetful see {@link RecoveredState#forgetful}
  */
 public record PaxosStatus(
         long self,

@@ -34,7 +34,7 @@ public final class Payload {
         return new Payload(null, size);
     }
 
-    /** Whether only its size is known here; see {@link Input.Shelved}. */
+    /** Whether only its size is known here; see {@link PaxosInput.Shelved}. */
     public boolean isShelved() {
         return bytes == null;
     }

@@ -1,7 +1,7 @@
 package io.headgate.consensus;
 
 /** What a member holds in a slot: the entry of the highest ballot it voted in there, or that it had one. */
-public sealed interface Vote permits Entry, Faulty {
+public sealed interface Vote permits LogEntry, FaultyVote {
     /** The place in the log, from 1 on. */
     long slot();
 

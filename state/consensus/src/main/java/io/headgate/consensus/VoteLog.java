@@ -60,8 +60,8 @@ final class VoteLog {
     }
 
     /** The entry in a slot that has one. */
-    Entry entry(long slot) {
-        if (slot > compactedThrough && get(slot) instanceof Entry entry) {
+    LogEntry entry(long slot) {
+        if (slot > compactedThrough && get(slot) instanceof LogEntry entry) {
             return entry;
         }
         throw new IllegalStateException(
@@ -83,7 +83,7 @@ final class VoteLog {
         ring[index(slot)] = vote;
         bytes += weight(vote);
         last = Math.max(last, slot);
-        if (vote instanceof Faulty) {
+        if (vote instanceof FaultyVote) {
             intactThrough = Math.min(intactThrough, slot - 1);
         }
         advanceIntact();
@@ -117,9 +117,9 @@ final class VoteLog {
     /** Lets go of the commands of entries up to a slot, which are chosen. Memberships stay: they are read here. */
     void shelve(long through) {
         for (long slot = Math.max(shelvedThrough, compactedThrough) + 1; slot <= through; slot++) {
-            Entry entry = entry(slot);
+            LogEntry entry = entry(slot);
             if (entry.kind() == EntryKind.COMMANDS) {
-                ring[index(slot)] = new Entry(
+                ring[index(slot)] = new LogEntry(
                         slot, entry.ballot(), entry.kind(), entry.payload().shelved());
             }
         }
@@ -129,7 +129,7 @@ final class VoteLog {
     /** The first slot whose entry cannot be read, 0 if there is none. */
     long firstFaulty() {
         for (long slot = intactThrough + 1; slot <= last; slot++) {
-            if (ring[index(slot)] instanceof Faulty) {
+            if (ring[index(slot)] instanceof FaultyVote) {
                 return slot;
             }
         }
@@ -142,7 +142,7 @@ final class VoteLog {
     }
 
     private void advanceIntact() {
-        while (intactThrough < last && ring[index(intactThrough + 1)] instanceof Entry) {
+        while (intactThrough < last && ring[index(intactThrough + 1)] instanceof LogEntry) {
             intactThrough++;
         }
     }
@@ -164,6 +164,6 @@ final class VoteLog {
     }
 
     private static int weight(@Nullable Vote vote) {
-        return vote instanceof Entry entry ? entry.weightBytes() : 0;
+        return vote instanceof LogEntry entry ? entry.weightBytes() : 0;
     }
 }

@@ -23,13 +23,13 @@ final class CandidacyTest {
         return Membership.of(ids, QuorumSystem.majority());
     }
 
-    private static Entry entry(long slot, long round, int value) {
-        return new Entry(slot, new Ballot(round, 1), EntryKind.COMMANDS, Payload.of(new byte[] {(byte) value}));
+    private static LogEntry entry(long slot, long round, int value) {
+        return new LogEntry(slot, new Ballot(round, 1), EntryKind.COMMANDS, Payload.of(new byte[] {(byte) value}));
     }
 
-    private static Message.Promise promise(List<? extends Vote> votes, long chosenThrough) {
+    private static PaxosMessage.Promise promise(List<? extends Vote> votes, long chosenThrough) {
         long last = votes.isEmpty() ? 0 : votes.getLast().slot();
-        return new Message.Promise(NEXT, 1, last + 1, last, Ballot.NONE, 0, chosenThrough, List.copyOf(votes));
+        return new PaxosMessage.Promise(NEXT, 1, last + 1, last, Ballot.NONE, 0, chosenThrough, List.copyOf(votes));
     }
 
     /** One slot, ballots one after the other, each with a majority's promises and with the votes of anybody. */
@@ -37,7 +37,7 @@ final class CandidacyTest {
     void whatWasChosenIsTakenOverWhoeverAnswersAndWhateverDecays(TestCase tc) {
         int members = tc.draw(integers(3, 5), "members");
         Membership membership = majorityOf(members);
-        Entry[] votes = new Entry[members];
+        LogEntry[] votes = new LogEntry[members];
         int chosen = 0;
         for (int round = 1; round <= tc.draw(integers(1, 4), "ballots"); round++) {
             int quorum = tc.draw(integers(0, (1 << members) - 1), "promise");
@@ -47,7 +47,7 @@ final class CandidacyTest {
             int value = round;
             long highest = 0;
             for (int i = 0; i < members; i++) {
-                Entry vote = votes[i];
+                LogEntry vote = votes[i];
                 if ((quorum >> i & 1) == 1 && vote != null && vote.ballot().round() > highest) {
                     highest = vote.ballot().round();
                     value = vote.payload().buffer().get();
@@ -63,12 +63,12 @@ final class CandidacyTest {
         }
         Candidacy candidacy = new Candidacy(NEXT, 1, Ballot.NONE, membership);
         for (int i = 0; i < members; i++) {
-            Entry vote = votes[i];
+            LogEntry vote = votes[i];
             if (tc.draw(booleans(0.8), "answers")) {
                 boolean decays = vote != null && tc.draw(booleans(0.3), "decays");
                 List<Vote> told = new ArrayList<>();
                 if (vote != null) {
-                    told.add(decays ? new Faulty(1, vote.ballot()) : vote);
+                    told.add(decays ? new FaultyVote(1, vote.ballot()) : vote);
                 }
                 candidacy.add(i + 1L, promise(told, 0));
             }
@@ -83,7 +83,7 @@ final class CandidacyTest {
     @Test
     void aFaultyEntryThatNobodyElseHasIsDroppedOnlyWhenAQuorumSaysItNeverHadIt() {
         Candidacy candidacy = new Candidacy(NEXT, 1, Ballot.NONE, majorityOf(3));
-        candidacy.add(1, promise(List.of(new Faulty(1, new Ballot(5, 2))), 0));
+        candidacy.add(1, promise(List.of(new FaultyVote(1, new Ballot(5, 2))), 0));
         candidacy.add(2, promise(List.of(), 0));
         assertThat(candidacy.isWon()).isFalse();
         candidacy.add(3, promise(List.of(), 0));
@@ -94,7 +94,7 @@ final class CandidacyTest {
     @Test
     void aFaultyEntryDoesNoHarmWhereSomebodyHasItAtThatBallotOrAHigherOne() {
         Candidacy candidacy = new Candidacy(NEXT, 1, Ballot.NONE, majorityOf(3));
-        candidacy.add(1, promise(List.of(new Faulty(1, new Ballot(5, 1))), 0));
+        candidacy.add(1, promise(List.of(new FaultyVote(1, new Ballot(5, 1))), 0));
         candidacy.add(2, promise(List.of(entry(1, 5, 7)), 0));
         assertThat(candidacy.isWon()).isTrue();
         assertThat(candidacy.takeover()).containsExactly(entry(1, 5, 7).at(NEXT));
@@ -103,7 +103,7 @@ final class CandidacyTest {
     @Test
     void whatIsKnownToBeChosenOutranksAFaultyVoteOfAHigherBallot() {
         Candidacy candidacy = new Candidacy(NEXT, 1, Ballot.NONE, majorityOf(3));
-        candidacy.add(1, promise(List.of(new Faulty(1, new Ballot(9, 1))), 0));
+        candidacy.add(1, promise(List.of(new FaultyVote(1, new Ballot(9, 1))), 0));
         candidacy.add(2, promise(List.of(entry(1, 5, 7)), 1));
         assertThat(candidacy.isWon()).isTrue();
         assertThat(candidacy.takeover()).containsExactly(entry(1, 5, 7).at(NEXT));
@@ -112,24 +112,26 @@ final class CandidacyTest {
     @Test
     void holesAreFilledWithNothing() {
         Candidacy candidacy = new Candidacy(NEXT, 1, Ballot.NONE, majorityOf(3));
-        candidacy.add(1, promise(List.of(new Faulty(1, new Ballot(5, 1)), entry(2, 5, 7)), 0));
+        candidacy.add(1, promise(List.of(new FaultyVote(1, new Ballot(5, 1)), entry(2, 5, 7)), 0));
         candidacy.add(2, promise(List.of(), 0));
         candidacy.add(3, promise(List.of(), 0));
         assertThat(candidacy.isWon()).isTrue();
         assertThat(candidacy.takeover())
-                .containsExactly(Entry.noop(1, NEXT), entry(2, 5, 7).at(NEXT));
+                .containsExactly(LogEntry.noop(1, NEXT), entry(2, 5, 7).at(NEXT));
     }
 
     @Test
     void aPromiseInPartsCountsWhenTheLastPartIsThere() {
         Candidacy candidacy = new Candidacy(NEXT, 1, Ballot.NONE, majorityOf(1));
-        Message.Promise first = new Message.Promise(NEXT, 1, 2, 2, Ballot.NONE, 0, 0, List.of(entry(1, 5, 7)));
-        Message.Promise second = new Message.Promise(NEXT, 2, 3, 2, Ballot.NONE, 0, 0, List.of(entry(2, 5, 8)));
+        PaxosMessage.Promise first =
+                new PaxosMessage.Promise(NEXT, 1, 2, 2, Ballot.NONE, 0, 0, List.of(entry(1, 5, 7)));
+        PaxosMessage.Promise second =
+                new PaxosMessage.Promise(NEXT, 2, 3, 2, Ballot.NONE, 0, 0, List.of(entry(2, 5, 8)));
         assertThat(candidacy.add(1, second)).isFalse();
         assertThat(candidacy.add(1, first)).isTrue();
         assertThat(candidacy.add(1, first)).isFalse();
         assertThat(candidacy.isWon()).isFalse();
-        assertThat(candidacy.question(1)).isEqualTo(new Message.Prepare(NEXT, 2, Ballot.NONE));
+        assertThat(candidacy.question(1)).isEqualTo(new PaxosMessage.Prepare(NEXT, 2, Ballot.NONE));
         assertThat(candidacy.add(1, second)).isTrue();
         assertThat(candidacy.isWon()).isTrue();
         assertThat(candidacy.question(1)).isNull();
@@ -139,12 +141,14 @@ final class CandidacyTest {
     @Test
     void aChangeOfMembershipThatWasOvertakenDoesNotComeBack() {
         Membership three = majorityOf(3);
-        Entry change = new Entry(
+        LogEntry change = new LogEntry(
                 3, new Ballot(5, 3), EntryKind.MEMBERSHIP, three.withLearner(4).toPayload());
         Candidacy candidacy = new Candidacy(NEXT, 1, Ballot.NONE, three);
         candidacy.add(3, promise(List.of(entry(1, 5, 1), entry(2, 5, 2), change), 0));
         candidacy.add(
-                1, new Message.Promise(NEXT, 1, 3, 2, new Ballot(6, 1), 2, 0, List.of(entry(1, 6, 1), entry(2, 6, 9))));
+                1,
+                new PaxosMessage.Promise(
+                        NEXT, 1, 3, 2, new Ballot(6, 1), 2, 0, List.of(entry(1, 6, 1), entry(2, 6, 9))));
         assertThat(candidacy.isWon()).isTrue();
         assertThat(candidacy.takeover())
                 .containsExactly(entry(1, 6, 1).at(NEXT), entry(2, 6, 9).at(NEXT));
@@ -155,7 +159,7 @@ final class CandidacyTest {
         Membership two = majorityOf(2);
         Membership three = two.withLearner(3).withVoter(3, QuorumSystem.majority());
         Membership four = three.withLearner(4).withVoter(4, QuorumSystem.majority());
-        Entry change = new Entry(1, new Ballot(5, 1), EntryKind.MEMBERSHIP, four.toPayload());
+        LogEntry change = new LogEntry(1, new Ballot(5, 1), EntryKind.MEMBERSHIP, four.toPayload());
         Candidacy candidacy = new Candidacy(NEXT, 1, Ballot.NONE, three);
         candidacy.add(1, promise(List.of(change), 0));
         candidacy.add(2, promise(List.of(), 0));

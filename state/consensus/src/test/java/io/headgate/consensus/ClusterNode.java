@@ -36,7 +36,7 @@ final class ClusterNode implements Node<Wire> {
 
     private final NodeEnvironment<Wire> environment;
     private final ClusterPlan plan;
-    private final Witness witness;
+    private final PaxosSafetyChecker witness;
     private final Journal journal;
     final long id;
 
@@ -46,7 +46,7 @@ final class ClusterNode implements Node<Wire> {
     private Membership membership = Membership.NONE;
     private boolean isSaving;
 
-    private final List<Input> inputs = new ArrayList<>();
+    private final List<PaxosInput> inputs = new ArrayList<>();
     private boolean isStepping;
     private boolean isScheduled;
     private Timer timer = () -> {};
@@ -60,7 +60,7 @@ final class ClusterNode implements Node<Wire> {
     private @Nullable Waiting transfer;
     private byte[] incoming = new byte[0];
 
-    ClusterNode(NodeEnvironment<Wire> environment, ClusterPlan plan, Witness witness) {
+    ClusterNode(NodeEnvironment<Wire> environment, ClusterPlan plan, PaxosSafetyChecker witness) {
         this.environment = environment;
         this.plan = plan;
         this.witness = witness;
@@ -83,7 +83,8 @@ final class ClusterNode implements Node<Wire> {
 
     @Override
     public void start() {
-        Recovered blank = id <= plan.founders() ? Recovered.founding(plan.founding()) : Recovered.joining();
+        RecoveredState blank =
+                id <= plan.founders() ? RecoveredState.founding(plan.founding()) : RecoveredState.joining();
         Journal.Found[] found = new Journal.Found[1];
         found[0] = journal.recover(blank, () -> begin(found[0]));
     }
@@ -112,7 +113,7 @@ final class ClusterNode implements Node<Wire> {
                 if (receiver > id) {
                     rejoin(receiver);
                 } else if (receiver == id && member != null) {
-                    step(List.of(new Input.Received(sender, content)));
+                    step(List.of(new PaxosInput.Received(sender, content)));
                 }
             }
             case Wire.Request(long number, var operation) -> {
@@ -152,17 +153,17 @@ final class ClusterNode implements Node<Wire> {
         switch (operation) {
             case ClusterOperation.Write(int value) -> {
                 writes.put(from.client, from);
-                offer(new Input.Propose(
+                offer(new PaxosInput.Propose(
                         tag(proposals, from), new Command(from.client, from.number, value).toPayload(), asker(from)));
             }
-            case ClusterOperation.Read() -> offer(new Input.Read(tag(reads, from), asker(from)));
+            case ClusterOperation.Read() -> offer(new PaxosInput.Read(tag(reads, from), asker(from)));
             case ClusterOperation.Change(int node) -> {
                 if (status.role() != Role.LEADER) {
                     elsewhere(from, status.leader());
                     return;
                 }
                 Membership next = plan.change(status.membership(), node);
-                offer(new Input.ChangeMembership(tag(changes, from), next));
+                offer(new PaxosInput.ChangeMembership(tag(changes, from), next));
             }
             case ClusterOperation.Transfer(int node) -> {
                 if (transfer != null || status.role() != Role.LEADER) {
@@ -174,7 +175,7 @@ final class ClusterNode implements Node<Wire> {
                         .filter(voter -> nodeOf(voter) == node)
                         .findFirst()
                         .orElse(id);
-                offer(new Input.TransferLeadership(to));
+                offer(new PaxosInput.TransferLeadership(to));
             }
         }
     }
@@ -185,7 +186,7 @@ final class ClusterNode implements Node<Wire> {
     }
 
     /** What clients want waits a little, so that it comes together. */
-    private void offer(Input input) {
+    private void offer(PaxosInput input) {
         inputs.add(input);
         if (!isScheduled) {
             isScheduled = true;
@@ -224,7 +225,7 @@ final class ClusterNode implements Node<Wire> {
         return from.via + 1L;
     }
 
-    private void step(List<Input> more) {
+    private void step(List<PaxosInput> more) {
         inputs.addAll(more);
         Paxos member = paxos;
         if (isStepping || member == null) {
@@ -232,9 +233,9 @@ final class ClusterNode implements Node<Wire> {
         }
         isStepping = true;
         do {
-            List<Input> batch = List.copyOf(inputs);
+            List<PaxosInput> batch = List.copyOf(inputs);
             inputs.clear();
-            List<Effect> effects = new ArrayList<>();
+            List<PaxosEffect> effects = new ArrayList<>();
             PaxosStatus before = member.status();
             member.step(batch, environment.nanoTime(), effects::add);
             witness.stepped(id, journal, before, member.status(), effects, environment.probes());
@@ -243,26 +244,27 @@ final class ClusterNode implements Node<Wire> {
         isStepping = false;
         timer.cancel();
         long delay = Math.max(0, member.nextTickNanos() - environment.nanoTime());
-        timer = environment.after(delay, "tick", () -> step(List.of(new Input.Tick())));
+        timer = environment.after(delay, "tick", () -> step(List.of(new PaxosInput.Tick())));
     }
 
-    private void carryOut(Effect effect) {
+    private void carryOut(PaxosEffect effect) {
         switch (effect) {
-            case Effect.Persist persist ->
+            case PaxosEffect.Persist persist ->
                 journal.append(persist, () -> {
                     witness.durable(id, persist.entries());
-                    step(List.of(new Input.Persisted(persist.sequence())));
+                    step(List.of(new PaxosInput.Persisted(persist.sequence())));
                 });
-            case Effect.Send(long to, var message) -> environment.send(nodeOf(to), new Wire.Between(id, to, message));
-            case Effect.Chosen(var entry) -> apply(entry);
-            case Effect.Proposed(long tag, var _, var _) -> {
+            case PaxosEffect.Send(long to, var message) ->
+                environment.send(nodeOf(to), new Wire.Between(id, to, message));
+            case PaxosEffect.Chosen(var entry) -> apply(entry);
+            case PaxosEffect.Proposed(long tag, var _, var _) -> {
                 proposals.remove(tag);
                 Waiting change = changes.remove(tag);
                 if (change != null) {
                     answer(change, 0);
                 }
             }
-            case Effect.Refused(long tag, var _, long leader) -> {
+            case PaxosEffect.Refused(long tag, var _, long leader) -> {
                 for (Map<Long, Waiting> waiting : List.of(proposals, changes, reads)) {
                     Waiting refused = waiting.remove(tag);
                     if (refused != null) {
@@ -270,38 +272,38 @@ final class ClusterNode implements Node<Wire> {
                     }
                 }
             }
-            case Effect.ReadReady(long tag, long slot) -> {
+            case PaxosEffect.ReadReady(long tag, long slot) -> {
                 Waiting reader = reads.remove(tag);
                 if (reader != null) {
                     ready.computeIfAbsent(slot, _ -> new ArrayList<>()).add(reader);
                     answerReads();
                 }
             }
-            case Effect.LeadershipChanged _ -> {}
-            case Effect.TransferEnded(var _, boolean isDone) -> {
+            case PaxosEffect.LeadershipChanged _ -> {}
+            case PaxosEffect.TransferEnded(var _, boolean isDone) -> {
                 environment.probes().sometimes(isDone, "leadership handed over");
                 if (transfer != null) {
                     answer(transfer, 0);
                     transfer = null;
                 }
             }
-            case Effect.ReadSnapshot(long to, long slot, long offset, int mostBytes) ->
-                step(List.of(new Input.SnapshotRead(to, part(slot, offset, mostBytes))));
-            case Effect.StorePart(var part) -> store(part);
-            case Effect.InstallSnapshot(long sequence, long slot, var holds) -> {
+            case PaxosEffect.ReadSnapshot(long to, long slot, long offset, int mostBytes) ->
+                step(List.of(new PaxosInput.SnapshotRead(to, part(slot, offset, mostBytes))));
+            case PaxosEffect.StorePart(var part) -> store(part);
+            case PaxosEffect.InstallSnapshot(long sequence, long slot, var holds) -> {
                 Checkpoint checkpoint = new Checkpoint(slot, holds, Payload.of(incoming));
                 load(checkpoint);
                 environment.probes().reachable("checkpoint installed");
                 journal.checkpoint(checkpoint, () -> {
                     witness.covered(id, slot);
-                    step(List.of(new Input.Persisted(sequence)));
+                    step(List.of(new PaxosInput.Persisted(sequence)));
                 });
                 answerReads();
             }
         }
     }
 
-    private void apply(Entry entry) {
+    private void apply(LogEntry entry) {
         witness.chosen(id, applied, entry, environment.probes());
         applied = entry.slot();
         switch (entry.kind()) {
@@ -342,7 +344,7 @@ final class ClusterNode implements Node<Wire> {
         journal.checkpoint(new Checkpoint(slot, membership, register.toPayload()), () -> {
             isSaving = false;
             witness.covered(id, slot);
-            step(List.of(new Input.Compacted(Math.max(0, slot - KEPT_SLOTS))));
+            step(List.of(new PaxosInput.Compacted(Math.max(0, slot - KEPT_SLOTS))));
         });
     }
 
@@ -365,6 +367,6 @@ final class ClusterNode implements Node<Wire> {
         byte[] bytes = Arrays.copyOf(before, (int) part.offset() + part.bytes().size());
         part.bytes().buffer().get(bytes, (int) part.offset(), part.bytes().size());
         incoming = bytes;
-        step(List.of(new Input.PartStored(part.slot(), bytes.length)));
+        step(List.of(new PaxosInput.PartStored(part.slot(), bytes.length)));
     }
 }

@@ -36,12 +36,12 @@ abstract class ClusterScenario implements Scenario<Wire, ClusterOperation, Integ
 
     private final ClusterPlan plan;
     private final int nodes;
-    private final Witness witness;
+    private final PaxosSafetyChecker witness;
 
     ClusterScenario(ClusterPlan plan, int nodes) {
         this.plan = plan;
         this.nodes = nodes;
-        witness = new Witness(plan.founding());
+        witness = new PaxosSafetyChecker(plan.founding());
     }
 
     @Override

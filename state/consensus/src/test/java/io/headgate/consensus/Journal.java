@@ -37,7 +37,7 @@ final class Journal {
     }
 
     /** What was found. */
-    record Found(Recovered recovered, Checkpoint checkpoint) {}
+    record Found(RecoveredState recovered, Checkpoint checkpoint) {}
 
     private record Write(String name, ByteBuffer content, boolean standsAlone, Runnable done) {}
 
@@ -82,7 +82,7 @@ final class Journal {
     }
 
     /** Reads everything, and writes it anew: what is read may not be durable. */
-    Found recover(Recovered blank, Runnable ready) {
+    Found recover(RecoveredState blank, Runnable ready) {
         disk.list().stream().filter(name -> name.startsWith("aside-")).toList().forEach(disk::delete);
         checkpoint = Checkpoint.none(blank.membership());
         state = blank.hardState();
@@ -104,13 +104,13 @@ final class Journal {
                 votes.put(found.slot(), found);
             }
         }
-        Recovered recovered;
+        RecoveredState recovered;
         if (isCheckpointLost) {
             checkpoint = Checkpoint.none(Membership.NONE);
-            recovered = Recovered.forgetful(0, Membership.NONE);
+            recovered = RecoveredState.forgetful(0, Membership.NONE);
         } else {
             votes.headMap(checkpoint.slot, true).clear();
-            recovered = new Recovered(state, checkpoint.slot, checkpoint.membership, List.copyOf(votes.values()));
+            recovered = new RecoveredState(state, checkpoint.slot, checkpoint.membership, List.copyOf(votes.values()));
         }
         state = recovered.hardState();
         votes.clear();
@@ -131,12 +131,12 @@ final class Journal {
     }
 
     /** Adds to what is held. */
-    void append(Effect.Persist persist, Runnable done) {
+    void append(PaxosEffect.Persist persist, Runnable done) {
         state = persist.hardState();
-        List<Entry> entries = persist.entries();
+        List<LogEntry> entries = persist.entries();
         entries.forEach(entry -> votes.put(entry.slot(), entry));
         int length = 0;
-        for (Entry entry : entries) {
+        for (LogEntry entry : entries) {
             length += 8 + entry.payload().size();
         }
         long next = ++number;
@@ -165,7 +165,7 @@ final class Journal {
         int checkpointBytes = CHECKPOINT_HEAD_BYTES + membership.remaining() + checkpoint.state.size();
         int length = 8 + checkpointBytes;
         for (Vote vote : all) {
-            length += vote instanceof Entry entry ? 8 + entry.payload().size() : 0;
+            length += vote instanceof LogEntry entry ? 8 + entry.payload().size() : 0;
         }
         long next = ++number;
         ByteBuffer content = ByteBuffer.allocate(length);
@@ -179,7 +179,7 @@ final class Journal {
                         .put(checkpoint.state.buffer())
                         .flip());
         for (Vote vote : all) {
-            if (vote instanceof Entry entry) {
+            if (vote instanceof LogEntry entry) {
                 putRecord(next, content, entry.payload().buffer());
             }
         }
@@ -305,8 +305,8 @@ final class Journal {
     private static String identity(Vote vote) {
         String place = vote.slot() + "." + vote.ballot() + ".";
         return switch (vote) {
-            case Entry entry -> place + entry.kind() + "." + entry.payload().size();
-            case Faulty _ -> place + "FAULTY.x";
+            case LogEntry entry -> place + entry.kind() + "." + entry.payload().size();
+            case FaultyVote _ -> place + "FAULTY.x";
         };
     }
 
@@ -316,10 +316,10 @@ final class Journal {
         Ballot ballot = new Ballot(Long.parseLong(parts[1]), Long.parseLong(parts[2]));
         ByteBuffer payload = parts[4].equals("x") ? null : record(file, content, Integer.parseInt(parts[4]));
         if (payload == null) {
-            return new Faulty(slot, ballot);
+            return new FaultyVote(slot, ballot);
         }
         byte[] bytes = new byte[payload.remaining()];
         payload.get(bytes);
-        return new Entry(slot, ballot, EntryKind.valueOf(parts[3]), Payload.of(bytes));
+        return new LogEntry(slot, ballot, EntryKind.valueOf(parts[3]), Payload.of(bytes));
     }
 }

@@ -10,8 +10,9 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /**
- * Clusters under every fault there is: nothing that {@link Witness} forbids happens, what clients see is linearizable,
- * and a healed cluster gets on. For a longer search give these scenarios to a campaign, see docs/simulation.md.
+ * Clusters under every fault there is: nothing that {@link PaxosSafetyChecker} forbids happens, what clients see is
+ * linearizable, and a healed cluster gets on. For a longer search give these scenarios to a campaign, see
+ * docs/simulation.md.
  */
 final class PaxosSimulationTest {
     @Test

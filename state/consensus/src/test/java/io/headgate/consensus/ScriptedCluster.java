@@ -39,14 +39,14 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class ScriptedCluster {
-    private record OnItsWay(long from, long to, Message message) {}
+    private record OnItsWay(long from, long to, PaxosMessage message) {}
 
     /** One member with its disk. */
     private static final class Member {
         final long id;
         final Map<Long, Vote> votes = new TreeMap<>();
         final Set<Long> rotten = new TreeSet<>();
-        final Deque<Effect.Persist> writes = new ArrayDeque<>();
+        final Deque<PaxosEffect.Persist> writes = new ArrayDeque<>();
         HardState state = HardState.INITIAL;
         boolean isForgetful;
         long compacted;
@@ -60,14 +60,14 @@ final class ScriptedCluster {
             membership = founding;
         }
 
-        Recovered recovered() {
+        RecoveredState recovered() {
             if (isForgetful) {
-                return Recovered.forgetful(compacted, membership);
+                return RecoveredState.forgetful(compacted, membership);
             }
             List<Vote> readable = votes.values().stream()
-                    .map(vote -> rotten.contains(vote.slot()) ? new Faulty(vote.slot(), vote.ballot()) : vote)
+                    .map(vote -> rotten.contains(vote.slot()) ? new FaultyVote(vote.slot(), vote.ballot()) : vote)
                     .toList();
-            return new Recovered(state, compacted, membership, readable);
+            return new RecoveredState(state, compacted, membership, readable);
         }
     }
 
@@ -111,20 +111,21 @@ final class ScriptedCluster {
         Membership now = paxos(member).status().membership();
         QuorumSystem majority = QuorumSystem.majority();
         switch (words[0]) {
-            case "tick" -> step(member, new Input.Tick());
+            case "tick" -> step(member, new PaxosInput.Tick());
             case "propose" ->
                 step(
                         member,
-                        new Input.Propose(
+                        new PaxosInput.Propose(
                                 ++tags,
                                 Payload.of(words[2].getBytes(StandardCharsets.UTF_8)),
                                 words.length > 3 ? id(words, 3) : member.id));
-            case "read" -> step(member, new Input.Read(++tags, words.length > 2 ? id(words, 2) : member.id));
-            case "learner" -> step(member, new Input.ChangeMembership(++tags, now.withLearner(id(words, 2))));
-            case "voter" -> step(member, new Input.ChangeMembership(++tags, now.withVoter(id(words, 2), majority)));
-            case "remove" -> step(member, new Input.ChangeMembership(++tags, now.without(id(words, 2), majority)));
-            case "transfer" -> step(member, new Input.TransferLeadership(id(words, 2)));
-            case "step-aside" -> step(member, new Input.StepAside());
+            case "read" -> step(member, new PaxosInput.Read(++tags, words.length > 2 ? id(words, 2) : member.id));
+            case "learner" -> step(member, new PaxosInput.ChangeMembership(++tags, now.withLearner(id(words, 2))));
+            case "voter" ->
+                step(member, new PaxosInput.ChangeMembership(++tags, now.withVoter(id(words, 2), majority)));
+            case "remove" -> step(member, new PaxosInput.ChangeMembership(++tags, now.without(id(words, 2), majority)));
+            case "transfer" -> step(member, new PaxosInput.TransferLeadership(id(words, 2)));
+            case "step-aside" -> step(member, new PaxosInput.StepAside());
             case "persist" -> persist(member);
             case "deliver" -> take(words, /* leaves= */ false).forEach(this::deliver);
             case "repeat" -> take(words, /* leaves= */ true).forEach(this::deliver);
@@ -153,11 +154,11 @@ final class ScriptedCluster {
         member.compacted = through;
         member.membership = paxos(member).status().membership();
         member.votes.keySet().removeIf(slot -> slot <= through);
-        step(member, new Input.Compacted(through));
+        step(member, new PaxosInput.Compacted(through));
     }
 
     private void persist(Member member) {
-        Effect.Persist last = null;
+        PaxosEffect.Persist last = null;
         while (!member.writes.isEmpty()) {
             last = member.writes.remove();
             last.entries().forEach(entry -> {
@@ -167,7 +168,7 @@ final class ScriptedCluster {
             member.state = last.hardState();
         }
         if (last != null) {
-            step(member, new Input.Persisted(last.sequence()));
+            step(member, new PaxosInput.Persisted(last.sequence()));
         }
     }
 
@@ -188,7 +189,7 @@ final class ScriptedCluster {
     }
 
     private void deliver(OnItsWay sent) {
-        step(member(sent.to), new Input.Received(sent.from, sent.message));
+        step(member(sent.to), new PaxosInput.Received(sent.from, sent.message));
     }
 
     private void settle(Set<Long> those) {
@@ -208,36 +209,37 @@ final class ScriptedCluster {
         }
     }
 
-    private void step(Member member, Input... inputs) {
+    private void step(Member member, PaxosInput... inputs) {
         paxos(member).step(List.of(inputs), nowNanos, effect -> happen(member, effect));
     }
 
-    private void happen(Member member, Effect effect) {
+    private void happen(Member member, PaxosEffect effect) {
         String who = Long.toString(member.id);
         switch (effect) {
-            case Effect.Persist persist -> {
+            case PaxosEffect.Persist persist -> {
                 member.writes.add(persist);
                 out.accept(who + " persists " + text(persist.entries()) + " promised "
                         + persist.hardState().promised());
             }
-            case Effect.Send(long to, var message) -> {
+            case PaxosEffect.Send(long to, var message) -> {
                 network.add(new OnItsWay(member.id, to, message));
                 out.accept(who + " -> " + to + " " + text(message));
             }
-            case Effect.Chosen(var entry) -> out.accept(who + " chosen " + text(entry));
-            case Effect.Proposed(long tag, long slot, var _) ->
+            case PaxosEffect.Chosen(var entry) -> out.accept(who + " chosen " + text(entry));
+            case PaxosEffect.Proposed(long tag, long slot, var _) ->
                 out.accept(who + " proposed #" + tag + " in slot " + slot);
-            case Effect.Refused(long tag, var reason, long leader) ->
+            case PaxosEffect.Refused(long tag, var reason, long leader) ->
                 out.accept(who + " refused #" + tag + " " + reason + ", leader " + leader);
-            case Effect.ReadReady(long tag, long slot) -> out.accept(who + " read #" + tag + " at slot " + slot);
-            case Effect.LeadershipChanged(long leader, var ballot) ->
+            case PaxosEffect.ReadReady(long tag, long slot) -> out.accept(who + " read #" + tag + " at slot " + slot);
+            case PaxosEffect.LeadershipChanged(long leader, var ballot) ->
                 out.accept(who + " follows " + leader + (leader == 0 ? "" : " in ballot " + ballot));
-            case Effect.TransferEnded(long to, boolean isDone) ->
+            case PaxosEffect.TransferEnded(long to, boolean isDone) ->
                 out.accept(who + " transfer to " + to + (isDone ? " done" : " not done"));
-            case Effect.ReadSnapshot(long to, var _, long offset, var _) ->
+            case PaxosEffect.ReadSnapshot(long to, var _, long offset, var _) ->
                 out.accept(who + " reads its checkpoint for " + to + " from " + offset);
-            case Effect.StorePart(var part) -> out.accept(who + " stores a part of checkpoint " + part.slot());
-            case Effect.InstallSnapshot(var _, long slot, var _) -> out.accept(who + " installs checkpoint " + slot);
+            case PaxosEffect.StorePart(var part) -> out.accept(who + " stores a part of checkpoint " + part.slot());
+            case PaxosEffect.InstallSnapshot(var _, long slot, var _) ->
+                out.accept(who + " installs checkpoint " + slot);
         }
     }
 
@@ -247,8 +249,8 @@ final class ScriptedCluster {
 
     private static String text(Vote vote) {
         return switch (vote) {
-            case Faulty faulty -> faulty.toString();
-            case Entry(long slot, var ballot, var kind, var payload) -> {
+            case FaultyVote faulty -> faulty.toString();
+            case LogEntry(long slot, var ballot, var kind, var payload) -> {
                 String content = switch (kind) {
                     case COMMANDS ->
                         StandardCharsets.UTF_8.decode(payload.buffer()).toString();
@@ -260,25 +262,26 @@ final class ScriptedCluster {
         };
     }
 
-    private static String text(Message message) {
+    private static String text(PaxosMessage message) {
         String name = message.getClass().getSimpleName().toLowerCase(Locale.ROOT);
         return name + " " + message.ballot()
                 + switch (message) {
-                    case Message.PreVote preVote -> " from " + preVote.from();
-                    case Message.PreVoteAnswer answer ->
+                    case PaxosMessage.PreVote preVote -> " from " + preVote.from();
+                    case PaxosMessage.PreVoteAnswer answer ->
                         answer.isGranted() ? " yes" : " no, promised " + answer.promised();
-                    case Message.Prepare prepare -> " from " + prepare.from();
-                    case Message.Promise promise -> " votes " + text(promise.votes());
-                    case Message.Reject reject -> " promised " + reject.promised();
-                    case Message.Accept accept ->
+                    case PaxosMessage.Prepare prepare -> " from " + prepare.from();
+                    case PaxosMessage.Promise promise -> " votes " + text(promise.votes());
+                    case PaxosMessage.Reject reject -> " promised " + reject.promised();
+                    case PaxosMessage.Accept accept ->
                         " first " + accept.first() + " " + text(accept.entries()) + " chosen " + accept.chosenThrough()
                                 + " round " + accept.round();
-                    case Message.Voted voted ->
+                    case PaxosMessage.Voted voted ->
                         " through " + voted.through() + (voted.wanted() == 0 ? "" : " wants " + voted.wanted())
                                 + " round " + voted.round() + (voted.counts() ? "" : ", does not count");
-                    case Message.Fetch fetch -> " from " + fetch.from();
-                    case Message.Learn learn -> " " + text(learn.entries());
-                    case Message.Part _, Message.StandNow _, Message.Install _, Message.Stored _ -> "";
+                    case PaxosMessage.Fetch fetch -> " from " + fetch.from();
+                    case PaxosMessage.Learn learn -> " " + text(learn.entries());
+                    case PaxosMessage.Part _, PaxosMessage.StandNow _, PaxosMessage.Install _, PaxosMessage.Stored _ ->
+                        "";
                 };
     }
 

@@ -25,15 +25,15 @@ final class VoteLogTest {
             long slot = compacted + tc.draw(integers(1, 100));
             Ballot ballot = new Ballot(tc.draw(integers(1, 3)), 1);
             Vote vote = tc.draw(integers(0, 4)) == 0
-                    ? new Faulty(slot, ballot)
-                    : new Entry(slot, ballot, EntryKind.COMMANDS, Payload.of(new byte[tc.draw(integers(0, 9))]));
+                    ? new FaultyVote(slot, ballot)
+                    : new LogEntry(slot, ballot, EntryKind.COMMANDS, Payload.of(new byte[tc.draw(integers(0, 9))]));
             log.set(vote);
             model.put(slot, vote);
         }
 
         @Rule
         void append() {
-            Entry entry = Entry.noop(log.intactThrough() + 1, new Ballot(1, 1));
+            LogEntry entry = LogEntry.noop(log.intactThrough() + 1, new Ballot(1, 1));
             log.set(entry);
             model.put(entry.slot(), entry);
         }
@@ -64,7 +64,7 @@ final class VoteLogTest {
             assertThat(log.last()).isEqualTo(last);
             assertThat(log.compactedThrough()).isEqualTo(compacted);
             long intact = compacted;
-            while (model.get(intact + 1) instanceof Entry) {
+            while (model.get(intact + 1) instanceof LogEntry) {
                 intact++;
             }
             assertThat(log.intactThrough()).isEqualTo(intact);
@@ -73,8 +73,8 @@ final class VoteLogTest {
             for (long slot = compacted + 1; slot <= last; slot++) {
                 Vote vote = model.get(slot);
                 assertThat(log.get(slot)).isSameAs(vote);
-                bytes += vote instanceof Entry entry ? entry.weightBytes() : 0;
-                faulty = faulty == 0 && vote instanceof Faulty ? slot : faulty;
+                bytes += vote instanceof LogEntry entry ? entry.weightBytes() : 0;
+                faulty = faulty == 0 && vote instanceof FaultyVote ? slot : faulty;
             }
             assertThat(log.bytes()).isEqualTo(bytes);
             assertThat(log.firstFaulty()).isEqualTo(faulty);
@@ -86,14 +86,14 @@ final class VoteLogTest {
         var log = new VoteLog(0);
         var ballot = new Ballot(1, 1);
         var payload = Payload.of(new byte[] {1, 2, 3});
-        log.set(new Entry(1, ballot, EntryKind.COMMANDS, payload));
-        log.set(new Entry(2, ballot, EntryKind.MEMBERSHIP, payload));
-        log.set(new Entry(3, ballot, EntryKind.COMMANDS, payload));
+        log.set(new LogEntry(1, ballot, EntryKind.COMMANDS, payload));
+        log.set(new LogEntry(2, ballot, EntryKind.MEMBERSHIP, payload));
+        log.set(new LogEntry(3, ballot, EntryKind.COMMANDS, payload));
         long bytes = log.bytes();
 
         log.shelve(2);
 
-        assertThat(log.entry(1)).isEqualTo(new Entry(1, ballot, EntryKind.COMMANDS, payload.shelved()));
+        assertThat(log.entry(1)).isEqualTo(new LogEntry(1, ballot, EntryKind.COMMANDS, payload.shelved()));
         assertThat(log.entry(1).payload().isShelved()).isTrue();
         assertThat(log.entry(2).payload()).isSameAs(payload);
         assertThat(log.entry(3).payload()).isSameAs(payload);

@@ -3,7 +3,7 @@ package io.headgate.consensus;
 /** What passes between the participants of a simulated cluster. */
 sealed interface Wire {
     /** Between members, by their ids. */
-    record Between(long from, long to, Message message) implements Wire {
+    record Between(long from, long to, PaxosMessage message) implements Wire {
         @Override
         public String toString() {
             return message.toString();

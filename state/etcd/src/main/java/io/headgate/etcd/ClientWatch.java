@@ -28,7 +28,7 @@ final class ClientWatch {
     private final long startRevision;
     private final boolean fragments;
     private final boolean progress;
-    private final Events encoder;
+    private final WatchEventEncoder encoder;
     private final Watch watch;
 
     /** Whether it stands in its stream's queue. The stream's. */
@@ -54,7 +54,7 @@ final class ClientWatch {
             long startRevision,
             boolean fragments,
             boolean progress,
-            Events encoder,
+            WatchEventEncoder encoder,
             Consumer<ClientWatch> signal) {
         this.id = id;
         this.startRevision = startRevision;
@@ -70,7 +70,7 @@ final class ClientWatch {
 
     /**
      * The next answer. A revision is whole unless the client takes fragments, or it is larger than
-     * {@link Limits#ANSWER_BYTES}.
+     * {@link EtcdLimits#ANSWER_BYTES}.
      *
      * @param lastRevision later events are held back
      */
@@ -78,7 +78,7 @@ final class ClientWatch {
         List<KvProto.Event> events = new ArrayList<>();
         long bytes = 0;
         while (true) {
-            switch (watch.poll(Limits.EVENTS_PER_ANSWER, Limits.FRAGMENT_BYTES, lastRevision)) {
+            switch (watch.poll(EtcdLimits.EVENTS_PER_ANSWER, EtcdLimits.FRAGMENT_BYTES, lastRevision)) {
                 case Watch.Polled.Compacted(var revision) -> {
                     return new Next.Compacted(revision);
                 }
@@ -89,7 +89,7 @@ final class ClientWatch {
                         events.add(encoded);
                     }
                     boolean whole = !polled.fragment();
-                    if (whole || fragments || bytes >= Limits.ANSWER_BYTES) {
+                    if (whole || fragments || bytes >= EtcdLimits.ANSWER_BYTES) {
                         eventsSinceTick |= !events.isEmpty();
                         through = polled.through();
                         return new Next.Events(events, revision(polled), !whole && fragments, polled.more());

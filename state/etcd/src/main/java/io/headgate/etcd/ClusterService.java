@@ -22,15 +22,15 @@ import java.util.concurrent.CompletableFuture;
 /** Who is a member. */
 final class ClusterService {
     private final Member member;
-    private final Headers headers;
+    private final EtcdResponseHeaders headers;
 
-    ClusterService(Member member, Headers headers) {
+    ClusterService(Member member, EtcdResponseHeaders headers) {
         this.member = member;
         this.headers = headers;
     }
 
     ServerServiceDefinition definition() {
-        return new ServiceBuilder(EtcdProto.getDescriptor().findServiceByName("Cluster"))
+        return new GrpcServiceBuilder(EtcdProto.getDescriptor().findServiceByName("Cluster"))
                 .unary(
                         "MemberAdd",
                         MemberAddRequest.getDefaultInstance(),

@@ -1,9 +1,9 @@
 package io.headgate.etcd;
 
 import io.grpc.netty.GrpcSslContexts;
-import io.headgate.pki.Authorities;
 import io.headgate.pki.CertifiedKey;
-import io.headgate.pki.Renewed;
+import io.headgate.pki.FileReloader;
+import io.headgate.pki.TrustedCas;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Files in PEM of a client that speaks TLS.
  *
- * @param authority who has to have signed the server's certificate; null, or {@link Authorities#SYSTEM}, for those that
+ * @param authority who has to have signed the server's certificate; null, or {@link TrustedCas#SYSTEM}, for those that
  *     the machine trusts
  * @param certificate what the client shows; null for nothing
  * @param key the certificate's private key; null if it stands in the same file, or there is no certificate
@@ -31,13 +31,13 @@ public record EtcdClientTls(
     }
 
     private Path trusted() {
-        return authority == null ? Authorities.SYSTEM : authority;
+        return authority == null ? TrustedCas.SYSTEM : authority;
     }
 
     /** What new connections are to speak as long as the files do not change. */
     SslContext context() throws IOException {
         SslContextBuilder builder = GrpcSslContexts.forClient()
-                .trustManager(Authorities.read(trusted()).certificates());
+                .trustManager(TrustedCas.read(trusted()).certificates());
         if (certificate != null) {
             builder.keyManager(CertifiedKey.read(certificate, key));
         }
@@ -47,7 +47,7 @@ public record EtcdClientTls(
     /**
      * What new connections are to speak, whatever becomes of the files. To be closed when there are no more of them.
      */
-    Renewed<SslContext> renewed() throws IOException {
-        return Renewed.of(Arrays.asList(Authorities.file(trusted()), certificate, key), this::context);
+    FileReloader<SslContext> renewed() throws IOException {
+        return FileReloader.of(Arrays.asList(TrustedCas.file(trusted()), certificate, key), this::context);
     }
 }

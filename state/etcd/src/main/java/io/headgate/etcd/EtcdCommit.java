@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * If    the marker of this commit is absent
- *       and nothing it depends on has changed        see {@link EtcdDependencies}
+ *       and nothing it depends on has changed        see {@link CommitPreconditions}
  *       and each key it adds to is as it was read
  * Then  the marker and the writes
  * Else  the marker, and the same keys and ranges: which of them has changed
@@ -42,31 +42,31 @@ final class EtcdCommit {
     private static final ByteString ABORTED = ByteString.copyFromUtf8("aborted");
 
     private final Command.Commit commit;
-    private final EtcdDependencies dependencies;
+    private final CommitPreconditions dependencies;
     private final ByteString marker;
     private final long markerLease;
     private final List<Write.Add> adds;
 
     /** @throws RefusedException if it takes more compares or operations than a transaction of etcd's may have */
-    EtcdCommit(Command.Commit commit, EtcdDependencies dependencies, long markerLease) {
+    EtcdCommit(Command.Commit commit, CommitPreconditions dependencies, long markerLease) {
         this.commit = commit;
         this.dependencies = dependencies;
-        this.marker = Answers.bytes(Reserved.marker(commit.id()));
+        this.marker = KvResponses.bytes(ReservedKeys.marker(commit.id()));
         this.markerLease = markerLease;
         this.adds = commit.writes().stream()
                 .filter(Write.Add.class::isInstance)
                 .map(Write.Add.class::cast)
                 .toList();
-        commit.writes().forEach(write -> Reserved.requireFree(write.key()));
-        commit.promoted().forEach(Reserved::requireFree);
+        commit.writes().forEach(write -> ReservedKeys.requireFree(write.key()));
+        commit.promoted().forEach(ReservedKeys::requireFree);
         requireWithinLimit("compares of a transaction on etcd", 1 + dependencies.count() + adds.size());
         requireWithinLimit(
                 "operations of a transaction on etcd", 1 + commit.writes().size());
     }
 
     private static void requireWithinLimit(String what, int count) {
-        if (count > Limits.TXN_OPERATIONS) {
-            throw new RefusedException(new Refusal.TooLarge(what, count, Limits.TXN_OPERATIONS));
+        if (count > EtcdLimits.TXN_OPERATIONS) {
+            throw new RefusedException(new Refusal.TooLarge(what, count, EtcdLimits.TXN_OPERATIONS));
         }
     }
 
@@ -88,7 +88,7 @@ final class EtcdCommit {
     /** Asks what the keys that are added to are, and whether it has committed already. */
     TxnRequest readRequest() {
         var request = TxnRequest.newBuilder().addSuccess(get(marker, /* keysOnly= */ false));
-        adds.forEach(add -> request.addSuccess(get(Answers.bytes(add.key()), /* keysOnly= */ false)));
+        adds.forEach(add -> request.addSuccess(get(KvResponses.bytes(add.key()), /* keysOnly= */ false)));
         return request.build();
     }
 
@@ -114,7 +114,7 @@ final class EtcdCommit {
                 .addFailure(get(marker, /* keysOnly= */ false));
         dependencies.points().forEach((key, revision) -> {
             request.addCompare(unchanged(key, revision));
-            request.addFailure(get(Answers.bytes(key), /* keysOnly= */ true));
+            request.addFailure(get(KvResponses.bytes(key), /* keysOnly= */ true));
         });
         for (KeyRange range : dependencies.ranges()) {
             request.addCompare(nothingNewer(range)).addFailure(newer(range));
@@ -122,7 +122,7 @@ final class EtcdCommit {
         for (Write.Add add : adds) {
             KvProto.KeyValue before = sums.get(add.key());
             request.addCompare(unchanged(add.key(), before == null ? 0 : before.getModRevision()));
-            request.addFailure(get(Answers.bytes(add.key()), /* keysOnly= */ false));
+            request.addFailure(get(KvResponses.bytes(add.key()), /* keysOnly= */ false));
         }
         for (Write write : commit.writes()) {
             request.addSuccess(operation(write, sums));
@@ -143,7 +143,7 @@ final class EtcdCommit {
 
     private static Compare.Builder unchanged(Bytes key, long revision) {
         return Compare.newBuilder()
-                .setKey(Answers.bytes(key))
+                .setKey(KvResponses.bytes(key))
                 .setTarget(Compare.CompareTarget.MOD)
                 .setResult(Compare.CompareResult.EQUAL)
                 .setModRevision(revision);
@@ -151,7 +151,7 @@ final class EtcdCommit {
 
     private Compare.Builder nothingNewer(KeyRange range) {
         return Compare.newBuilder()
-                .setKey(Answers.bytes(range.from()))
+                .setKey(KvResponses.bytes(range.from()))
                 .setRangeEnd(EtcdReads.rangeEnd(range))
                 .setTarget(Compare.CompareTarget.MOD)
                 .setResult(Compare.CompareResult.LESS)
@@ -186,12 +186,12 @@ final class EtcdCommit {
     }
 
     private static RequestOp operation(Write write, Map<Bytes, KvProto.KeyValue> sums) {
-        ByteString key = Answers.bytes(write.key());
+        ByteString key = KvResponses.bytes(write.key());
         return switch (write) {
             case Write.Put(var _, var value, var lease) ->
                 put(PutRequest.newBuilder()
                         .setKey(key)
-                        .setValue(Answers.bytes(value))
+                        .setValue(KvResponses.bytes(value))
                         .setLease(lease));
             case Write.Delete _ ->
                 RequestOp.newBuilder()
@@ -201,7 +201,7 @@ final class EtcdCommit {
                 KvProto.KeyValue before = sums.get(add.key());
                 yield put(PutRequest.newBuilder()
                         .setKey(key)
-                        .setValue(Answers.bytes(sum(add, before)))
+                        .setValue(KvResponses.bytes(sum(add, before)))
                         .setIgnoreLease(before != null));
             }
         };
@@ -210,7 +210,7 @@ final class EtcdCommit {
     private static Bytes sum(Write.Add add, KvProto.@Nullable KeyValue before) {
         long number = 0;
         if (before != null) {
-            OptionalLong parsed = Decimal.parse(Operations.bytes(before.getValue()));
+            OptionalLong parsed = Decimal.parse(KvRequests.bytes(before.getValue()));
             number = parsed.orElseThrow(() -> new RefusedException(new Refusal.NotANumber(add.key())));
         }
         return Decimal.format(Decimal.sum(number, add.delta()));
@@ -270,7 +270,7 @@ final class EtcdCommit {
         for (int i = 0; i < dependencies.ranges().size(); i++) {
             for (KvProto.KeyValue kv :
                     answer.getResponses(index++).getResponseRange().getKvsList()) {
-                Bytes key = Operations.bytes(kv.getKey());
+                Bytes key = KvRequests.bytes(kv.getKey());
                 if (lowest == null || key.compareTo(lowest) < 0) {
                     lowest = key;
                     modifiedAt = kv.getModRevision();

@@ -25,8 +25,8 @@ final class EtcdFailure {
      */
     static void requireSendable(Message request) {
         int size = request.getSerializedSize();
-        if (size > Limits.REQUEST_BYTES) {
-            throw new RefusedException(new Refusal.TooLarge("bytes of a request", size, Limits.REQUEST_BYTES));
+        if (size > EtcdLimits.REQUEST_BYTES) {
+            throw new RefusedException(new Refusal.TooLarge("bytes of a request", size, EtcdLimits.REQUEST_BYTES));
         }
     }
 
@@ -64,10 +64,12 @@ final class EtcdFailure {
             case LEASE_EXISTS -> new Refusal.LeaseExists(lease(request));
             case LEASE_TTL_TOO_LARGE -> new Refusal.LeaseTtl(ttlSeconds(request));
             case REQUEST_TOO_LARGE ->
-                new Refusal.TooLarge("bytes of a request", request.getSerializedSize(), Limits.REQUEST_BYTES);
+                new Refusal.TooLarge("bytes of a request", request.getSerializedSize(), EtcdLimits.REQUEST_BYTES);
             case TOO_MANY_OPERATIONS ->
                 new Refusal.TooLarge(
-                        "compares or operations of a transaction on etcd", operations(request), Limits.TXN_OPERATIONS);
+                        "compares or operations of a transaction on etcd",
+                        operations(request),
+                        EtcdLimits.TXN_OPERATIONS);
             case NO_SPACE -> new Refusal.NoSpace();
             case CORRUPT -> new Refusal.Corrupt();
             default -> null;

@@ -158,6 +158,6 @@ public final class EtcdMethods {
     private static <Q extends Message, R extends Message> MethodDescriptor<Q, R> method(
             String service, String name, Q request, R answer) {
         FileDescriptor protocol = EtcdProto.getDescriptor();
-        return ServiceBuilder.describe(protocol.findServiceByName(service), name, request, answer);
+        return GrpcServiceBuilder.describe(protocol.findServiceByName(service), name, request, answer);
     }
 }

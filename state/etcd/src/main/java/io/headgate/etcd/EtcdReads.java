@@ -13,7 +13,7 @@ import java.util.List;
 
 /** Reads of an etcd cluster, around the reserved keys. May be used by any thread, and blocks. */
 final class EtcdReads {
-    private static final ByteString NO_END = Operations.LEAST_KEY;
+    private static final ByteString NO_END = KvRequests.LEAST_KEY;
 
     private final EtcdCalls calls;
 
@@ -24,7 +24,7 @@ final class EtcdReads {
     /** The newest revision: of the whole cluster, or as far as the member asked has come. */
     long revision(boolean serializable) {
         RangeResponse answer = calls.range(RangeRequest.newBuilder()
-                .setKey(Answers.bytes(Reserved.KEYS.from()))
+                .setKey(KvResponses.bytes(ReservedKeys.KEYS.from()))
                 .setCountOnly(true)
                 .setSerializable(serializable)
                 .build());
@@ -38,12 +38,12 @@ final class EtcdReads {
 
     /** Keys in order, as they were at a revision, 0 for the newest; {@code limit} 0 for all. */
     List<KeyValue> read(KeyRange range, long revision, long limit) {
-        return read(Reserved.around(range), RangeRequest.SortOrder.NONE, revision, limit);
+        return read(ReservedKeys.around(range), RangeRequest.SortOrder.NONE, revision, limit);
     }
 
     /** As {@link #read}, from the last key down. */
     List<KeyValue> readLast(KeyRange range, long revision, long limit) {
-        return read(Reserved.around(range).reversed(), RangeRequest.SortOrder.DESCEND, revision, limit);
+        return read(ReservedKeys.around(range).reversed(), RangeRequest.SortOrder.DESCEND, revision, limit);
     }
 
     private List<KeyValue> read(List<KeyRange> pieces, RangeRequest.SortOrder order, long revision, long limit) {
@@ -80,7 +80,7 @@ final class EtcdReads {
 
     /** A request for a range that is not empty. */
     static RangeRequest.Builder request(KeyRange range) {
-        return RangeRequest.newBuilder().setKey(Answers.bytes(range.from())).setRangeEnd(rangeEnd(range));
+        return RangeRequest.newBuilder().setKey(KvResponses.bytes(range.from())).setRangeEnd(rangeEnd(range));
     }
 
     /** As etcd writes where a range ends. */
@@ -89,13 +89,13 @@ final class EtcdReads {
             return ByteString.EMPTY;
         }
         Bytes to = range.to();
-        return to == null ? NO_END : Answers.bytes(to);
+        return to == null ? NO_END : KvResponses.bytes(to);
     }
 
     static KeyValue keyValue(KvProto.KeyValue from) {
         return new KeyValue(
-                Operations.bytes(from.getKey()),
-                Operations.bytes(from.getValue()),
+                KvRequests.bytes(from.getKey()),
+                KvRequests.bytes(from.getValue()),
                 from.getCreateRevision(),
                 from.getModRevision(),
                 from.getVersion(),

@@ -7,7 +7,7 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import io.headgate.pki.Renewed;
+import io.headgate.pki.FileReloader;
 import io.headgate.store.Member;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves a {@link Member} to etcd v3 clients over gRPC: KV, Watch, Lease, Cluster and Maintenance, health and
  * reflection, and Headgate's own {@code headgate.v1.Transactions}. On the same port clients ask over HTTP what {@link
- * HttpPaths} has. May be used from any thread.
+ * EtcdHttpRouter} has. May be used from any thread.
  *
  * <p>Handlers run on the event loops and block nowhere; what waits for the log goes on where the member ends its
  * futures.
@@ -40,11 +40,11 @@ public final class EtcdServer implements AutoCloseable {
      * @param tls null: it speaks plain text
      */
     private record Parts(
-            Loops loops,
-            @Nullable Renewed<SslContext> tls,
-            Connections connections,
-            LeaderWatch leaderWatch,
-            BoundedAnswers answers,
+            EtcdEventLoops loops,
+            @Nullable FileReloader<SslContext> tls,
+            EtcdClientConnections connections,
+            RequireLeaderInterceptor leaderWatch,
+            ResponseMemoryInterceptor answers,
             HealthStatusManager health,
             MetricsEndpoint metrics)
             implements AutoCloseable {
@@ -84,11 +84,11 @@ public final class EtcdServer implements AutoCloseable {
      * @throws IOException if the address cannot be listened on, or a file of TLS not be read
      */
     public static EtcdServer start(Member member, EtcdServerSettings settings) throws IOException {
-        return start(member, settings, new AnswerRoom(mostAnswerBytes()));
+        return start(member, settings, new ResponseMemoryBudget(mostAnswerBytes()));
     }
 
-    static EtcdServer start(Member member, EtcdServerSettings settings, AnswerRoom room) throws IOException {
-        return start(member, settings, new Loops(settings.eventLoops()), room);
+    static EtcdServer start(Member member, EtcdServerSettings settings, ResponseMemoryBudget room) throws IOException {
+        return start(member, settings, new EtcdEventLoops(settings.eventLoops()), room);
     }
 
     /**
@@ -107,51 +107,54 @@ public final class EtcdServer implements AutoCloseable {
         return start(
                 member,
                 settings,
-                new Loops(group, serverChannel, /* isOwn= */ false),
-                new AnswerRoom(mostAnswerBytes()));
+                new EtcdEventLoops(group, serverChannel, /* isOwn= */ false),
+                new ResponseMemoryBudget(mostAnswerBytes()));
     }
 
     /**
      * Answers wait outside the heap, where Netty may have as much as the heap may, unless the JVM was told otherwise.
      */
     private static long mostAnswerBytes() {
-        return Math.max(Limits.ANSWERS_LEAST_BYTES, PlatformDependent.maxDirectMemory() / Limits.ANSWERS_PART);
+        return Math.max(EtcdLimits.ANSWERS_LEAST_BYTES, PlatformDependent.maxDirectMemory() / EtcdLimits.ANSWERS_PART);
     }
 
-    private static EtcdServer start(Member member, EtcdServerSettings settings, Loops loops, AnswerRoom room)
+    private static EtcdServer start(
+            Member member, EtcdServerSettings settings, EtcdEventLoops loops, ResponseMemoryBudget room)
             throws IOException {
-        Renewed<SslContext> tls;
+        FileReloader<SslContext> tls;
         try {
             tls = settings.tls() == null ? null : settings.tls().renewed();
         } catch (IOException | RuntimeException failed) {
             loops.close();
             throw failed;
         }
-        var unserved = new Unserved();
-        var connections = new Connections(settings.maxConnections());
-        var answers = new BoundedAnswers(room, loops, connections::disconnect);
+        var unserved = new UnsupportedMethods();
+        var connections = new EtcdClientConnections(settings.maxConnections());
+        var answers = new ResponseMemoryInterceptor(room, loops, connections::disconnect);
         var parts = new Parts(
                 loops,
                 tls,
                 connections,
-                new LeaderWatch(member, loops),
+                new RequireLeaderInterceptor(member, loops),
                 answers,
                 new HealthStatusManager(),
                 new MetricsEndpoint());
         try {
             List<ServerServiceDefinition> services = services(member, settings, parts);
             boolean isLoopback = settings.listen().getAddress().isLoopbackAddress();
-            var http = new HttpPaths(
-                    unserved, List.of(new OperatorPages(member), new HealthProbes(member), parts.metrics), isLoopback);
+            var http = new EtcdHttpRouter(
+                    unserved,
+                    List.of(new HealthAndVersionEndpoint(member), new HealthProbes(member), parts.metrics),
+                    isLoopback);
             http.serve(services);
             NettyServerBuilder builder = NettyServerBuilder.forAddress(settings.listen());
             limit(builder);
-            RareWarnings.ofGrpc();
+            GrpcWarningFilter.ofGrpc();
             Server server = builder.addServices(services)
                     .addService(parts.health.getHealthService())
                     .addService(ProtoReflectionServiceV1.newInstance())
                     .fallbackHandlerRegistry(unserved)
-                    .channelFactory(new Door(tls, connections, http).of(loops.serverChannel()))
+                    .channelFactory(new ConnectionAcceptor(tls, connections, http).of(loops.serverChannel()))
                     .bossEventLoopGroup(loops.group())
                     .workerEventLoopGroup(loops.group())
                     .directExecutor()
@@ -166,19 +169,19 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     private static void limit(NettyServerBuilder builder) {
-        builder.maxInboundMessageSize(Limits.MESSAGE_BYTES)
-                .maxInboundMetadataSize(Limits.METADATA_BYTES)
-                .maxConcurrentCallsPerConnection(Limits.CALLS_PER_CONNECTION)
-                .permitKeepAliveTime(Limits.CLIENT_PING_LEAST.toNanos(), TimeUnit.NANOSECONDS)
+        builder.maxInboundMessageSize(EtcdLimits.MESSAGE_BYTES)
+                .maxInboundMetadataSize(EtcdLimits.METADATA_BYTES)
+                .maxConcurrentCallsPerConnection(EtcdLimits.CALLS_PER_CONNECTION)
+                .permitKeepAliveTime(EtcdLimits.CLIENT_PING_LEAST.toNanos(), TimeUnit.NANOSECONDS)
                 .permitKeepAliveWithoutCalls(false)
-                .keepAliveTime(Limits.SERVER_PING.toNanos(), TimeUnit.NANOSECONDS)
-                .keepAliveTimeout(Limits.SERVER_PING_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+                .keepAliveTime(EtcdLimits.SERVER_PING.toNanos(), TimeUnit.NANOSECONDS)
+                .keepAliveTimeout(EtcdLimits.SERVER_PING_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** What clients may call in JSON, too. */
     private static List<ServerServiceDefinition> services(Member member, EtcdServerSettings settings, Parts parts) {
-        var headers = new Headers(member);
-        Loops loops = parts.loops;
+        var headers = new EtcdResponseHeaders(member);
+        EtcdEventLoops loops = parts.loops;
         return List.of(
                         ServerInterceptors.intercept(new KvService(member, headers, loops).definition(), parts.answers),
                         new WatchService(member, headers, loops, settings.progressInterval()).definition(),
@@ -247,15 +250,15 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     /**
-     * Takes no more calls, lets those under way end for {@link Limits#CLOSE_GRACE}, then breaks them off. Watches and
-     * lease streams, which do not end by themselves, are ended at once.
+     * Takes no more calls, lets those under way end for {@link EtcdLimits#CLOSE_GRACE}, then breaks them off. Watches
+     * and lease streams, which do not end by themselves, are ended at once.
      */
     @Override
     public void close() {
         dismissClients();
         parts.leaderWatch.endOpenStreams();
         try {
-            if (!server.awaitTermination(Limits.CLOSE_GRACE.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!server.awaitTermination(EtcdLimits.CLOSE_GRACE.toNanos(), TimeUnit.NANOSECONDS)) {
                 breakOff();
                 server.awaitTermination();
             }

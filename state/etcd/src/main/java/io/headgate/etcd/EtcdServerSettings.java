@@ -1,6 +1,6 @@
 package io.headgate.etcd;
 
-import io.headgate.pki.Authorities;
+import io.headgate.pki.TrustedCas;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,7 +49,7 @@ public record EtcdServerSettings(
                 listen,
                 /* tls= */ null,
                 Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
-                Limits.CONNECTIONS,
+                EtcdLimits.CONNECTIONS,
                 PROGRESS_INTERVAL,
                 () -> null);
     }
@@ -62,7 +62,7 @@ public record EtcdServerSettings(
         boolean isReached = listen.isUnresolved() || !listen.getAddress().isLoopbackAddress();
         Path authority = tls == null ? null : tls.clientAuthority();
         // Those that a machine trusts sign for everybody.
-        return isReached && (authority == null || authority.equals(Authorities.SYSTEM));
+        return isReached && (authority == null || authority.equals(TrustedCas.SYSTEM));
     }
 
     public EtcdServerSettings withTls(EtcdServerTls with) {

@@ -1,9 +1,9 @@
 package io.headgate.etcd;
 
 import io.grpc.netty.GrpcSslContexts;
-import io.headgate.pki.Authorities;
 import io.headgate.pki.CertifiedKey;
-import io.headgate.pki.Renewed;
+import io.headgate.pki.FileReloader;
+import io.headgate.pki.TrustedCas;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ClientAuth;
@@ -29,14 +29,14 @@ public record EtcdServerTls(
      *
      * @throws IOException naming the file that cannot be used
      */
-    Renewed<SslContext> renewed() throws IOException {
-        Path trusted = clientAuthority == null ? null : Authorities.file(clientAuthority);
-        return Renewed.of(Arrays.asList(certificate, key, trusted), this::context);
+    FileReloader<SslContext> renewed() throws IOException {
+        Path trusted = clientAuthority == null ? null : TrustedCas.file(clientAuthority);
+        return FileReloader.of(Arrays.asList(certificate, key, trusted), this::context);
     }
 
     /**
      * Offers HTTP/1.1 too, after HTTP/2: gRPC clients speak the one, an operator may ask for the other. What it is in
-     * the end the {@link FirstBytes} say.
+     * the end the {@link GrpcProtocolDetector} say.
      */
     private SslContext context() throws IOException {
         SslContextBuilder builder = GrpcSslContexts.configure(
@@ -48,7 +48,7 @@ public record EtcdServerTls(
                         ApplicationProtocolNames.HTTP_2,
                         ApplicationProtocolNames.HTTP_1_1));
         if (clientAuthority != null) {
-            builder.trustManager(Authorities.read(clientAuthority).certificates())
+            builder.trustManager(TrustedCas.read(clientAuthority).certificates())
                     .clientAuth(ClientAuth.REQUIRE);
         }
         return builder.build();

@@ -7,10 +7,10 @@ import static io.headgate.store.Limits.MIN_LEASE_TTL_SECONDS;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
+import io.headgate.bbolt.BoltBucket;
+import io.headgate.bbolt.BoltEntry;
 import io.headgate.bbolt.BoltException;
 import io.headgate.bbolt.BoltFile;
-import io.headgate.bbolt.Bucket;
-import io.headgate.bbolt.Entry;
 import io.headgate.etcd.EtcdProto.AlarmMember;
 import io.headgate.etcd.EtcdProto.AlarmType;
 import io.headgate.store.Bytes;
@@ -120,7 +120,7 @@ public final class EtcdSnapshot {
     private Contents read(long mostBytes, boolean hasHash) {
         requireNoUsers();
         long compacted = Math.max(compaction("scheduledCompactRev"), compaction("finishedCompactRev"));
-        Bucket keys = bucket("key");
+        BoltBucket keys = bucket("key");
         long newest = keys.last().map(last -> revision(last, last.key())).orElse(1L);
         long revision = Math.max(Math.max(newest, compacted), 1);
         var builder = new KeyspaceBuilder(revision, compacted, leases(), mostBytes);
@@ -135,7 +135,7 @@ public final class EtcdSnapshot {
         }
     }
 
-    private Bucket bucket(String name) {
+    private BoltBucket bucket(String name) {
         return file.root()
                 .bucket(ascii(name))
                 .orElseThrow(
@@ -193,7 +193,7 @@ public final class EtcdSnapshot {
         return leases;
     }
 
-    private void add(Entry entry, KeyspaceBuilder builder) {
+    private void add(BoltEntry entry, KeyspaceBuilder builder) {
         byte[] place = entry.key();
         long revision = revision(entry, place);
         progress.more(place.length + entry.valueBytes());
@@ -201,7 +201,7 @@ public final class EtcdSnapshot {
             return; // the mark of a revision that was raised
         }
         KvProto.KeyValue version = parsed(entry, KvProto.KeyValue::parseFrom);
-        Bytes key = Operations.bytes(version.getKey());
+        Bytes key = KvRequests.bytes(version.getKey());
         requireSize(entry, key, version.getValue().size(), revision);
         try {
             if (place.length > REVISION_BYTES && place[REVISION_BYTES] == MARK) {
@@ -214,7 +214,7 @@ public final class EtcdSnapshot {
         }
     }
 
-    private static KeyValue checked(Entry entry, KvProto.KeyValue version, Bytes key, long revision) {
+    private static KeyValue checked(BoltEntry entry, KvProto.KeyValue version, Bytes key, long revision) {
         boolean fits = version.getModRevision() == revision
                 && version.getCreateRevision() >= 1
                 && version.getCreateRevision() <= revision
@@ -228,7 +228,7 @@ public final class EtcdSnapshot {
         }
         return new KeyValue(
                 key,
-                Operations.bytes(version.getValue()),
+                KvRequests.bytes(version.getValue()),
                 version.getCreateRevision(),
                 revision,
                 version.getVersion(),
@@ -236,7 +236,7 @@ public final class EtcdSnapshot {
     }
 
     /** etcd has no limit of its own once it has taken a request: {@code --max-request-bytes} may have been anything. */
-    private static void requireSize(Entry entry, Bytes key, long valueBytes, long revision) {
+    private static void requireSize(BoltEntry entry, Bytes key, long valueBytes, long revision) {
         if (key.isEmpty()) {
             throw new EtcdSnapshotException(entry.offset(), "a version without a key at revision " + revision);
         }
@@ -254,7 +254,7 @@ public final class EtcdSnapshot {
         return text.length() <= 100 ? text : text.substring(0, 100) + "...";
     }
 
-    private static long revision(Entry entry, byte[] place) {
+    private static long revision(BoltEntry entry, byte[] place) {
         boolean isOne = place.length == REVISION_BYTES || place.length == REVISION_BYTES + 1;
         long revision = isOne ? ByteBuffer.wrap(place).getLong() : -1;
         if (revision < 0 || revision > MOST_REVISION || place[Long.BYTES] != '_') {
@@ -268,7 +268,7 @@ public final class EtcdSnapshot {
         T parse(byte[] bytes) throws InvalidProtocolBufferException;
     }
 
-    private static <T> T parsed(Entry entry, Parser<T> parser) {
+    private static <T> T parsed(BoltEntry entry, Parser<T> parser) {
         try {
             return parser.parse(entry.value());
         } catch (InvalidProtocolBufferException e) {
@@ -279,7 +279,7 @@ public final class EtcdSnapshot {
     /** What a person should know of that is not in the store. */
     private List<String> leftOut() {
         var leftOut = new ArrayList<String>();
-        if (file.root().bucket(ascii("authUsers")).flatMap(Bucket::last).isPresent()) {
+        if (file.root().bucket(ascii("authUsers")).flatMap(BoltBucket::last).isPresent()) {
             leftOut.add("its users and roles, which were not in force, are left out");
         }
         file.root()
@@ -293,7 +293,7 @@ public final class EtcdSnapshot {
         return leftOut;
     }
 
-    private static boolean isCorrupt(Entry alarm) {
+    private static boolean isCorrupt(BoltEntry alarm) {
         try {
             return AlarmMember.parseFrom(alarm.key()).getAlarm() == AlarmType.CORRUPT;
         } catch (InvalidProtocolBufferException e) {

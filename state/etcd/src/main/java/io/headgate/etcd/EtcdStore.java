@@ -19,7 +19,7 @@ import io.headgate.etcd.EtcdProto.ResponseOp;
 import io.headgate.etcd.EtcdProto.StatusRequest;
 import io.headgate.etcd.EtcdProto.TxnRequest;
 import io.headgate.pki.ConnectionFailure;
-import io.headgate.pki.Renewed;
+import io.headgate.pki.FileReloader;
 import io.headgate.store.Bytes;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.KeyRange;
@@ -58,8 +58,8 @@ import org.jspecify.annotations.Nullable;
  * <h2>Transactions</h2>
  *
  * <p>The same algorithm as in the other backends: reads of one revision, and a commit that is one transaction of
- * etcd's, whose compares say that nothing it depends on has changed. {@link EtcdDependencies} has the compares and why
- * they are enough, {@link EtcdCommit} the request, {@link MarkerLease} why a commit happens once at most. What etcd
+ * etcd's, whose compares say that nothing it depends on has changed. {@link CommitPreconditions} has the compares and
+ * why they are enough, {@link EtcdCommit} the request, {@link MarkerLease} why a commit happens once at most. What etcd
  * cannot do is refused:
  *
  * <ul>
@@ -91,14 +91,14 @@ public final class EtcdStore implements Store {
     private final EtcdCalls calls;
     private final EtcdReads reads;
     /** Null: plain text, or somebody else's. */
-    private final @Nullable Renewed<SslContext> tls;
+    private final @Nullable FileReloader<SslContext> tls;
 
     private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
 
     /** Guarded by this. */
     private MarkerLease markers = new MarkerLease(System.nanoTime());
 
-    private EtcdStore(Client client, Channel channel, Duration timeout, @Nullable Renewed<SslContext> tls) {
+    private EtcdStore(Client client, Channel channel, Duration timeout, @Nullable FileReloader<SslContext> tls) {
         this.client = client;
         this.tls = tls;
         this.calls = new EtcdCalls(channel, timeout);
@@ -118,7 +118,7 @@ public final class EtcdStore implements Store {
         return connect(settings, timeout, /* tls= */ null);
     }
 
-    private static EtcdStore connect(ClientBuilder settings, Duration timeout, @Nullable Renewed<SslContext> tls) {
+    private static EtcdStore connect(ClientBuilder settings, Duration timeout, @Nullable FileReloader<SslContext> tls) {
         if (settings.user() != null || !settings.namespace().isEmpty()) {
             throw new IllegalArgumentException(
                     "user: " + settings.user() + ", namespace: " + settings.namespace() + " (expected: neither)");
@@ -171,9 +171,9 @@ public final class EtcdStore implements Store {
         if (tls == null) {
             return connect(settings, timeout);
         }
-        Renewed<SslContext> renewed = tls.renewed();
+        FileReloader<SslContext> renewed = tls.renewed();
         try {
-            return connect(settings.sslContext(new RenewedContext(renewed)), timeout, renewed);
+            return connect(settings.sslContext(new ReloadingSslContext(renewed)), timeout, renewed);
         } catch (RuntimeException failed) {
             renewed.close();
             throw failed;
@@ -290,9 +290,9 @@ public final class EtcdStore implements Store {
     @Override
     public long delete(KeyRange range) {
         var request = TxnRequest.newBuilder();
-        for (KeyRange piece : Reserved.around(range)) {
+        for (KeyRange piece : ReservedKeys.around(range)) {
             var delete = DeleteRangeRequest.newBuilder()
-                    .setKey(Answers.bytes(piece.from()))
+                    .setKey(KvResponses.bytes(piece.from()))
                     .setRangeEnd(EtcdReads.rangeEnd(piece));
             request.addSuccess(RequestOp.newBuilder().setRequestDeleteRange(delete));
         }
@@ -326,7 +326,7 @@ public final class EtcdStore implements Store {
         // etcd's leases have no number that grows: ids are random, and two grants may be of one revision. A key that is
         // written under the lease before anyone is told of it is later than that of any lease told of before.
         PutResponse fenced = calls.put(PutRequest.newBuilder()
-                .setKey(Answers.bytes(Reserved.fence(granted.getID())))
+                .setKey(KvResponses.bytes(ReservedKeys.fence(granted.getID())))
                 .setLease(granted.getID())
                 .build());
         var lease = new Response.LeaseGranted(

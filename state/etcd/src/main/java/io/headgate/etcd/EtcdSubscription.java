@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EtcdSubscription implements Subscription {
     private static final MethodDescriptor<EtcdProto.WatchRequest, EtcdProto.WatchResponse> WATCH =
-            ServiceBuilder.describe(
+            GrpcServiceBuilder.describe(
                     EtcdProto.getDescriptor().findServiceByName("Watch"),
                     "Watch",
                     EtcdProto.WatchRequest.getDefaultInstance(),
@@ -136,7 +136,7 @@ final class EtcdSubscription implements Subscription {
     private EtcdProto.WatchRequest create() {
         var from = request.range().from();
         var create = WatchCreateRequest.newBuilder()
-                .setKey(from.isEmpty() ? Operations.LEAST_KEY : Answers.bytes(from))
+                .setKey(from.isEmpty() ? KvRequests.LEAST_KEY : KvResponses.bytes(from))
                 .setRangeEnd(EtcdReads.rangeEnd(request.range()))
                 .setStartRevision(next)
                 .setPrevKv(request.previous());
@@ -153,8 +153,8 @@ final class EtcdSubscription implements Subscription {
         List<Event> events = new ArrayList<>(response.getEventsCount());
         for (KvProto.Event event : response.getEventsList()) {
             next = Math.max(next, event.getKv().getModRevision() + 1);
-            Bytes key = Operations.bytes(event.getKv().getKey());
-            if (!Reserved.KEYS.contains(key)) {
+            Bytes key = KvRequests.bytes(event.getKv().getKey());
+            if (!ReservedKeys.KEYS.contains(key)) {
                 events.add(event(event));
             }
         }

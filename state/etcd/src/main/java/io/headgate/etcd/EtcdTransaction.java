@@ -81,10 +81,10 @@ final class EtcdTransaction implements TransactionBackend {
     }
 
     private EtcdCommit plan(Command.Commit commit) {
-        for (Bytes key : EtcdDependencies.unread(commit)) {
+        for (Bytes key : CommitPreconditions.unread(commit)) {
             read(KeyRange.of(key), commit.startedAt(), 0);
         }
-        return new EtcdCommit(commit, EtcdDependencies.of(commit, revisions), markers.id());
+        return new EtcdCommit(commit, CommitPreconditions.of(commit, revisions), markers.id());
     }
 
     private CommitOutcome commit(Command.Commit commit, EtcdCommit known) {

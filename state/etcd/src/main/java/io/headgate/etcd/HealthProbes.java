@@ -1,6 +1,6 @@
 package io.headgate.etcd;
 
-import io.headgate.grpcjson.HttpExchange;
+import io.headgate.grpcjson.GrpcPortExchange;
 import io.headgate.store.Alarm;
 import io.headgate.store.Member;
 import io.headgate.store.MemberStatus;
@@ -55,7 +55,7 @@ final class HealthProbes implements HttpEndpoint {
     }
 
     @Override
-    public void answer(HttpExchange exchange, QueryStringDecoder query) {
+    public void answer(GrpcPortExchange exchange, QueryStringDecoder query) {
         List<String> excluded = query.parameters().getOrDefault("exclude", List.of());
         List<Check> checks = Objects.requireNonNull(checksByPath.get(query.path())).stream()
                 .filter(check ->
@@ -73,7 +73,7 @@ final class HealthProbes implements HttpEndpoint {
         Future<?> timeout = exchange.loop()
                 .schedule(
                         () -> readFailure.complete(Optional.of(EtcdError.TIMEOUT.text())),
-                        Limits.HEALTH.toNanos(),
+                        EtcdLimits.HEALTH.toNanos(),
                         TimeUnit.NANOSECONDS);
         readFailure.thenAcceptAsync(
                 failure -> {
@@ -84,7 +84,8 @@ final class HealthProbes implements HttpEndpoint {
     }
 
     /** @param readFailure the reason why the linearizable read failed, if it did */
-    private void respond(HttpExchange exchange, List<Check> checks, @Nullable String readFailure, boolean isVerbose) {
+    private void respond(
+            GrpcPortExchange exchange, List<Check> checks, @Nullable String readFailure, boolean isVerbose) {
         MemberStatus status = member.status();
         var report = new StringBuilder();
         boolean isHealthy = true;

@@ -1,6 +1,6 @@
 package io.headgate.etcd;
 
-import io.headgate.grpcjson.HttpExchange;
+import io.headgate.grpcjson.GrpcPortExchange;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.List;
@@ -15,5 +15,5 @@ interface HttpEndpoint {
     }
 
     /** Responds, now or later, to a request for a path that this endpoint {@linkplain #knows knows}. */
-    void answer(HttpExchange exchange, QueryStringDecoder query);
+    void answer(GrpcPortExchange exchange, QueryStringDecoder query);
 }

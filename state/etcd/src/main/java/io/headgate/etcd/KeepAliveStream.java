@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeepAliveStream extends ServerCall.Listener<LeaseKeepAliveRequest> {
     private final Member member;
-    private final Headers headers;
+    private final EtcdResponseHeaders headers;
     private final ServerCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call;
     private final EventExecutor loop;
     private boolean renewing;
@@ -25,7 +25,7 @@ final class KeepAliveStream extends ServerCall.Listener<LeaseKeepAliveRequest> {
 
     KeepAliveStream(
             Member member,
-            Headers headers,
+            EtcdResponseHeaders headers,
             ServerCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call,
             EventExecutor loop) {
         this.member = member;

@@ -23,19 +23,19 @@ import java.util.concurrent.Executor;
 /** Reads and writes of keys. */
 final class KvService {
     private final Member member;
-    private final Headers headers;
-    private final Reads reads;
-    private final Loops loops;
+    private final EtcdResponseHeaders headers;
+    private final LocalReads reads;
+    private final EtcdEventLoops loops;
 
-    KvService(Member member, Headers headers, Loops loops) {
+    KvService(Member member, EtcdResponseHeaders headers, EtcdEventLoops loops) {
         this.member = member;
         this.headers = headers;
-        this.reads = new Reads(member);
+        this.reads = new LocalReads(member);
         this.loops = loops;
     }
 
     ServerServiceDefinition definition() {
-        return new ServiceBuilder(EtcdProto.getDescriptor().findServiceByName("KV"))
+        return new GrpcServiceBuilder(EtcdProto.getDescriptor().findServiceByName("KV"))
                 .unary("Range", RangeRequest.getDefaultInstance(), RangeResponse.getDefaultInstance(), this::range)
                 .unary("Put", PutRequest.getDefaultInstance(), PutResponse.getDefaultInstance(), this::put)
                 .unary(
@@ -53,7 +53,7 @@ final class KvService {
     }
 
     private CompletableFuture<RangeResponse> range(RangeRequest request) {
-        Operation.Range range = Operations.range(request);
+        Operation.Range range = KvRequests.range(request);
         if (request.getSerializable()) {
             return CompletableFuture.completedFuture(range(range));
         }
@@ -64,26 +64,27 @@ final class KvService {
     }
 
     private RangeResponse range(Operation.Range range) {
-        Reads.Read read = reads.range(range);
-        return Answers.range(headers.at(read.revision()), read.response());
+        LocalReads.Read read = reads.range(range);
+        return KvResponses.range(headers.at(read.revision()), read.response());
     }
 
     private CompletableFuture<PutResponse> put(PutRequest request) {
-        Operation.Put put = Operations.put(request);
-        return execute(request, put).thenApply(reply -> Answers.put(headers.at(reply.revision()), reply.response()));
+        Operation.Put put = KvRequests.put(request);
+        return execute(request, put)
+                .thenApply(reply -> KvResponses.put(headers.at(reply.revision()), reply.response()));
     }
 
     private CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request) {
-        Operation.DeleteRange delete = Operations.delete(request);
+        Operation.DeleteRange delete = KvRequests.delete(request);
         return execute(request, delete)
-                .thenApply(reply -> Answers.delete(headers.at(reply.revision()), reply.response()));
+                .thenApply(reply -> KvResponses.delete(headers.at(reply.revision()), reply.response()));
     }
 
     private CompletableFuture<TxnResponse> txn(TxnRequest request) {
-        Operation.Txn txn = Operations.txn(request);
-        if (!Reads.isReadOnly(txn)) {
+        Operation.Txn txn = KvRequests.txn(request);
+        if (!LocalReads.isReadOnly(txn)) {
             return execute(request, txn)
-                    .thenApply(reply -> Answers.txn(headers.at(reply.revision()), reply.response()));
+                    .thenApply(reply -> KvResponses.txn(headers.at(reply.revision()), reply.response()));
         }
         if (isSerializable(request)) {
             return CompletableFuture.completedFuture(txn(txn));
@@ -92,8 +93,8 @@ final class KvService {
     }
 
     private TxnResponse txn(Operation.Txn txn) {
-        Reads.Read read = reads.txn(txn);
-        return Answers.txn(headers.at(read.revision()), read.response());
+        LocalReads.Read read = reads.txn(txn);
+        return KvResponses.txn(headers.at(read.revision()), read.response());
     }
 
     /** Whether every range of it, and there is one at least, is content with what this member knows. */
@@ -112,7 +113,7 @@ final class KvService {
     /** What is compacted is gone at once, so that {@code physical} asks for nothing more. */
     private CompletableFuture<CompactionResponse> compact(CompactionRequest request) {
         return member.submit(new Command.Compact(request.getRevision())).thenApply(reply -> {
-            Answers.orThrow(reply.response());
+            KvResponses.orThrow(reply.response());
             return CompactionResponse.newBuilder()
                     .setHeader(headers.at(reply.revision()))
                     .build();
@@ -120,7 +121,7 @@ final class KvService {
     }
 
     private CompletableFuture<Reply> execute(Message request, Operation operation) {
-        if (request.getSerializedSize() > Limits.REQUEST_BYTES) {
+        if (request.getSerializedSize() > EtcdLimits.REQUEST_BYTES) {
             throw EtcdError.REQUEST_TOO_LARGE.exception();
         }
         return member.submit(new Command.Execute(operation));

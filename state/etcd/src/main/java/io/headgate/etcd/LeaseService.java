@@ -21,17 +21,17 @@ import java.util.concurrent.ThreadLocalRandom;
 /** Leases. */
 final class LeaseService {
     private final Member member;
-    private final Headers headers;
-    private final Loops loops;
+    private final EtcdResponseHeaders headers;
+    private final EtcdEventLoops loops;
 
-    LeaseService(Member member, Headers headers, Loops loops) {
+    LeaseService(Member member, EtcdResponseHeaders headers, EtcdEventLoops loops) {
         this.member = member;
         this.headers = headers;
         this.loops = loops;
     }
 
     ServerServiceDefinition definition() {
-        return new ServiceBuilder(EtcdProto.getDescriptor().findServiceByName("Lease"))
+        return new GrpcServiceBuilder(EtcdProto.getDescriptor().findServiceByName("Lease"))
                 .unary(
                         "LeaseGrant",
                         LeaseGrantRequest.getDefaultInstance(),
@@ -65,7 +65,7 @@ final class LeaseService {
                 ? request.getID()
                 : ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
         return member.submit(new Command.GrantLease(id, request.getTTL())).thenApply(reply -> {
-            var granted = (Response.LeaseGranted) Answers.orThrow(reply.response());
+            var granted = (Response.LeaseGranted) KvResponses.orThrow(reply.response());
             return LeaseGrantResponse.newBuilder()
                     .setHeader(headers.at(reply.revision()))
                     .setID(granted.id())
@@ -76,7 +76,7 @@ final class LeaseService {
 
     private CompletableFuture<LeaseRevokeResponse> revoke(LeaseRevokeRequest request) {
         return member.submit(new Command.RevokeLease(request.getID())).thenApply(reply -> {
-            Answers.orThrow(reply.response());
+            KvResponses.orThrow(reply.response());
             return LeaseRevokeResponse.newBuilder()
                     .setHeader(headers.at(reply.revision()))
                     .build();
@@ -92,7 +92,7 @@ final class LeaseService {
             member.keyspace().lease(request.getID()).filter(_ -> seconds >= 0).ifPresent(lease -> {
                 answer.setTTL(seconds).setGrantedTTL(lease.ttlSeconds());
                 if (request.getKeys()) {
-                    lease.keys().stream().map(Answers::bytes).forEach(answer::addKeys);
+                    lease.keys().stream().map(KvResponses::bytes).forEach(answer::addKeys);
                 }
             });
             return answer.build();

@@ -35,12 +35,13 @@ final class MaintenanceService {
     static final String API_VERSION = "3.5.30";
 
     private final Member member;
-    private final Headers headers;
+    private final EtcdResponseHeaders headers;
     private final boolean isOpenToAnybody;
     private final Supplier<Stream<String>> problems;
 
     /** @param problems what is wrong beside what the member knows */
-    MaintenanceService(Member member, Headers headers, boolean isOpenToAnybody, Supplier<Stream<String>> problems) {
+    MaintenanceService(
+            Member member, EtcdResponseHeaders headers, boolean isOpenToAnybody, Supplier<Stream<String>> problems) {
         this.member = member;
         this.headers = headers;
         this.isOpenToAnybody = isOpenToAnybody;
@@ -48,7 +49,7 @@ final class MaintenanceService {
     }
 
     ServerServiceDefinition definition() {
-        return new ServiceBuilder(EtcdProto.getDescriptor().findServiceByName("Maintenance"))
+        return new GrpcServiceBuilder(EtcdProto.getDescriptor().findServiceByName("Maintenance"))
                 .unary("Alarm", AlarmRequest.getDefaultInstance(), AlarmResponse.getDefaultInstance(), this::alarm)
                 .unary(
                         "Status",
@@ -115,7 +116,7 @@ final class MaintenanceService {
         var alarm = new Alarm(request.getMemberID(), kind);
         boolean changes = raised != member.keyspace().alarms().contains(alarm);
         return member.submit(new Command.SetAlarm(alarm, raised)).thenApply(reply -> {
-            Answers.orThrow(reply.response());
+            KvResponses.orThrow(reply.response());
             var answer = AlarmResponse.newBuilder().setHeader(headers.at(reply.revision()));
             if (changes) {
                 answer.addAlarms(encode(alarm));
@@ -141,7 +142,7 @@ final class MaintenanceService {
     private StatusResponse status() {
         MemberStatus status = member.status();
         return StatusResponse.newBuilder()
-                .setHeader(Headers.of(status, status.revision()))
+                .setHeader(EtcdResponseHeaders.of(status, status.revision()))
                 .setVersion(API_VERSION)
                 .setDbSize(status.storeBytes())
                 .setDbSizeInUse(status.liveBytes())
@@ -170,7 +171,7 @@ final class MaintenanceService {
     }
 
     private HashResponse hash() {
-        var hashed = (Response.Hashed) Answers.orThrow(member.keyspace().hash(/* revision= */ 0));
+        var hashed = (Response.Hashed) KvResponses.orThrow(member.keyspace().hash(/* revision= */ 0));
         return HashResponse.newBuilder()
                 .setHeader(headers.at(hashed.revision()))
                 .setHash(fold(hashed.hash()))
@@ -178,7 +179,7 @@ final class MaintenanceService {
     }
 
     private HashKVResponse hashKv(HashKVRequest request) {
-        var hashed = (Response.Hashed) Answers.orThrow(member.keyspace().hash(Math.max(0, request.getRevision())));
+        var hashed = (Response.Hashed) KvResponses.orThrow(member.keyspace().hash(Math.max(0, request.getRevision())));
         return HashKVResponse.newBuilder()
                 .setHeader(headers.now())
                 .setHash(fold(hashed.hash()))

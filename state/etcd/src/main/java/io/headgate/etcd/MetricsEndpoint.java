@@ -1,7 +1,7 @@
 package io.headgate.etcd;
 
 import io.grpc.Status;
-import io.headgate.grpcjson.HttpExchange;
+import io.headgate.grpcjson.GrpcPortExchange;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves {@code /metrics}. Each scrape runs on a virtual thread, because its source may read files. Thread-safe. */
 final class MetricsEndpoint implements HttpEndpoint {
-    private final Semaphore scrapes = new Semaphore(Limits.CONCURRENT_SCRAPES);
+    private final Semaphore scrapes = new Semaphore(EtcdLimits.CONCURRENT_SCRAPES);
 
     /** Written by the server's owner after the start, read by the event loops. */
     private volatile @Nullable MetricsSource source;
@@ -36,17 +36,17 @@ final class MetricsEndpoint implements HttpEndpoint {
     }
 
     @Override
-    public void answer(HttpExchange exchange, QueryStringDecoder query) {
+    public void answer(GrpcPortExchange exchange, QueryStringDecoder query) {
         if (!scrapes.tryAcquire()) {
             exchange.refuse(Status.RESOURCE_EXHAUSTED.withDescription(
-                    "headgate: too many concurrent scrapes (expected: at most " + Limits.CONCURRENT_SCRAPES + ")"));
+                    "headgate: too many concurrent scrapes (expected: at most " + EtcdLimits.CONCURRENT_SCRAPES + ")"));
             return;
         }
         String accept = exchange.head().headers().get(HttpHeaderNames.ACCEPT);
         Thread.ofVirtual().name("store-metrics").start(() -> scrape(exchange, accept));
     }
 
-    private void scrape(HttpExchange exchange, @Nullable String accept) {
+    private void scrape(GrpcPortExchange exchange, @Nullable String accept) {
         Runnable respond;
         try {
             var body = new ByteArrayOutputStream();

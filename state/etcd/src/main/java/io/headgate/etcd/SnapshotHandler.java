@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, SnapshotResponse> {
     private final Member member;
-    private final Headers headers;
+    private final EtcdResponseHeaders headers;
 
     /** Backups under way. */
     private final AtomicInteger open = new AtomicInteger();
 
-    SnapshotHandler(Member member, Headers headers) {
+    SnapshotHandler(Member member, EtcdResponseHeaders headers) {
         this.member = member;
         this.headers = headers;
     }
@@ -48,7 +48,7 @@ final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, Snapsh
 
         @Override
         public void onHalfClose() {
-            if (open.incrementAndGet() > Limits.SNAPSHOTS) {
+            if (open.incrementAndGet() > EtcdLimits.SNAPSHOTS) {
                 open.decrementAndGet();
                 end(EtcdError.TOO_MANY_REQUESTS.status());
                 return;
@@ -80,7 +80,7 @@ final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, Snapsh
 
         private void send() {
             while (backup != null && !isOver && call.isReady()) {
-                ByteBuffer piece = ByteBuffer.allocate(Limits.SNAPSHOT_PIECE_BYTES);
+                ByteBuffer piece = ByteBuffer.allocate(EtcdLimits.SNAPSHOT_PIECE_BYTES);
                 boolean hasMore = backup.write(piece);
                 call.sendMessage(SnapshotResponse.newBuilder()
                         .setHeader(headers.at(backup.revision()))

@@ -43,7 +43,7 @@ final class TransactionsService {
     }
 
     ServerServiceDefinition definition() {
-        return new ServiceBuilder(TransactionsProto.getDescriptor().findServiceByName("Transactions"))
+        return new GrpcServiceBuilder(TransactionsProto.getDescriptor().findServiceByName("Transactions"))
                 .unary("Begin", BeginRequest.getDefaultInstance(), BeginResponse.getDefaultInstance(), this::begin)
                 .unary("Commit", CommitRequest.getDefaultInstance(), CommitResponse.getDefaultInstance(), this::commit)
                 .build();
@@ -60,13 +60,13 @@ final class TransactionsService {
     }
 
     private CompletableFuture<CommitResponse> commit(CommitRequest request) {
-        if (request.getSerializedSize() > Limits.REQUEST_BYTES) {
+        if (request.getSerializedSize() > EtcdLimits.REQUEST_BYTES) {
             throw EtcdError.REQUEST_TOO_LARGE.exception();
         }
         Command.Commit commit = decode(request);
         return member.submit(commit).handle((reply, failure) -> {
             if (failure == null) {
-                return encode(((Response.Ended) Answers.orThrow(reply.response())).outcome());
+                return encode(((Response.Ended) KvResponses.orThrow(reply.response())).outcome());
             }
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
             if (cause instanceof Unavailable unavailable && !unavailable.definite()) {
@@ -77,16 +77,16 @@ final class TransactionsService {
     }
 
     private static Command.Commit decode(CommitRequest request) {
-        if (request.getReadsCount() > Limits.COMMIT_READS) {
-            throw bad("reads: " + request.getReadsCount() + " (expected: at most " + Limits.COMMIT_READS
+        if (request.getReadsCount() > EtcdLimits.COMMIT_READS) {
+            throw bad("reads: " + request.getReadsCount() + " (expected: at most " + EtcdLimits.COMMIT_READS
                     + "; merge neighbours)");
         }
         List<KeyRange> reads = new ArrayList<>(request.getReadsCount());
         for (TransactionsProto.KeyRange read : request.getReadsList()) {
-            reads.add(Operations.keys(read.getKey(), read.getRangeEnd()));
+            reads.add(KvRequests.keys(read.getKey(), read.getRangeEnd()));
         }
         List<Bytes> promoted =
-                request.getPromotedList().stream().map(Operations::bytes).toList();
+                request.getPromotedList().stream().map(KvRequests::bytes).toList();
         return new Command.Commit(
                 id(request.getId()),
                 level(request.getLevel()),
@@ -121,7 +121,7 @@ final class TransactionsService {
                 throw EtcdError.EMPTY_KEY.exception();
             }
             if (!keys.add(write.getKey())) {
-                throw bad("writes: two of " + Operations.bytes(write.getKey()) + " (expected: at most one for a key)");
+                throw bad("writes: two of " + KvRequests.bytes(write.getKey()) + " (expected: at most one for a key)");
             }
             writes.add(write(write));
         }
@@ -129,12 +129,12 @@ final class TransactionsService {
     }
 
     private static Write write(TransactionsProto.Write write) {
-        Bytes key = Operations.bytes(write.getKey());
+        Bytes key = KvRequests.bytes(write.getKey());
         return switch (write.getChangeCase()) {
             case PUT ->
                 new Write.Put(
                         key,
-                        Operations.bytes(write.getPut().getValue()),
+                        KvRequests.bytes(write.getPut().getValue()),
                         write.getPut().getLease());
             case DELETE -> new Write.Delete(key);
             case ADD -> new Write.Add(key, write.getAdd());
@@ -149,7 +149,7 @@ final class TransactionsService {
                 answer.setCommitted(Committed.newBuilder().setRevision(revision));
             case CommitOutcome.Conflict conflict ->
                 answer.setConflict(Conflict.newBuilder()
-                        .setKey(Answers.bytes(conflict.key()))
+                        .setKey(KvResponses.bytes(conflict.key()))
                         .setModifiedAt(conflict.modifiedAt()));
             case CommitOutcome.TooOld tooOld ->
                 answer.setTooOld(TooOld.newBuilder().setForgottenThrough(tooOld.forgottenThrough()));

@@ -9,12 +9,12 @@ import java.time.Duration;
 /** Watches: many on one stream. */
 final class WatchService {
     private final Member member;
-    private final Headers headers;
-    private final Loops loops;
+    private final EtcdResponseHeaders headers;
+    private final EtcdEventLoops loops;
     private final Duration progressInterval;
-    private final Events encoder = new Events();
+    private final WatchEventEncoder encoder = new WatchEventEncoder();
 
-    WatchService(Member member, Headers headers, Loops loops, Duration progressInterval) {
+    WatchService(Member member, EtcdResponseHeaders headers, EtcdEventLoops loops, Duration progressInterval) {
         this.member = member;
         this.headers = headers;
         this.loops = loops;
@@ -22,7 +22,7 @@ final class WatchService {
     }
 
     ServerServiceDefinition definition() {
-        return new ServiceBuilder(EtcdProto.getDescriptor().findServiceByName("Watch"))
+        return new GrpcServiceBuilder(EtcdProto.getDescriptor().findServiceByName("Watch"))
                 .method(
                         "Watch",
                         WatchRequest.getDefaultInstance(),

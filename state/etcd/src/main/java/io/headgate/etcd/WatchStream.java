@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>A client that does not read</b> costs nothing but its watches' places in the history: events are pulled from
  * the store, one answer at a time, only while gRPC says that the client takes more, and so are the client's own
- * requests. What is buffered for it is gRPC's 32 KiB and one answer, of at most {@link Limits#ANSWER_BYTES}. When it
- * reads again it gets what it missed, or is told that it was compacted.
+ * requests. What is buffered for it is gRPC's 32 KiB and one answer, of at most {@link EtcdLimits#ANSWER_BYTES}. When
+ * it reads again it gets what it missed, or is told that it was compacted.
  *
  * <p><b>Turns.</b> Watches that have something stand in a queue; each gives one answer and goes to its end.
  *
@@ -43,8 +43,8 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
     private static final long NO_WATCH = -1;
 
     private final Keyspace keyspace;
-    private final Headers headers;
-    private final Events encoder;
+    private final EtcdResponseHeaders headers;
+    private final WatchEventEncoder encoder;
     private final ServerCall<WatchRequest, WatchResponse> call;
     private final EventExecutor loop;
     private final Duration progressInterval;
@@ -76,8 +76,8 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
 
     WatchStream(
             Keyspace keyspace,
-            Headers headers,
-            Events encoder,
+            EtcdResponseHeaders headers,
+            WatchEventEncoder encoder,
             ServerCall<WatchRequest, WatchResponse> call,
             EventExecutor loop,
             Duration progressInterval) {
@@ -152,17 +152,17 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         if (watches.containsKey(request.getWatchId()) && request.getWatchId() != 0) {
             return "mvcc: duplicate watch ID provided on the WatchStream";
         }
-        if (watches.size() >= Limits.WATCHES_PER_STREAM) {
+        if (watches.size() >= EtcdLimits.WATCHES_PER_STREAM) {
             return "headgate: " + watches.size() + " watches on this stream (expected: at most "
-                    + Limits.WATCHES_PER_STREAM + ")";
+                    + EtcdLimits.WATCHES_PER_STREAM + ")";
         }
         return null;
     }
 
     /** No key is the least there is, which is a zero byte. */
     private static KeyRange range(WatchCreateRequest request) {
-        return Operations.keys(
-                request.getKey().isEmpty() ? Operations.LEAST_KEY : request.getKey(), request.getRangeEnd());
+        return KvRequests.keys(
+                request.getKey().isEmpty() ? KvRequests.LEAST_KEY : request.getKey(), request.getRangeEnd());
     }
 
     private long freeId() {

@@ -3,10 +3,10 @@
  * {@link io.headgate.etcd.EtcdStore} uses any cluster that speaks it, etcd's own included, as a
  * {@link io.headgate.store.Store}.
  *
- * <p>A request takes this way: {@code Door} (how many connections, TLS), {@code FirstBytes} (gRPC or plain HTTP), gRPC,
- * then one service per service of etcd's ({@code KvService}, {@code WatchService}, ...), which makes a {@link
- * io.headgate.store.Command} of it for the {@link io.headgate.store.Member}. {@code Limits} has every bound on what
- * clients may ask for, {@code EtcdError} every error with etcd's own words.
+ * <p>A request takes this way: {@code ConnectionAcceptor} (how many connections, TLS), {@code GrpcProtocolDetector}
+ * (gRPC or plain HTTP), gRPC, then one service per service of etcd's ({@code KvService}, {@code WatchService}, ...),
+ * which makes a {@link io.headgate.store.Command} of it for the {@link io.headgate.store.Member}. {@code EtcdLimits}
+ * has every bound on what clients may ask for, {@code EtcdError} every error with etcd's own words.
  *
  * <h2>Why it is so</h2>
  *

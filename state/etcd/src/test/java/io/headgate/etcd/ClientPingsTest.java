@@ -12,6 +12,6 @@ class ClientPingsTest {
         ClientBuilder settings = EtcdStore.withPermittedPings(Client.builder());
 
         assertThat(settings.keepaliveWithoutCalls()).isFalse();
-        assertThat(settings.keepaliveTime()).isGreaterThan(Limits.CLIENT_PING_LEAST);
+        assertThat(settings.keepaliveTime()).isGreaterThan(EtcdLimits.CLIENT_PING_LEAST);
     }
 }

@@ -151,13 +151,14 @@ final class EtcdClient implements AutoCloseable {
     private static <Q extends Message, R extends Message> Method<Q, R> method(
             String service, String name, Q request, R answer) {
         return new Method<>(
-                ServiceBuilder.describe(EtcdProto.getDescriptor().findServiceByName(service), name, request, answer),
+                GrpcServiceBuilder.describe(
+                        EtcdProto.getDescriptor().findServiceByName(service), name, request, answer),
                 CallOptions.DEFAULT);
     }
 
     private static <Q extends Message, R extends Message> Method<Q, R> transactions(String name, Q request, R answer) {
         return new Method<>(
-                ServiceBuilder.describe(
+                GrpcServiceBuilder.describe(
                         TransactionsProto.getDescriptor().findServiceByName("Transactions"), name, request, answer),
                 CallOptions.DEFAULT);
     }

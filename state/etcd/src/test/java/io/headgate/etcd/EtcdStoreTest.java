@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The contract holds over a real etcd; and what is peculiar to it. */
 @Tag("system-store")
 class EtcdStoreTest extends StoreContract {
-    private static final Mishaps MISHAPS = new Mishaps();
+    private static final InjectedFaults MISHAPS = new InjectedFaults();
 
     @TempDir
     private static Path folder;
@@ -86,7 +86,7 @@ class EtcdStoreTest extends StoreContract {
         set(X, 1);
         Transaction transaction = store.begin(SERIALIZABLE);
         transaction.put(Y, text(number(transaction, X)));
-        MISHAPS.add(Mishaps.Mishap.ANSWER_LOST);
+        MISHAPS.add(InjectedFaults.Mishap.ANSWER_LOST);
         assertThat(transaction.commit()).isInstanceOf(Unknown.class);
         long revision = store.get(Y).orElseThrow().modRevision();
         set(Y, 5);
@@ -98,14 +98,14 @@ class EtcdStoreTest extends StoreContract {
     @Test
     void anAdditionWhoseAnswerWasLostIsNotDoneTwice() {
         set(X, 1);
-        MISHAPS.add(Mishaps.Mishap.NONE);
-        MISHAPS.add(Mishaps.Mishap.ANSWER_LOST);
+        MISHAPS.add(InjectedFaults.Mishap.NONE);
+        MISHAPS.add(InjectedFaults.Mishap.ANSWER_LOST);
         Transaction transaction = store.begin(SERIALIZABLE);
         transaction.add(X, 1);
         assertThat(transaction.commit()).isInstanceOf(Unknown.class);
         committed(transaction);
-        MISHAPS.add(Mishaps.Mishap.NONE);
-        MISHAPS.add(Mishaps.Mishap.ANSWER_LOST);
+        MISHAPS.add(InjectedFaults.Mishap.NONE);
+        MISHAPS.add(InjectedFaults.Mishap.ANSWER_LOST);
         int result = store.run(SERIALIZABLE, adding -> {
             adding.add(X, 1);
             return 7;
@@ -119,7 +119,7 @@ class EtcdStoreTest extends StoreContract {
         Transaction transaction = store.begin(SERIALIZABLE);
         assertThat(transaction.get(X)).isEmpty();
         transaction.put(Y, text(1));
-        MISHAPS.add(Mishaps.Mishap.DELAYED);
+        MISHAPS.add(InjectedFaults.Mishap.DELAYED);
         assertThat(transaction.commit()).isInstanceOf(Unknown.class);
         set(X, 1);
         assertThat(transaction.commit()).isInstanceOf(Conflict.class);
@@ -139,7 +139,7 @@ class EtcdStoreTest extends StoreContract {
                 .isEqualTo(first.id().high());
         first.put(X, text(1));
         second.put(Y, text(1));
-        MISHAPS.add(Mishaps.Mishap.ANSWER_LOST);
+        MISHAPS.add(InjectedFaults.Mishap.ANSWER_LOST);
         assertThat(first.commit()).isInstanceOf(Unknown.class);
         bare.call(
                 EtcdClient.REVOKE,
@@ -183,13 +183,13 @@ class EtcdStoreTest extends StoreContract {
             assertThat(store.delete(KeyRange.ALL)).isEqualTo(1);
             assertThat(bare.call(
                                     EtcdClient.RANGE,
-                                    EtcdReads.request(Reserved.KEYS).build())
+                                    EtcdReads.request(ReservedKeys.KEYS).build())
                             .getCount())
                     .as("they are there")
                     .isPositive();
         }
         Transaction reserved = store.begin(SERIALIZABLE);
-        reserved.put(Reserved.marker(reserved.id()), Bytes.EMPTY);
+        reserved.put(ReservedKeys.marker(reserved.id()), Bytes.EMPTY);
         assertThatThrownBy(reserved::commit)
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("reserved");
@@ -285,7 +285,7 @@ class EtcdStoreTest extends StoreContract {
     void aBlindWriteWhoseAnswerWasLostIsUnknownAndNotDoneTwice() {
         Transaction transaction = store.begin(SERIALIZABLE);
         transaction.put(X, text(1));
-        MISHAPS.add(Mishaps.Mishap.ANSWER_LOST);
+        MISHAPS.add(InjectedFaults.Mishap.ANSWER_LOST);
         CommitOutcome outcome = transaction.commit();
         assertThat(outcome)
                 .isInstanceOfSatisfying(

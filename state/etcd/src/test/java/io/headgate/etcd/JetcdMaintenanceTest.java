@@ -95,7 +95,7 @@ class JetcdMaintenanceTest extends OverJetcd {
 
     @Test
     void aSnapshotGoesToAStreamOrIsGivenPieceByPiece() throws Exception {
-        put("a", "1".repeat(2 * Limits.SNAPSHOT_PIECE_BYTES));
+        put("a", "1".repeat(2 * EtcdLimits.SNAPSHOT_PIECE_BYTES));
         var stream = new ByteArrayOutputStream();
 
         assertThat(end(maintenance().snapshot(stream))).isEqualTo(stream.size());
@@ -112,7 +112,7 @@ class JetcdMaintenanceTest extends OverJetcd {
                         Response.Ranged.class,
                         ranged -> assertThat(ranged.keyValues()).singleElement().satisfies(keyValue -> {
                             assertThat(keyValue.key()).isEqualTo(Bytes.of("a"));
-                            assertThat(keyValue.value().size()).isEqualTo(2 * Limits.SNAPSHOT_PIECE_BYTES);
+                            assertThat(keyValue.value().size()).isEqualTo(2 * EtcdLimits.SNAPSHOT_PIECE_BYTES);
                         }));
     }
 

@@ -155,7 +155,7 @@ final class RecordedStream implements AutoCloseable {
             }
             if (answer.getEventsCount() == 0) {
                 watch.add(answer.toBuilder()
-                        .setHeader(Plain.plain(answer.getHeader()))
+                        .setHeader(NormalizedResponses.plain(answer.getHeader()))
                         .build()
                         .toString());
             }

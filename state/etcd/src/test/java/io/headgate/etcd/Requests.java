@@ -287,7 +287,7 @@ record Requests(long base) {
         /** What it is answered by this server: a message, or an error's code and text. */
         Object ask(EtcdClient server) {
             try {
-                return Plain.of(server.call(method, request));
+                return NormalizedResponses.of(server.call(method, request));
             } catch (io.grpc.StatusRuntimeException refused) {
                 return refused.getStatus().getCode() + " " + refused.getStatus().getDescription();
             }

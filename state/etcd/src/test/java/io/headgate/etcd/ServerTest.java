@@ -56,18 +56,18 @@ class ServerTest {
 
     @Test
     void aRequestAboveTheLimitIsTooLargeAndOneAtItIsNot() {
-        int overhead = put(Limits.REQUEST_BYTES).getSerializedSize() - Limits.REQUEST_BYTES;
+        int overhead = put(EtcdLimits.REQUEST_BYTES).getSerializedSize() - EtcdLimits.REQUEST_BYTES;
 
-        assertThat(client.call(EtcdClient.PUT, put(Limits.REQUEST_BYTES - overhead))
+        assertThat(client.call(EtcdClient.PUT, put(EtcdLimits.REQUEST_BYTES - overhead))
                         .getHeader()
                         .getRevision())
                 .isEqualTo(2);
-        assertRefused(EtcdClient.PUT, put(Limits.REQUEST_BYTES - overhead + 1), EtcdError.REQUEST_TOO_LARGE);
+        assertRefused(EtcdClient.PUT, put(EtcdLimits.REQUEST_BYTES - overhead + 1), EtcdError.REQUEST_TOO_LARGE);
     }
 
     @Test
     void aMessageThatGrpcDoesNotTakeIsRefusedUnreadAndTheConnectionGoesOn() {
-        assertThatThrownBy(() -> client.call(EtcdClient.PUT, put(Limits.MESSAGE_BYTES)))
+        assertThatThrownBy(() -> client.call(EtcdClient.PUT, put(EtcdLimits.MESSAGE_BYTES)))
                 .isInstanceOf(StatusRuntimeException.class)
                 .hasMessageContaining("RESOURCE_EXHAUSTED");
         assertThat(client.call(EtcdClient.PUT, put(1)).getHeader().getRevision())
@@ -76,14 +76,14 @@ class ServerTest {
 
     @Test
     void aTransactionHasAtMost128OperationsNestedOnesIncluded() {
-        client.call(EtcdClient.TXN, ranges(Limits.TXN_OPERATIONS, null));
-        assertRefused(EtcdClient.TXN, ranges(Limits.TXN_OPERATIONS + 1, null), EtcdError.TOO_MANY_OPERATIONS);
+        client.call(EtcdClient.TXN, ranges(EtcdLimits.TXN_OPERATIONS, null));
+        assertRefused(EtcdClient.TXN, ranges(EtcdLimits.TXN_OPERATIONS + 1, null), EtcdError.TOO_MANY_OPERATIONS);
 
         client.call(EtcdClient.TXN, ranges(100, ranges(27, null)));
         assertRefused(EtcdClient.TXN, ranges(100, ranges(28, null)), EtcdError.TOO_MANY_OPERATIONS);
 
         var compares = TxnRequest.newBuilder();
-        for (int compare = 0; compare <= Limits.TXN_OPERATIONS; compare++) {
+        for (int compare = 0; compare <= EtcdLimits.TXN_OPERATIONS; compare++) {
             compares.addCompare(Compare.newBuilder().setKey(KEY));
         }
         assertRefused(EtcdClient.TXN, compares.build(), EtcdError.TOO_MANY_OPERATIONS);

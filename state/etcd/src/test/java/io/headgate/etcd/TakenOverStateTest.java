@@ -39,7 +39,7 @@ class TakenOverStateTest {
         open.create(watch());
         open.await(_ -> open.created() == 1);
         try (var other = new EphemeralMember()) {
-            new MemberStore(other, Duration.ofSeconds(1)).put(Operations.bytes(KEY), Bytes.of("later"));
+            new MemberStore(other, Duration.ofSeconds(1)).put(KvRequests.bytes(KEY), Bytes.of("later"));
             member.keyspace().become(other.keyspace());
         }
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.headgate.etcd.EtcdProto.StatusRequest;
-import io.headgate.pki.Authorities;
+import io.headgate.pki.TrustedCas;
 import io.headgate.store.Bytes;
 import io.headgate.store.Unavailable;
 import io.headgate.testkit.FreePorts;
@@ -51,7 +51,7 @@ class TlsTest {
         var reached = EtcdServerSettings.at(new InetSocketAddress("192.0.2.1", 2379));
         Path file = Path.of("n1.pem");
         assertThat(reached.isOpenToAnybody()).isTrue();
-        assertThat(reached.withTls(new EtcdServerTls(file, file, Authorities.SYSTEM))
+        assertThat(reached.withTls(new EtcdServerTls(file, file, TrustedCas.SYSTEM))
                         .isOpenToAnybody())
                 .isTrue();
         assertThat(reached.withTls(new EtcdServerTls(file, file, Path.of("ca.pem")))

@@ -130,7 +130,7 @@ class TransactionsTest {
         assertRefused(commit(1, start).setLevelValue(9).build(), "headgate: bad transaction: level");
         assertRefused(commit(1, start).addWrites(Write.newBuilder().setAdd(1)).build(), EtcdError.EMPTY_KEY.text());
         var tooManyReads = commit(1, start);
-        for (int read = 0; read <= Limits.COMMIT_READS; read++) {
+        for (int read = 0; read <= EtcdLimits.COMMIT_READS; read++) {
             tooManyReads.addReads(KeyRange.newBuilder().setKey(key("a")));
         }
         assertRefused(tooManyReads.build(), "headgate: bad transaction: reads: 1025 (expected: at most 1024");

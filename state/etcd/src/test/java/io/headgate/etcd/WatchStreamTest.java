@@ -260,10 +260,10 @@ class WatchStreamTest {
     @Test
     void aStreamHasABoundedNumberOfWatches() throws Exception {
         try (var stream = new RecordedStream(client)) {
-            for (int watch = 0; watch <= Limits.WATCHES_PER_STREAM; watch++) {
+            for (int watch = 0; watch <= EtcdLimits.WATCHES_PER_STREAM; watch++) {
                 stream.create(all().build());
             }
-            stream.await(answers -> answers.size() == Limits.WATCHES_PER_STREAM + 1);
+            stream.await(answers -> answers.size() == EtcdLimits.WATCHES_PER_STREAM + 1);
 
             assertThat(stream.answers().getLast().getCanceled()).isTrue();
             assertThat(stream.answers().getLast().getCancelReason())
@@ -314,7 +314,7 @@ class WatchStreamTest {
 
     private void putFourThatFillTwoAnswers() {
         for (String key : List.of("a", "b", "c", "d")) {
-            put(key, Limits.FRAGMENT_BYTES / 2);
+            put(key, EtcdLimits.FRAGMENT_BYTES / 2);
         }
     }
 

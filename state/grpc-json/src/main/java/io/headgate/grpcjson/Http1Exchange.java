@@ -18,7 +18,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.util.function.Consumer;
 
 /** One request on a connection of HTTP/1. */
-final class Http1Exchange extends HttpExchange {
+final class Http1Exchange extends GrpcPortExchange {
     private final Consumer<ChannelHandlerContext> whenSettled;
     private boolean keepsConnection;
     private boolean isBroken;

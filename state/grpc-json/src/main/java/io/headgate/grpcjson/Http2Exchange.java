@@ -11,7 +11,7 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Headers;
 
 /** One request on a stream of HTTP/2. */
-final class Http2Exchange extends HttpExchange {
+final class Http2Exchange extends GrpcPortExchange {
     private final Http2ConnectionHandler connection;
     private final int streamId;
 

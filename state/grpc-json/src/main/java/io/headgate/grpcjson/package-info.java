@@ -5,11 +5,12 @@
  * <h2>What the caller does</h2>
  *
  * <ol>
- *   <li>Gives each connection of HTTP/1 to {@link io.headgate.grpcjson.Http1Connection}, and each of HTTP/2, which
- *       stays gRPC's, to {@link io.headgate.grpcjson.Http2Requests}: the latter takes the requests that are not gRPC's.
- *   <li>Answers each {@link io.headgate.grpcjson.HttpExchange} that its {@link io.headgate.grpcjson.HttpService} is
- *       given, by {@link io.headgate.grpcjson.JsonMethod} or itself.
- *   <li>Asks {@link io.headgate.grpcjson.ForeignPages} first, as browsers send what any page wants.
+ *   <li>Gives each connection of HTTP/1 to {@link io.headgate.grpcjson.GrpcPortHttp1Handler}, and each of HTTP/2, which
+ *       stays gRPC's, to {@link io.headgate.grpcjson.GrpcPortHttp2Handler}: the latter takes the requests that are not
+ *       gRPC's.
+ *   <li>Answers each {@link io.headgate.grpcjson.GrpcPortExchange} that its {@link
+ *       io.headgate.grpcjson.GrpcPortHttpService} is given, by {@link io.headgate.grpcjson.GrpcJsonMethod} or itself.
+ *   <li>Asks {@link io.headgate.grpcjson.CrossSiteGuard} first, as browsers send what any page wants.
  * </ol>
  *
  * <p>Everything is confined to the event loop of its connection.

@@ -103,7 +103,7 @@ class MessageJsonTest {
     }
 
     private static String write(Message message) {
-        ByteBuf text = JsonText.write(ByteBufAllocator.DEFAULT, json -> MessageWriter.write(json, message));
+        ByteBuf text = JsonBuffers.write(ByteBufAllocator.DEFAULT, json -> ProtobufJsonWriter.write(json, message));
         try {
             return text.toString(StandardCharsets.UTF_8);
         } finally {
@@ -112,6 +112,6 @@ class MessageJsonTest {
     }
 
     private static List<Message> read(String json, Message kind) {
-        return MessageReader.read(Unpooled.copiedBuffer(json, StandardCharsets.UTF_8), kind);
+        return ProtobufJsonReader.read(Unpooled.copiedBuffer(json, StandardCharsets.UTF_8), kind);
     }
 }

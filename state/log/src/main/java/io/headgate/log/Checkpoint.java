@@ -1,7 +1,7 @@
 package io.headgate.log;
 
 import io.headgate.disk.DiskFile;
-import io.headgate.log.Finding.Severity;
+import io.headgate.log.LogProblem.Severity;
 import java.nio.ByteBuffer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +62,7 @@ public final class Checkpoint {
         CheckpointChunk chunk = read(file, header, index, positions[index], file.size(), ByteBuffer::allocate);
         if (chunk == null) {
             throw new CorruptCheckpointException(
-                    new Finding(name, positions[index], Severity.LOST, "chunk " + index + " is unreadable"));
+                    new LogProblem(name, positions[index], Severity.LOST, "chunk " + index + " is unreadable"));
         }
         return chunk;
     }

@@ -2,7 +2,7 @@ package io.headgate.log;
 
 import io.headgate.disk.Disk;
 import io.headgate.disk.DiskFile;
-import io.headgate.log.Finding.Severity;
+import io.headgate.log.LogProblem.Severity;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -14,7 +14,7 @@ final class CheckpointScan {
     private final String name;
     private final DiskFile file;
     private final Consumer<CheckpointChunk> reader;
-    private @Nullable Finding finding;
+    private @Nullable LogProblem finding;
 
     /** The chunk that was read last: outside of the heap, as a checkpoint may be as large as that. */
     private ByteBuffer chunk = ByteBuffer.allocateDirect(0);
@@ -26,7 +26,7 @@ final class CheckpointScan {
     }
 
     /** What was found: one of both, or neither if there is none. */
-    record Result(@Nullable Checkpoint checkpoint, @Nullable Finding finding) {}
+    record Result(@Nullable Checkpoint checkpoint, @Nullable LogProblem finding) {}
 
     /**
      * Reads the checkpoint in a folder, if there is one: otherwise there is neither a checkpoint nor a finding.
@@ -36,7 +36,7 @@ final class CheckpointScan {
      * @throws LogFormatException if it is of another version
      */
     static Result in(Disk disk, Consumer<CheckpointChunk> reader) {
-        String actual = RenewedName.actual(disk, CheckpointFormat.NAME);
+        String actual = DirectoryEntryRenewal.actual(disk, CheckpointFormat.NAME);
         if (!disk.exists(actual)) {
             return new Result(null, null);
         }
@@ -98,7 +98,7 @@ final class CheckpointScan {
     }
 
     private @Nullable Checkpoint find(long offset, String text) {
-        finding = new Finding(name, offset, Severity.LOST, text);
+        finding = new LogProblem(name, offset, Severity.LOST, text);
         return null;
     }
 }

@@ -7,7 +7,7 @@ public final class CorruptCheckpointException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;
 
-    CorruptCheckpointException(Finding finding) {
+    CorruptCheckpointException(LogProblem finding) {
         super(finding.toString());
     }
 }

@@ -40,14 +40,14 @@ public final class DurableLog {
     private final Disk disk;
     private final LogIdentity identity;
     private final LogSettings settings;
-    private final PlaceChecksum checksum;
+    private final PositionalChecksum checksum;
     private final LogContents contents;
-    private final TreeMap<Integer, Segment> segments = new TreeMap<>();
+    private final TreeMap<Integer, LogSegment> segments = new TreeMap<>();
     private final SpareSegment spare;
     private final EntryReader reader;
 
     /** The segment that is written to: the last one. */
-    private Segment current;
+    private LogSegment current;
 
     /** The version in which the next segment is begun, at least that of {@link #current}. */
     private int version;
@@ -66,13 +66,13 @@ public final class DurableLog {
     /**
      * What waits to be written: the first batch is written when nothing is under way, records are added to the last.
      */
-    private final Deque<Batch> waiting = new ArrayDeque<>();
+    private final Deque<RecordBatch> waiting = new ArrayDeque<>();
 
     /** Completions of the batch that is written and not known to be durable; null if there is none. */
     private @Nullable List<Consumer<SyncOutcome>> underWay;
 
     /** A batch to use again; null if none is idle. */
-    private @Nullable Batch idle;
+    private @Nullable RecordBatch idle;
 
     /** Records that this log was given, hard state not counted. */
     private long serial;
@@ -83,7 +83,7 @@ public final class DurableLog {
     /** Told when it dies. */
     private Consumer<String> onDeath = _ -> {};
 
-    DurableLog(Disk disk, LogIdentity identity, LogSettings settings, LogScan scan, List<Segment> segments) {
+    DurableLog(Disk disk, LogIdentity identity, LogSettings settings, LogScan scan, List<LogSegment> segments) {
         this.disk = disk;
         this.identity = identity;
         this.settings = settings;
@@ -106,14 +106,14 @@ public final class DurableLog {
      * @param completion called once, later or before this returns
      * @throws LogFormatException if a file is of another version, cluster or member; nothing was changed
      */
-    public static void open(Disk disk, LogIdentity identity, LogSettings settings, Consumer<Opening> completion) {
-        new LogOpening(disk, identity, settings, completion).run();
+    public static void open(Disk disk, LogIdentity identity, LogSettings settings, Consumer<LogOpenResult> completion) {
+        new LogOpener(disk, identity, settings, completion).run();
     }
 
     /** Begins to write, with a sign that all that was read is durable, if there is room for one. */
     void begin(Consumer<SyncOutcome> completion) {
         spare.prepare();
-        if (current.room() >= Block.BYTES) {
+        if (current.room() >= DiskBlock.BYTES) {
             batch().ask(completion);
             writeNext();
         } else {
@@ -129,7 +129,7 @@ public final class DurableLog {
      * @param kind whatever it means to the caller
      * @param payload copied, up to {@link LogSettings#mostPayloadBytes}; its position is unchanged
      */
-    public Admission append(long slot, long ballot, byte kind, ByteBuffer payload) {
+    public AppendResult append(long slot, long ballot, byte kind, ByteBuffer payload) {
         if (contents.index.state(slot) != SlotIndex.State.ABSENT && ballot < contents.index.ballot(slot)) {
             throw new IllegalArgumentException("slot " + slot + ", ballot: " + ballot + " (expected: "
                     + contents.index.ballot(slot) + " or more, as it has)");
@@ -138,17 +138,17 @@ public final class DurableLog {
     }
 
     /** What {@link #append} would say now to an entry with a payload of that many bytes. Nothing is changed. */
-    public Admission admission(int payloadBytes) {
+    public AppendResult admission(int payloadBytes) {
         int bytes = waitingBytes(payloadBytes);
         if (bytes > current.room() - settings.reserveBytes()
                 && (!spare.isReady() || bytes > settings.capacityBytes() - 2 * settings.reserveBytes())) {
-            return spare.isRefused() ? Admission.FULL : Admission.BUSY;
+            return spare.isRefused() ? AppendResult.FULL : AppendResult.BUSY;
         }
-        return Admission.TAKEN;
+        return AppendResult.TAKEN;
     }
 
     /** Like {@link #append}, but whatever the ballot of a faulty entry in the slot: the entry was found elsewhere. */
-    public Admission repair(long slot, long ballot, byte kind, ByteBuffer payload) {
+    public AppendResult repair(long slot, long ballot, byte kind, ByteBuffer payload) {
         checkSlot(slot);
         if (ballot < 0) {
             throw new IllegalArgumentException("slot " + slot + ", ballot: " + ballot + " (expected: 0 or more)");
@@ -157,8 +157,8 @@ public final class DurableLog {
             throw new IllegalArgumentException("slot " + slot + ", payload: " + payload.remaining()
                     + " bytes (expected: " + settings.mostPayloadBytes() + " at most)");
         }
-        Admission admission = add(RecordType.ENTRY, slot, ballot, kind, payload);
-        if (admission == Admission.TAKEN) {
+        AppendResult admission = add(LogRecordType.ENTRY, slot, ballot, kind, payload);
+        if (admission == AppendResult.TAKEN) {
             contents.entry(slot, ballot, -serial, payload.remaining());
         }
         return admission;
@@ -171,13 +171,13 @@ public final class DurableLog {
      * @param lowestSlot 1 or more
      * @param highestSlot {@link Long#MAX_VALUE} for all from there on
      */
-    public Admission discardFaulty(long lowestSlot, long highestSlot) {
+    public AppendResult discardFaulty(long lowestSlot, long highestSlot) {
         if (lowestSlot < 1 || highestSlot < lowestSlot) {
             throw new IllegalArgumentException(
                     "slots: " + lowestSlot + ".." + highestSlot + " (expected: 1 or more, ascending)");
         }
-        Admission admission = add(RecordType.DISCARD, lowestSlot, highestSlot, (byte) 0, ByteBuffer.allocate(0));
-        if (admission == Admission.TAKEN) {
+        AppendResult admission = add(LogRecordType.DISCARD, lowestSlot, highestSlot, (byte) 0, ByteBuffer.allocate(0));
+        if (admission == AppendResult.TAKEN) {
             contents.discard(lowestSlot, highestSlot);
         }
         return admission;
@@ -190,30 +190,31 @@ public final class DurableLog {
         }
     }
 
-    private Admission add(RecordType type, long slot, long ballot, byte kind, ByteBuffer payload) {
+    private AppendResult add(LogRecordType type, long slot, long ballot, byte kind, ByteBuffer payload) {
         checkAlive();
-        Admission admission = admission(payload.remaining());
-        if (admission != Admission.TAKEN) {
+        AppendResult admission = admission(payload.remaining());
+        if (admission != AppendResult.TAKEN) {
             return admission;
         }
-        Batch last = waiting.peekLast();
-        Batch batch = last != null && last.hasRoom(payload.remaining(), settings.mostBatchBytes()) ? last : batch();
+        RecordBatch last = waiting.peekLast();
+        RecordBatch batch =
+                last != null && last.hasRoom(payload.remaining(), settings.mostBatchBytes()) ? last : batch();
         serial++;
         batch.add(type, slot, ballot, kind, payload);
-        return Admission.TAKEN;
+        return AppendResult.TAKEN;
     }
 
     /** Bytes of what waits, with one record more. */
     private int waitingBytes(int payloadBytes) {
-        int bytes = 2 * Block.BYTES + RecordHead.BYTES + payloadBytes;
-        for (Batch batch : waiting) {
-            bytes += batch.bytes() + Block.BYTES;
+        int bytes = 2 * DiskBlock.BYTES + RecordHeader.BYTES + payloadBytes;
+        for (RecordBatch batch : waiting) {
+            bytes += batch.bytes() + DiskBlock.BYTES;
         }
         return bytes;
     }
 
-    private Batch batch() {
-        Batch batch = idle == null ? new Batch() : idle;
+    private RecordBatch batch() {
+        RecordBatch batch = idle == null ? new RecordBatch() : idle;
         idle = null;
         batch.begin(serial + 1);
         waiting.add(batch);
@@ -241,9 +242,9 @@ public final class DurableLog {
 
     private void keepCopy(int name, ByteBuffer value) {
         checkAlive();
-        HardState state = new HardState.Intact(value);
+        HardStateValue state = new HardStateValue.Intact(value);
         contents.keep(name, state);
-        Batch last = waiting.peekLast();
+        RecordBatch last = waiting.peekLast();
         (last == null ? batch() : last).keep(name, state);
     }
 
@@ -254,7 +255,7 @@ public final class DurableLog {
      * @param completion called once, in the order of calls; before this returns if there is nothing to wait for
      */
     public void sync(Consumer<SyncOutcome> completion) {
-        Batch last = waiting.peekLast();
+        RecordBatch last = waiting.peekLast();
         if (failure != null) {
             completion.accept(SyncOutcome.FAILED);
         } else if (last != null) {
@@ -269,15 +270,15 @@ public final class DurableLog {
 
     /** Writes the next batch, if a sync was asked for, the one before is durable, and there is a place for it. */
     private void writeNext() {
-        Batch next = waiting.peek();
+        RecordBatch next = waiting.peek();
         if (failure != null
                 || underWay != null
                 || next == null
-                || waiting.stream().noneMatch(Batch::isAsked)) {
+                || waiting.stream().noneMatch(RecordBatch::isAsked)) {
             return;
         }
         boolean isFirst = current.end == SegmentHeader.BYTES;
-        boolean rolls = isOutdated() || next.bytes() + (isFirst ? Batch.HARD_STATE_BYTES : 0) > current.room();
+        boolean rolls = isOutdated() || next.bytes() + (isFirst ? RecordBatch.HARD_STATE_BYTES : 0) > current.room();
         if (rolls && !spare.isReady()) {
             return;
         }
@@ -295,7 +296,7 @@ public final class DurableLog {
             isWritten = true;
         } finally {
             if (!isWritten) {
-                die("writing to " + Segment.name(current.number) + " failed");
+                die("writing to " + LogSegment.name(current.number) + " failed");
             }
         }
         sync(rolls);
@@ -306,10 +307,10 @@ public final class DurableLog {
     private void roll() {
         int number = current.number + 1;
         WrittenSummary before = current.written;
-        current = new Segment(
+        current = new LogSegment(
                 version,
                 number,
-                spare.take(Segment.name(number)),
+                spare.take(LogSegment.name(number)),
                 settings.segmentBytes(),
                 SegmentHeader.BYTES,
                 WrittenSummary.EMPTY);
@@ -319,7 +320,7 @@ public final class DurableLog {
         current.file.write(0, header.toBytes());
     }
 
-    private void write(Batch batch) {
+    private void write(RecordBatch batch) {
         long first = batch.firstSerial();
         ByteBuffer bytes = batch.seal(
                 checksum,
@@ -340,7 +341,7 @@ public final class DurableLog {
 
     /** Makes what was written durable, and the name of its segment, if that is new. */
     private void sync(boolean isNewSegment) {
-        String name = Segment.name(current.number);
+        String name = LogSegment.name(current.number);
         if (!isNewSegment) {
             current.file.sync(outcome -> synced(name, outcome));
             return;
@@ -424,7 +425,7 @@ public final class DurableLog {
     }
 
     private SlotContent readWaiting(long wanted) {
-        for (Batch batch : waiting) {
+        for (RecordBatch batch : waiting) {
             if (batch.contains(wanted)) {
                 return batch.read(wanted);
             }
@@ -492,7 +493,7 @@ public final class DurableLog {
             int before = contents.firstSegment();
             return before == 0 ? segments.firstKey() : before;
         }
-        for (Segment segment : segments.values()) {
+        for (LogSegment segment : segments.values()) {
             if (segment.written.highestSlot() > slot) {
                 return segment.number;
             }
@@ -501,8 +502,8 @@ public final class DurableLog {
     }
 
     private void deleteBefore(int number) {
-        Map<Integer, Segment> old = segments.headMap(number);
-        old.keySet().forEach(segment -> disk.delete(Segment.name(segment)));
+        Map<Integer, LogSegment> old = segments.headMap(number);
+        old.keySet().forEach(segment -> disk.delete(LogSegment.name(segment)));
         old.clear();
         spare.prepare();
     }
@@ -552,7 +553,7 @@ public final class DurableLog {
     /** Bytes of all segments, the one kept ahead included. */
     public long diskBytes() {
         long bytes = spare.bytes();
-        for (Segment segment : segments.values()) {
+        for (LogSegment segment : segments.values()) {
             bytes += segment.bytes;
         }
         return bytes;

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 final class EntryReader {
     private static final int AHEAD_BYTES = 256 << 10;
 
-    private final PlaceChecksum checksum;
-    private final Map<Integer, Segment> segments;
+    private final PositionalChecksum checksum;
+    private final Map<Integer, LogSegment> segments;
     private ByteBuffer window = ByteBuffer.allocate(0);
     private int windowSegment;
     private int windowBegin;
@@ -22,7 +22,7 @@ final class EntryReader {
      *
      * @param segments by number; may change
      */
-    EntryReader(PlaceChecksum checksum, Map<Integer, Segment> segments) {
+    EntryReader(PositionalChecksum checksum, Map<Integer, LogSegment> segments) {
         this.checksum = checksum;
         this.segments = segments;
     }
@@ -31,7 +31,7 @@ final class EntryReader {
     SlotContent.@Nullable Intact read(long slot, long ballot, long place, int payloadBytes) {
         int number = SlotIndex.segment(place);
         int offset = SlotIndex.offset(place);
-        int bytes = RecordHead.BYTES + payloadBytes;
+        int bytes = RecordHeader.BYTES + payloadBytes;
         if (number != windowSegment || offset < windowBegin || offset + bytes > windowEnd) {
             load(number, offset, bytes);
         }
@@ -39,21 +39,21 @@ final class EntryReader {
         if (offset + bytes > windowEnd) {
             return null;
         }
-        RecordHead head = RecordHead.read(window, at);
+        RecordHeader head = RecordHeader.read(window, at);
         if (head == null
                 || head.slot() != slot
                 || head.ballot() != ballot
                 || head.payloadBytes() != payloadBytes
-                || head.checksum() != checksum.of(number, offset, window, at + RecordHead.CHECKED_FROM, at + bytes)) {
+                || head.checksum() != checksum.of(number, offset, window, at + RecordHeader.CHECKED_FROM, at + bytes)) {
             return null;
         }
         ByteBuffer payload = ByteBuffer.allocate(payloadBytes);
-        payload.put(0, window, at + RecordHead.BYTES, payloadBytes);
+        payload.put(0, window, at + RecordHeader.BYTES, payloadBytes);
         return new SlotContent.Intact(slot, ballot, head.kind(), payload);
     }
 
     private void load(int number, int offset, int bytes) {
-        Segment segment = segments.get(number);
+        LogSegment segment = segments.get(number);
         if (segment == null) {
             throw new IllegalStateException(
                     "segment " + number + ": missing (expected: one of " + segments.keySet() + ")");

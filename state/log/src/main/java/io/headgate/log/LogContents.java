@@ -24,7 +24,7 @@ final class LogContents {
     private static final int MOST_RANGES = 64;
 
     final SlotIndex index = new SlotIndex();
-    private final TreeMap<Integer, HardState> hardStates = new TreeMap<>();
+    private final TreeMap<Integer, HardStateValue> hardStates = new TreeMap<>();
     private List<FaultyRange> faultyRanges = new ArrayList<>();
 
     void entry(long slot, long ballot, long place, int payloadBytes) {
@@ -35,17 +35,17 @@ final class LogContents {
         index.put(slot, ballot, 0, 0, SlotIndex.State.FAULTY);
     }
 
-    void keep(int name, HardState state) {
+    void keep(int name, HardStateValue state) {
         hardStates.put(name, state);
     }
 
     /** Takes what a record says that was read whole. */
-    void apply(RecordHead head, long place, ByteBuffer payload) {
+    void apply(RecordHeader head, long place, ByteBuffer payload) {
         switch (head.type()) {
             case ENTRY -> entry(head.slot(), head.ballot(), place, head.payloadBytes());
             case DISCARD -> discard(head.slot(), head.ballot());
-            case HARD_STATE -> keep((int) head.slot(), new HardState.Intact(payload));
-            case FAULTY_HARD_STATE -> keep((int) head.slot(), new HardState.Faulty());
+            case HARD_STATE -> keep((int) head.slot(), new HardStateValue.Intact(payload));
+            case FAULTY_HARD_STATE -> keep((int) head.slot(), new HardStateValue.Faulty());
         }
     }
 
@@ -53,7 +53,7 @@ final class LogContents {
     void lost(WrittenSummary summary) {
         for (int name = 0; name < NAMES; name++) {
             if ((summary.hardStates() >>> name & 1) == 1) {
-                keep(name, new HardState.Faulty());
+                keep(name, new HardStateValue.Faulty());
             }
         }
         if (summary.entries() > 0) {
@@ -158,17 +158,17 @@ final class LogContents {
     int firstSegment() {
         return switch (hardStates.get(FLOOR)) {
             case null -> 1;
-            case HardState.Intact intact -> (int) intact.value().getLong(Long.BYTES);
-            case HardState.Faulty _ -> 0;
+            case HardStateValue.Intact intact -> (int) intact.value().getLong(Long.BYTES);
+            case HardStateValue.Faulty _ -> 0;
         };
     }
 
-    SortedMap<Integer, HardState> hardStates() {
+    SortedMap<Integer, HardStateValue> hardStates() {
         return hardStates;
     }
 
     @Nullable
-    HardState hardState(int name) {
+    HardStateValue hardState(int name) {
         return hardStates.get(name);
     }
 }

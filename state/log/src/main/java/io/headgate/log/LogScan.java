@@ -2,7 +2,7 @@ package io.headgate.log;
 
 import io.headgate.disk.Disk;
 import io.headgate.disk.DiskFile;
-import io.headgate.log.Finding.Severity;
+import io.headgate.log.LogProblem.Severity;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,16 +13,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads all segments of a log from the first to the last, and changes nothing: what {@link DurableLog#open} begins with
- * and {@link FolderCheck} ends with. Batches are numbered without gaps, which shows what is missing. Confined to one
+ * and {@link LogVerifier} ends with. Batches are numbered without gaps, which shows what is missing. Confined to one
  * owner.
  */
 final class LogScan {
-    final PlaceChecksum checksum;
+    final PositionalChecksum checksum;
     private final LogIdentity identity;
 
     LogContents contents = new LogContents();
-    private final List<Finding> findings = new ArrayList<>();
-    private final List<Segment> segments = new ArrayList<>();
+    private final List<LogProblem> findings = new ArrayList<>();
+    private final List<LogSegment> segments = new ArrayList<>();
 
     /** The number that the next batch has; 0 as long as none was met and nobody knows. */
     long nextSequence;
@@ -44,7 +44,7 @@ final class LogScan {
 
     private LogScan(LogIdentity identity) {
         this.identity = identity;
-        this.checksum = new PlaceChecksum(identity);
+        this.checksum = new PositionalChecksum(identity);
     }
 
     /**
@@ -55,7 +55,8 @@ final class LogScan {
     static LogScan of(Disk disk, LogIdentity identity) {
         TreeMap<Integer, DiskFile> files = new TreeMap<>();
         for (String name : disk.list()) {
-            Segment.number(RenewedName.meant(name)).ifPresent(number -> files.put(number, disk.open(name)));
+            LogSegment.number(DirectoryEntryRenewal.meant(name))
+                    .ifPresent(number -> files.put(number, disk.open(name)));
         }
         LogScan scan = new LogScan(identity);
         scan.run(files, /* isBeginMissing= */ false);
@@ -91,7 +92,7 @@ final class LogScan {
 
     /** Segments before the first one that is there are missing. */
     private void loseBegin(Map.Entry<Integer, DiskFile> begin) {
-        String name = Segment.name(begin.getKey());
+        String name = LogSegment.name(begin.getKey());
         ByteBuffer bytes = load(begin.getValue());
         SegmentHeader header =
                 bytes.capacity() < SegmentHeader.BYTES ? null : SegmentHeader.read(bytes, name, identity);
@@ -100,7 +101,7 @@ final class LogScan {
     }
 
     private void scan(int number, DiskFile file, @Nullable Integer before, boolean isLast) {
-        String name = Segment.name(number);
+        String name = LogSegment.name(number);
         ByteBuffer bytes = load(file);
         SegmentHeader header =
                 bytes.capacity() < SegmentHeader.BYTES ? null : SegmentHeader.read(bytes, name, identity);
@@ -134,25 +135,28 @@ final class LogScan {
             return;
         }
         lastHeader = header == null ? begin : header;
-        segments.add(new Segment(lastHeader.version(), number, file, size, scan.end(), scan.written()));
+        segments.add(new LogSegment(lastHeader.version(), number, file, size, scan.end(), scan.written()));
         lastBatchOffset = scan.lastBatchOffset();
     }
 
     private void checkHeader(String name, ByteBuffer bytes, @Nullable SegmentHeader header, boolean isLast) {
-        for (int copy = 0; copy < SegmentHeader.BYTES && copy + Block.BYTES <= bytes.capacity(); copy += Block.BYTES) {
+        for (int copy = 0;
+                copy < SegmentHeader.BYTES && copy + DiskBlock.BYTES <= bytes.capacity();
+                copy += DiskBlock.BYTES) {
             if (!SegmentHeader.isIntact(bytes, copy, name)) {
                 find(
                         name,
                         copy,
-                        isLast && Block.isZero(bytes, copy) ? Severity.HARMLESS : Severity.REPAIRABLE,
+                        isLast && DiskBlock.isZero(bytes, copy) ? Severity.HARMLESS : Severity.REPAIRABLE,
                         header == null ? "the header is unreadable" : "one of two copies of the header is unreadable");
             }
         }
     }
 
     private static ByteBuffer load(DiskFile file) {
-        return file.contents(
-                Math.toIntExact(Math.min(file.size(), LogSettings.MOST_SEGMENT_BYTES)) / Block.BYTES * Block.BYTES);
+        return file.contents(Math.toIntExact(Math.min(file.size(), LogSettings.MOST_SEGMENT_BYTES))
+                / DiskBlock.BYTES
+                * DiskBlock.BYTES);
     }
 
     /** Outside of the heap, which a full store leaves no room for it in. */
@@ -214,22 +218,22 @@ final class LogScan {
     }
 
     void find(String file, long offset, Severity severity, String text) {
-        findings.add(new Finding(file, offset, severity, text));
+        findings.add(new LogProblem(file, offset, severity, text));
     }
 
     /** Slots up to this one are truncated. */
     long truncatedThrough() {
-        return contents.hardState(LogContents.FLOOR) instanceof HardState.Intact intact
+        return contents.hardState(LogContents.FLOOR) instanceof HardStateValue.Intact intact
                 ? intact.value().getLong(0)
                 : 0;
     }
 
-    List<Finding> findings() {
+    List<LogProblem> findings() {
         return List.copyOf(findings);
     }
 
     /** The segments in ascending order; a last one that was not begun is not among them. */
-    List<Segment> segments() {
+    List<LogSegment> segments() {
         return List.copyOf(segments);
     }
 

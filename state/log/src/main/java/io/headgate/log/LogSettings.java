@@ -19,9 +19,9 @@ public record LogSettings(int segmentBytes) {
     public LogSettings {
         if (segmentBytes < LEAST_SEGMENT_BYTES
                 || segmentBytes > MOST_SEGMENT_BYTES
-                || segmentBytes % Block.BYTES != 0) {
+                || segmentBytes % DiskBlock.BYTES != 0) {
             throw new IllegalArgumentException("segmentBytes: " + segmentBytes + " (expected: a multiple of "
-                    + Block.BYTES + " in " + LEAST_SEGMENT_BYTES + ".." + MOST_SEGMENT_BYTES + ")");
+                    + DiskBlock.BYTES + " in " + LEAST_SEGMENT_BYTES + ".." + MOST_SEGMENT_BYTES + ")");
         }
     }
 
@@ -42,6 +42,6 @@ public record LogSettings(int segmentBytes) {
 
     /** Bytes of the last segment that only hard state may take. */
     int reserveBytes() {
-        return Math.max(Batch.HARD_STATE_BYTES, capacityBytes() / 8);
+        return Math.max(RecordBatch.HARD_STATE_BYTES, capacityBytes() / 8);
     }
 }

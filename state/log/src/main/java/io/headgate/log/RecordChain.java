@@ -18,7 +18,7 @@ record RecordChain(List<Located> records, boolean isComplete, int end) {
      *
      * @param offset of its head in the segment
      */
-    record Located(RecordHead head, int offset) {}
+    record Located(RecordHeader head, int offset) {}
 
     RecordChain {
         records = List.copyOf(records);
@@ -35,10 +35,11 @@ record RecordChain(List<Located> records, boolean isComplete, int end) {
 
     /** Whether the record whose head is at a place is as it was written there. */
     static boolean isIntact(
-            RecordHead head, ByteBuffer bytes, PlaceChecksum checksum, int segment, int offset, int limit) {
-        return head.payloadBytes() <= limit - offset - RecordHead.BYTES
+            RecordHeader head, ByteBuffer bytes, PositionalChecksum checksum, int segment, int offset, int limit) {
+        return head.payloadBytes() <= limit - offset - RecordHeader.BYTES
                 && head.checksum()
-                        == checksum.of(segment, offset, bytes, offset + RecordHead.CHECKED_FROM, offset + head.bytes());
+                        == checksum.of(
+                                segment, offset, bytes, offset + RecordHeader.CHECKED_FROM, offset + head.bytes());
     }
 
     /**
@@ -47,11 +48,11 @@ record RecordChain(List<Located> records, boolean isComplete, int end) {
      * @param bytes the whole segment
      * @param limit where they end at the latest
      */
-    static RecordChain from(int offset, int limit, ByteBuffer bytes, PlaceChecksum checksum, int segment) {
+    static RecordChain from(int offset, int limit, ByteBuffer bytes, PositionalChecksum checksum, int segment) {
         List<Located> records = new ArrayList<>();
         int at = offset;
-        while (at + RecordHead.BYTES <= limit) {
-            RecordHead head = RecordHead.read(bytes, at);
+        while (at + RecordHeader.BYTES <= limit) {
+            RecordHeader head = RecordHeader.read(bytes, at);
             if (head == null
                     || head.ordinal() != records.size()
                     || !isIntact(head, bytes, checksum, segment, at, limit)) {
@@ -67,8 +68,8 @@ record RecordChain(List<Located> records, boolean isComplete, int end) {
     }
 
     /** The first chain that begins with a block between two places; none and not complete if there is none. */
-    static RecordChain find(int from, int limit, ByteBuffer bytes, PlaceChecksum checksum, int segment) {
-        for (int offset = from; offset < limit; offset += Block.BYTES) {
+    static RecordChain find(int from, int limit, ByteBuffer bytes, PositionalChecksum checksum, int segment) {
+        for (int offset = from; offset < limit; offset += DiskBlock.BYTES) {
             RecordChain chain = from(offset, limit, bytes, checksum, segment);
             if (!chain.records.isEmpty()) {
                 return chain;

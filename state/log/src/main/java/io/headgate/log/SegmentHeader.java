@@ -25,7 +25,7 @@ record SegmentHeader(
         WrittenSummary previous,
         WrittenSummary lastBatch) {
     /** Two copies, a block each. */
-    static final int BYTES = 2 * Block.BYTES;
+    static final int BYTES = 2 * DiskBlock.BYTES;
 
     /** "HGATELOG". */
     private static final long MAGIC = 0x48474154454C4F47L;
@@ -46,13 +46,13 @@ record SegmentHeader(
         previous.write(bytes, 48);
         lastBatch.write(bytes, 48 + WrittenSummary.BYTES);
         bytes.putInt(CHECKSUM, checksum(bytes, 0));
-        return bytes.put(Block.BYTES, bytes, 0, Block.BYTES);
+        return bytes.put(DiskBlock.BYTES, bytes, 0, DiskBlock.BYTES);
     }
 
     private static int checksum(ByteBuffer bytes, int copy) {
         CRC32C crc = new CRC32C();
         crc.update(bytes.duplicate().clear().limit(copy + CHECKSUM).position(copy));
-        crc.update(bytes.duplicate().clear().limit(copy + Block.BYTES).position(copy + CHECKED_FROM));
+        crc.update(bytes.duplicate().clear().limit(copy + DiskBlock.BYTES).position(copy + CHECKED_FROM));
         return (int) crc.getValue();
     }
 
@@ -61,7 +61,7 @@ record SegmentHeader(
         return bytes.getLong(copy) == MAGIC
                 && bytes.getInt(copy + CHECKSUM) == checksum(bytes, copy)
                 && (!isKnown(bytes.getInt(copy + 8))
-                        || Segment.number(file).equals(OptionalInt.of(bytes.getInt(copy + 32))));
+                        || LogSegment.number(file).equals(OptionalInt.of(bytes.getInt(copy + 32))));
     }
 
     /** What all segments before held, as far as it is known: that of the one before, if it is the only one. */
@@ -78,7 +78,7 @@ record SegmentHeader(
      * @throws LogFormatException if the file is of another version, or somebody else's
      */
     static @Nullable SegmentHeader read(ByteBuffer bytes, String file, LogIdentity expected) {
-        for (int copy = 0; copy < BYTES; copy += Block.BYTES) {
+        for (int copy = 0; copy < BYTES; copy += DiskBlock.BYTES) {
             if (isIntact(bytes, copy, file)) {
                 checkVersion(bytes, file, copy);
                 SegmentHeader header = new SegmentHeader(
@@ -95,8 +95,8 @@ record SegmentHeader(
         }
         // A later version may have another checksum; two equal errors in two blocks are none of the disk's.
         if (bytes.getLong(0) == MAGIC
-                && bytes.getLong(Block.BYTES) == MAGIC
-                && bytes.getInt(8) == bytes.getInt(Block.BYTES + 8)) {
+                && bytes.getLong(DiskBlock.BYTES) == MAGIC
+                && bytes.getInt(8) == bytes.getInt(DiskBlock.BYTES + 8)) {
             checkVersion(bytes, file, 0);
         }
         return null;

@@ -1,6 +1,6 @@
 package io.headgate.log;
 
-import io.headgate.log.Finding.Severity;
+import io.headgate.log.LogProblem.Severity;
 import io.headgate.log.RecordChain.Located;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -52,11 +52,11 @@ final class SegmentScan {
 
     SegmentScan(LogScan log, int number, boolean isLast, ByteBuffer bytes) {
         this.log = log;
-        this.name = Segment.name(number);
+        this.name = LogSegment.name(number);
         this.number = number;
         this.isLast = isLast;
         this.bytes = bytes;
-        this.used = Block.used(bytes);
+        this.used = DiskBlock.used(bytes);
     }
 
     /** After the last batch. */
@@ -75,15 +75,15 @@ final class SegmentScan {
 
     void run() {
         while (place < used && !isTorn) {
-            BatchHead head = head(place);
+            BatchHeader head = head(place);
             int next = head == null ? passDamaged() : pass(head);
             lastBatchOffset = isTorn ? lastBatchOffset : place;
             place = next;
         }
     }
 
-    private @Nullable BatchHead head(int offset) {
-        BatchHead head = BatchHead.read(bytes, log.checksum, number, offset);
+    private @Nullable BatchHeader head(int offset) {
+        BatchHeader head = BatchHeader.read(bytes, log.checksum, number, offset);
         return head != null && head.sequence() >= log.nextSequence ? head : null;
     }
 
@@ -91,7 +91,7 @@ final class SegmentScan {
     private int nextHead(int after) {
         int offset = after;
         while (offset < used && head(offset) == null) {
-            offset += Block.BYTES;
+            offset += DiskBlock.BYTES;
         }
         return offset;
     }
@@ -100,16 +100,16 @@ final class SegmentScan {
         return !isLast || next < used;
     }
 
-    private int pass(BatchHead head) {
+    private int pass(BatchHeader head) {
         int end = place + head.bytes();
         log.arrive(head.sequence(), head.previous(), name, place, this);
         boolean hasIndex = head.indexChecksum()
-                == log.checksum.of(number, place, bytes, place + BatchHead.BYTES, place + head.indexBytes());
+                == log.checksum.of(number, place, bytes, place + BatchHeader.BYTES, place + head.indexBytes());
         if (hasIndex && isIntact(head)) {
             applyByIndex(head);
             return end;
         }
-        if (!isEvident(nextHead(end)) && Block.countZero(bytes, place, end) > head.zeroBlocks()) {
+        if (!isEvident(nextHead(end)) && DiskBlock.countZero(bytes, place, end) > head.zeroBlocks()) {
             return torn();
         }
         if (hasIndex) {
@@ -127,11 +127,11 @@ final class SegmentScan {
     }
 
     /** Whether all records are as the index says; it is. */
-    private boolean isIntact(BatchHead head) {
-        int index = place + BatchHead.BYTES;
+    private boolean isIntact(BatchHeader head) {
+        int index = place + BatchHeader.BYTES;
         int offset = place + head.recordsOffset();
         for (int i = 0; i < head.records(); i++) {
-            RecordHead record = recordHead(index);
+            RecordHeader record = recordHead(index);
             if (!isIntact(record, index, offset, head)) {
                 return false;
             }
@@ -141,8 +141,8 @@ final class SegmentScan {
         return true;
     }
 
-    private boolean isIntact(RecordHead record, int index, int offset, BatchHead head) {
-        for (int i = 0; i < RecordHead.BYTES; i++) {
+    private boolean isIntact(RecordHeader record, int index, int offset, BatchHeader head) {
+        for (int i = 0; i < RecordHeader.BYTES; i++) {
             if (bytes.get(index + i) != bytes.get(offset + i)) {
                 return false;
             }
@@ -151,35 +151,35 @@ final class SegmentScan {
         return RecordChain.isIntact(record, bytes, log.checksum, number, offset, limit);
     }
 
-    private RecordHead recordHead(int at) {
-        RecordHead head = RecordHead.read(bytes, at);
+    private RecordHeader recordHead(int at) {
+        RecordHeader head = RecordHeader.read(bytes, at);
         if (head == null) {
             throw new LogFormatException(name, at, "record type", bytes.get(at + 8), "1..4");
         }
         return head;
     }
 
-    private static int indexBytes(RecordHead record) {
-        return record.type().isHardState() ? record.bytes() : RecordHead.BYTES;
+    private static int indexBytes(RecordHeader record) {
+        return record.type().isHardState() ? record.bytes() : RecordHeader.BYTES;
     }
 
     /** Takes what the index names, what is broken as such; hard state is in the index whole. */
-    private void applyByIndex(BatchHead head) {
+    private void applyByIndex(BatchHeader head) {
         WrittenSummary summary = WrittenSummary.EMPTY;
-        int index = place + BatchHead.BYTES;
+        int index = place + BatchHeader.BYTES;
         int offset = place + head.recordsOffset();
         for (int i = 0; i < head.records(); i++) {
-            RecordHead record = recordHead(index);
+            RecordHeader record = recordHead(index);
             summary = summary.with(record);
             boolean isIntact = isIntact(record, index, offset, head);
             if (!isIntact) {
                 findBroken(record, offset);
             }
-            if (isIntact || record.type() != RecordType.ENTRY) {
+            if (isIntact || record.type() != LogRecordType.ENTRY) {
                 log.contents.apply(
                         record,
                         SlotIndex.place(number, offset),
-                        payload(index + RecordHead.BYTES, record.type().isHardState() ? record.payloadBytes() : 0));
+                        payload(index + RecordHeader.BYTES, record.type().isHardState() ? record.payloadBytes() : 0));
             } else {
                 log.contents.faultyEntry(record.slot(), record.ballot());
             }
@@ -189,7 +189,7 @@ final class SegmentScan {
         account(summary);
     }
 
-    private void findBroken(RecordHead record, int offset) {
+    private void findBroken(RecordHeader record, int offset) {
         switch (record.type()) {
             case ENTRY ->
                 log.find(
@@ -215,7 +215,7 @@ final class SegmentScan {
                     record.head(),
                     SlotIndex.place(number, record.offset()),
                     payload(
-                            record.offset() + RecordHead.BYTES,
+                            record.offset() + RecordHeader.BYTES,
                             isHardState ? record.head().payloadBytes() : 0));
         }
         if (chain.isComplete()) {
@@ -241,14 +241,14 @@ final class SegmentScan {
 
     /** Passes something that is not a batch. */
     private int passDamaged() {
-        int next = nextHead(place + Block.BYTES);
-        RecordChain chain = RecordChain.find(place + Block.BYTES, next, bytes, log.checksum, number);
+        int next = nextHead(place + DiskBlock.BYTES);
+        RecordChain chain = RecordChain.find(place + DiskBlock.BYTES, next, bytes, log.checksum, number);
         if (!isEvident(next) && !chain.isComplete() && mayBeTorn()) {
             return torn();
         }
         applyChain(chain);
         while (chain.isComplete()) {
-            chain = RecordChain.find(Block.roundUp(chain.end()), next, bytes, log.checksum, number);
+            chain = RecordChain.find(DiskBlock.roundUp(chain.end()), next, bytes, log.checksum, number);
             if (!chain.records().isEmpty()) {
                 applyChain(chain);
             }
@@ -261,7 +261,7 @@ final class SegmentScan {
      * head, so a broken head alone is an empty batch, or one that is torn besides.
      */
     private boolean mayBeTorn() {
-        return used == place + Block.BYTES || Block.countZero(bytes, place, used) > 0;
+        return used == place + DiskBlock.BYTES || DiskBlock.countZero(bytes, place, used) > 0;
     }
 
     private int torn() {

@@ -101,7 +101,7 @@ final class SpareSegment {
         if (growing.size() < end) {
             growing.truncate(end);
         } else {
-            Block.writeZeros(growing, zeroedBytes, end);
+            DiskBlock.writeZeros(growing, zeroedBytes, end);
         }
         zeroedBytes = end;
         growing.sync(outcome -> grown(growing, ofAttempt, outcome));

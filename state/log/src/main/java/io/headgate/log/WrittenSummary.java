@@ -37,7 +37,7 @@ record WrittenSummary(int entries, int hardStates, long lowestSlot, long highest
         return new WrittenSummary(entries, hardStates | 1 << name, lowestSlot, highestSlot, highestBallot);
     }
 
-    WrittenSummary with(RecordHead head) {
+    WrittenSummary with(RecordHeader head) {
         return switch (head.type()) {
             case ENTRY -> withEntry(head.slot(), head.ballot());
             case HARD_STATE, FAULTY_HARD_STATE -> withHardState(head.slot());

@@ -16,7 +16,7 @@ final class DurableLogTest {
     private final FragileDisk disk = new FragileDisk();
     private DurableLog log = OpenLog.on(disk).log();
 
-    private Admission append(long slot, int length) {
+    private AppendResult append(long slot, int length) {
         return log.append(slot, 1, (byte) 0, OpenLog.payload(slot, 1, length));
     }
 
@@ -29,11 +29,11 @@ final class DurableLogTest {
     void syncsThatComeTogetherShareOneOfTheDisk() {
         disk.endSyncs();
         List<String> ended = new ArrayList<>();
-        assertThat(append(1, 10)).isEqualTo(Admission.TAKEN);
+        assertThat(append(1, 10)).isEqualTo(AppendResult.TAKEN);
         log.sync(_ -> ended.add("first"));
         for (int slot = 2; slot <= 10; slot++) {
             String name = "slot " + slot;
-            assertThat(append(slot, 10)).isEqualTo(Admission.TAKEN);
+            assertThat(append(slot, 10)).isEqualTo(AppendResult.TAKEN);
             log.sync(_ -> ended.add(name));
         }
         assertThat(ended).isEmpty();
@@ -54,7 +54,7 @@ final class DurableLogTest {
     @Test
     void aSyncWhileAnotherIsUnderWayWaitsForThat() {
         List<SyncOutcome> outcomes = new ArrayList<>();
-        assertThat(append(1, 10)).isEqualTo(Admission.TAKEN);
+        assertThat(append(1, 10)).isEqualTo(AppendResult.TAKEN);
         log.sync(outcomes::add);
         log.sync(outcomes::add);
         assertThat(outcomes).isEmpty();
@@ -64,9 +64,9 @@ final class DurableLogTest {
 
     @Test
     void whatIsAppendedIsReadBeforeItIsWritten() {
-        assertThat(append(1, 10)).isEqualTo(Admission.TAKEN);
-        assertThat(append(2, 20)).isEqualTo(Admission.TAKEN);
-        assertThat(log.append(1, 2, (byte) 7, OpenLog.bytes("newer"))).isEqualTo(Admission.TAKEN);
+        assertThat(append(1, 10)).isEqualTo(AppendResult.TAKEN);
+        assertThat(append(2, 20)).isEqualTo(AppendResult.TAKEN);
+        assertThat(log.append(1, 2, (byte) 7, OpenLog.bytes("newer"))).isEqualTo(AppendResult.TAKEN);
         SlotContent newer = new SlotContent.Intact(1, 2, (byte) 7, OpenLog.bytes("newer"));
         SlotContent second = new SlotContent.Intact(2, 1, (byte) 0, OpenLog.payload(2, 1, 20));
         assertThat(log.read(1)).isEqualTo(newer);
@@ -79,7 +79,7 @@ final class DurableLogTest {
     @Test
     void slotsAreToldInOrderWithTheirBallotsAndGaps() {
         for (long slot : new long[] {700, 3, 255, 256}) {
-            assertThat(append(slot, 1)).isEqualTo(Admission.TAKEN);
+            assertThat(append(slot, 1)).isEqualTo(AppendResult.TAKEN);
         }
         assertThat(log.nextSlot(1)).isEqualTo(3);
         assertThat(log.nextSlot(4)).isEqualTo(255);
@@ -94,7 +94,7 @@ final class DurableLogTest {
 
     @Test
     void aLowerBallotALongPayloadOrATruncatedSlotIsAMistakeOfTheCaller() {
-        assertThat(log.append(5, 3, (byte) 0, OpenLog.bytes("x"))).isEqualTo(Admission.TAKEN);
+        assertThat(log.append(5, 3, (byte) 0, OpenLog.bytes("x"))).isEqualTo(AppendResult.TAKEN);
         assertThatThrownBy(() -> log.append(5, 2, (byte) 0, OpenLog.bytes("y")))
                 .hasMessage("slot 5, ballot: 2 (expected: 3 or more, as it has)");
         assertThatThrownBy(() -> append(6, OpenLog.SMALL.mostPayloadBytes() + 1))
@@ -113,7 +113,7 @@ final class DurableLogTest {
     @Test
     void aLogIsRaisedByANewSegmentAtOnceAndForGood() {
         disk.endSyncs();
-        assertThat(append(1, 10)).isEqualTo(Admission.TAKEN);
+        assertThat(append(1, 10)).isEqualTo(AppendResult.TAKEN);
         OpenLog.sync(log, disk);
         log.raise(2);
         disk.endSyncs();
@@ -124,7 +124,7 @@ final class DurableLogTest {
         disk.endSyncs();
         log.raise(1);
         for (int slot = 2; !disk.exists("log-0000000003"); slot++) {
-            assertThat(append(slot, 5_000)).isEqualTo(Admission.TAKEN);
+            assertThat(append(slot, 5_000)).isEqualTo(AppendResult.TAKEN);
             OpenLog.sync(log, disk);
             disk.endSyncs();
         }
@@ -137,7 +137,7 @@ final class DurableLogTest {
         disk.endSyncs();
         log.releaseReserve();
         log.raise(2);
-        assertThat(append(1, 10)).isEqualTo(Admission.TAKEN);
+        assertThat(append(1, 10)).isEqualTo(AppendResult.TAKEN);
         OpenLog.sync(log, disk);
         assertThat(disk.exists("log-0000000002")).isFalse();
 
@@ -151,9 +151,9 @@ final class DurableLogTest {
     @Test
     void afterAFailedSyncEverythingFailsForGood() {
         List<SyncOutcome> outcomes = new ArrayList<>();
-        assertThat(append(1, 10)).isEqualTo(Admission.TAKEN);
+        assertThat(append(1, 10)).isEqualTo(AppendResult.TAKEN);
         log.sync(outcomes::add);
-        assertThat(append(2, 10)).isEqualTo(Admission.TAKEN);
+        assertThat(append(2, 10)).isEqualTo(AppendResult.TAKEN);
         log.sync(outcomes::add);
         disk.failSyncs();
         disk.endSyncs();
@@ -174,7 +174,7 @@ final class DurableLogTest {
         for (int entries : new int[] {1, 4}) {
             long before = log.highestSlot();
             for (int slot = 1; slot <= entries; slot++) {
-                assertThat(append(before + slot, 3000)).isEqualTo(Admission.TAKEN);
+                assertThat(append(before + slot, 3000)).isEqualTo(AppendResult.TAKEN);
             }
             log.sync(_ -> {});
             disk.failSyncs();
@@ -191,9 +191,9 @@ final class DurableLogTest {
     void aNameThatOnlyTheCacheShowsIsGivenAgainBeforeItCounts() {
         disk.endSyncs();
         long slot = 0;
-        while (!disk.exists(Segment.name(2))) {
-            assertThat(append(++slot, 3000)).isEqualTo(Admission.TAKEN);
-            if (!disk.exists(Segment.name(2))) {
+        while (!disk.exists(LogSegment.name(2))) {
+            assertThat(append(++slot, 3000)).isEqualTo(AppendResult.TAKEN);
+            if (!disk.exists(LogSegment.name(2))) {
                 log.sync(_ -> {});
                 // Of the segment that may be new only the file.
                 disk.endSync();
@@ -205,7 +205,7 @@ final class DurableLogTest {
         log = OpenLog.on(disk).log();
         long found = log.highestSlot();
         assertThat(log.append(slot + 5, 9, (byte) 0, OpenLog.bytes("acknowledged")))
-                .isEqualTo(Admission.TAKEN);
+                .isEqualTo(AppendResult.TAKEN);
         OpenLog.sync(log, disk);
         reopen();
         assertThat(log.highestSlot()).isEqualTo(slot + 5).isGreaterThan(found);
@@ -215,16 +215,16 @@ final class DurableLogTest {
     @Test
     void aHeaderThatOnlyTheCacheShowsIsWrittenAgainBeforeItCounts() {
         long slot = 0;
-        while (!disk.exists(Segment.name(2))) {
+        while (!disk.exists(LogSegment.name(2))) {
             disk.endSyncs();
-            assertThat(append(++slot, 3000)).isEqualTo(Admission.TAKEN);
+            assertThat(append(++slot, 3000)).isEqualTo(AppendResult.TAKEN);
             log.sync(_ -> {});
         }
         disk.failSyncs();
         disk.endSyncs();
         disk.kill();
         log = OpenLog.on(disk).log();
-        assertThat(append(++slot, 10)).isEqualTo(Admission.TAKEN);
+        assertThat(append(++slot, 10)).isEqualTo(AppendResult.TAKEN);
         OpenLog.sync(log, disk);
         disk.failPower(0);
         OpenLog opened = OpenLog.on(disk);
@@ -237,24 +237,24 @@ final class DurableLogTest {
         log.keep(2, OpenLog.bytes("promised"));
         OpenLog.sync(log, disk);
         long slot = 0;
-        while (!disk.exists(Segment.name(2))) {
+        while (!disk.exists(LogSegment.name(2))) {
             disk.endSyncs();
-            assertThat(append(++slot, 3000)).isEqualTo(Admission.TAKEN);
+            assertThat(append(++slot, 3000)).isEqualTo(AppendResult.TAKEN);
             log.sync(_ -> {});
         }
         disk.endSyncs();
-        Arrays.fill(disk.bytes(Segment.name(2)), SegmentHeader.BYTES, OpenLog.SMALL.segmentBytes(), (byte) 0);
+        Arrays.fill(disk.bytes(LogSegment.name(2)), SegmentHeader.BYTES, OpenLog.SMALL.segmentBytes(), (byte) 0);
         log = OpenLog.on(disk).log();
         log.truncateThrough(slot);
         disk.endSyncs();
-        assertThat(disk.list()).doesNotContain(Segment.name(1));
+        assertThat(disk.list()).doesNotContain(LogSegment.name(1));
         assertThat(OpenLog.on(disk).recovery().hardStates())
-                .containsEntry(2, new HardState.Intact(OpenLog.bytes("promised")));
+                .containsEntry(2, new HardStateValue.Intact(OpenLog.bytes("promised")));
     }
 
     @Test
     void whoeverAsksIsToldWhenASyncThatNobodyAskedForFails() {
-        assertThat(append(1, 10)).isEqualTo(Admission.TAKEN);
+        assertThat(append(1, 10)).isEqualTo(AppendResult.TAKEN);
         OpenLog.sync(log, disk);
         disk.endSyncs();
         List<String> told = new ArrayList<>();
@@ -269,11 +269,12 @@ final class DurableLogTest {
 
     @Test
     void aSyncThatFailsWhileOpeningIsTold() {
-        List<Opening> openings = new ArrayList<>();
+        List<LogOpenResult> openings = new ArrayList<>();
         DurableLog.open(disk, OpenLog.IDENTITY, OpenLog.SMALL, openings::add);
         disk.failSyncs();
         disk.endSyncs();
-        assertThat(openings).containsExactly(new Opening.Failed("the sync of log-0000000001 or of its folder failed"));
+        assertThat(openings)
+                .containsExactly(new LogOpenResult.Failed("the sync of log-0000000001 or of its folder failed"));
     }
 
     @Test
@@ -281,15 +282,15 @@ final class DurableLogTest {
         disk.endSyncs();
         disk.setFull(true);
         long slot = 0;
-        Admission admission = Admission.TAKEN;
-        while (admission == Admission.TAKEN) {
+        AppendResult admission = AppendResult.TAKEN;
+        while (admission == AppendResult.TAKEN) {
             admission = append(++slot, 3000);
-            if (admission == Admission.TAKEN) {
+            if (admission == AppendResult.TAKEN) {
                 OpenLog.sync(log, disk);
                 disk.endSyncs();
             }
         }
-        assertThat(admission).isEqualTo(Admission.FULL);
+        assertThat(admission).isEqualTo(AppendResult.FULL);
         assertThat(slot).as("the current segment and the one ahead are used").isBetween(12L, 22L);
         assertThat(log.read(slot)).isEqualTo(new SlotContent.Absent(slot));
         assertThat(log.read(1)).isInstanceOf(SlotContent.Intact.class);
@@ -297,15 +298,15 @@ final class DurableLogTest {
         OpenLog.sync(log, disk);
         reopen();
         assertThat(log.highestSlot()).isEqualTo(slot - 1);
-        assertThat(append(slot, 3000)).isEqualTo(Admission.FULL);
+        assertThat(append(slot, 3000)).isEqualTo(AppendResult.FULL);
         log.truncateThrough(slot - 1);
         disk.endSyncs();
-        assertThat(disk.list()).noneMatch(name -> name.equals(Segment.name(1)));
+        assertThat(disk.list()).noneMatch(name -> name.equals(LogSegment.name(1)));
         // What truncation freed is room again, as soon as somebody looks.
         disk.setFull(false);
         log.maintain();
         disk.endSyncs();
-        assertThat(append(slot, 3000)).isEqualTo(Admission.TAKEN);
+        assertThat(append(slot, 3000)).isEqualTo(AppendResult.TAKEN);
         OpenLog.sync(log, disk);
         reopen();
         assertThat(log.highestSlot()).isEqualTo(slot);
@@ -321,19 +322,19 @@ final class DurableLogTest {
         disk.endSyncs();
         assertThat(disk.list()).doesNotContain(SpareSegment.NAME);
         long slot = 0;
-        while (append(++slot, 3000) == Admission.TAKEN) {
+        while (append(++slot, 3000) == AppendResult.TAKEN) {
             OpenLog.sync(log, disk);
         }
-        assertThat(append(slot, 3000)).isEqualTo(Admission.FULL);
+        assertThat(append(slot, 3000)).isEqualTo(AppendResult.FULL);
         log.truncateThrough(1);
         disk.endSyncs();
-        assertThat(append(slot, 3000)).isEqualTo(Admission.TAKEN);
+        assertThat(append(slot, 3000)).isEqualTo(AppendResult.TAKEN);
     }
 
     @Test
     void aTruncationGetsTheReserveBackThatItNeedsToBeWritten() {
         disk.endSyncs();
-        assertThat(append(1, 10)).isEqualTo(Admission.TAKEN);
+        assertThat(append(1, 10)).isEqualTo(AppendResult.TAKEN);
         OpenLog.sync(log, disk);
         log.releaseReserve();
         List<SyncOutcome> promised = new ArrayList<>();
@@ -352,7 +353,7 @@ final class DurableLogTest {
     @Test
     void theReserveComesBackThoughThereIsNothingMoreToTruncate() {
         disk.endSyncs();
-        assertThat(append(1, 10)).isEqualTo(Admission.TAKEN);
+        assertThat(append(1, 10)).isEqualTo(AppendResult.TAKEN);
         log.truncateThrough(1);
         disk.endSyncs();
         log.releaseReserve();
@@ -366,35 +367,35 @@ final class DurableLogTest {
     void moreThanTheLogCanHoldUntilTheNextSyncIsRefusedAsBusy() {
         disk.endSyncs();
         long slot = 0;
-        Admission admission = Admission.TAKEN;
-        while (admission == Admission.TAKEN) {
+        AppendResult admission = AppendResult.TAKEN;
+        while (admission == AppendResult.TAKEN) {
             admission = append(++slot, 3000);
         }
-        assertThat(admission).isEqualTo(Admission.BUSY);
+        assertThat(admission).isEqualTo(AppendResult.BUSY);
         assertThat(slot).isBetween(6L, 12L);
         OpenLog.sync(log, disk);
-        assertThat(append(slot, 3000)).isEqualTo(Admission.TAKEN);
+        assertThat(append(slot, 3000)).isEqualTo(AppendResult.TAKEN);
     }
 
     @Test
     void truncationDeletesWholeSegmentsAndKeepsWhatIsAboveAndAllHardState() {
         log.keep(0, OpenLog.bytes("promised"));
         for (int slot = 1; slot <= 30; slot++) {
-            assertThat(append(slot, 3000)).isEqualTo(Admission.TAKEN);
+            assertThat(append(slot, 3000)).isEqualTo(AppendResult.TAKEN);
             OpenLog.sync(log, disk);
             disk.endSyncs();
         }
         long before = log.diskBytes();
         log.truncateThrough(25);
-        assertThat(disk.list()).as("not before it is durable").contains(Segment.name(1));
+        assertThat(disk.list()).as("not before it is durable").contains(LogSegment.name(1));
         disk.endSyncs();
         assertThat(log.diskBytes()).isLessThan(before);
-        assertThat(disk.list()).doesNotContain(Segment.name(1));
+        assertThat(disk.list()).doesNotContain(LogSegment.name(1));
         disk.failPower(0);
         OpenLog opened = OpenLog.on(disk);
         assertThat(opened.recovery().findings()).isEmpty();
         assertThat(opened.recovery().hardStates())
-                .containsExactly(Map.entry(0, new HardState.Intact(OpenLog.bytes("promised"))));
+                .containsExactly(Map.entry(0, new HardStateValue.Intact(OpenLog.bytes("promised"))));
         assertThat(opened.log().truncatedThrough()).isEqualTo(25);
         assertThat(opened.log().nextSlot(1)).isEqualTo(26);
         assertThat(opened.log().read(30))
@@ -403,10 +404,10 @@ final class DurableLogTest {
 
     @Test
     void aCheckpointFromElsewhereMayCoverMoreThanTheLogHolds() {
-        assertThat(append(1, 10)).isEqualTo(Admission.TAKEN);
+        assertThat(append(1, 10)).isEqualTo(AppendResult.TAKEN);
         log.truncateThrough(1000);
         assertThat(log.highestSlot()).isEqualTo(DurableLog.NO_SLOT);
-        assertThat(append(1001, 10)).isEqualTo(Admission.TAKEN);
+        assertThat(append(1001, 10)).isEqualTo(AppendResult.TAKEN);
         OpenLog.sync(log, disk);
         reopen();
         assertThat(log.truncatedThrough()).isEqualTo(1000);
@@ -417,20 +418,20 @@ final class DurableLogTest {
     void aLogWithoutRoomForItsFirstSegmentIsNotBegun() {
         FragileDisk full = new FragileDisk();
         full.setFull(true);
-        List<Opening> openings = new ArrayList<>();
+        List<LogOpenResult> openings = new ArrayList<>();
         DurableLog.open(full, OpenLog.IDENTITY, OpenLog.SMALL, openings::add);
-        assertThat(openings).containsExactly(new Opening.Failed("no room for a first segment of 32768 bytes"));
+        assertThat(openings).containsExactly(new LogOpenResult.Failed("no room for a first segment of 32768 bytes"));
         assertThat(full.list()).isEmpty();
     }
 
     @Test
     void aManyEntryBatchIsSplitAndComesBackWhole() {
         for (int slot = 1; slot <= 2500; slot++) {
-            Admission admission = append(slot, 0);
-            if (admission == Admission.BUSY) {
+            AppendResult admission = append(slot, 0);
+            if (admission == AppendResult.BUSY) {
                 OpenLog.sync(log, disk);
                 disk.endSyncs();
-                assertThat(append(slot, 0)).isEqualTo(Admission.TAKEN);
+                assertThat(append(slot, 0)).isEqualTo(AppendResult.TAKEN);
             }
         }
         OpenLog.sync(log, disk);

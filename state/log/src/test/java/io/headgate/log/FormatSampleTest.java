@@ -36,19 +36,19 @@ final class FormatSampleTest {
         DurableLog log = OpenLog.on(disk).log();
         for (int slot = 1; slot <= 8; slot++) {
             assertThat(log.append(slot, slot / 3, (byte) (slot % 2), OpenLog.payload(slot, 1, slot * 800)))
-                    .isEqualTo(Admission.TAKEN);
+                    .isEqualTo(AppendResult.TAKEN);
             log.keep(slot % 3, OpenLog.bytes("hard state " + slot));
             OpenLog.sync(log, disk);
             disk.endSyncs();
         }
-        assertThat(log.append(1, 9, (byte) 1, OpenLog.bytes("again"))).isEqualTo(Admission.TAKEN);
-        assertThat(log.append(20, 9, (byte) 1, OpenLog.bytes("after a gap"))).isEqualTo(Admission.TAKEN);
-        assertThat(log.discardFaulty(10, 12)).isEqualTo(Admission.TAKEN);
+        assertThat(log.append(1, 9, (byte) 1, OpenLog.bytes("again"))).isEqualTo(AppendResult.TAKEN);
+        assertThat(log.append(20, 9, (byte) 1, OpenLog.bytes("after a gap"))).isEqualTo(AppendResult.TAKEN);
+        assertThat(log.discardFaulty(10, 12)).isEqualTo(AppendResult.TAKEN);
         log.truncateThrough(2);
         log.maintain();
         disk.endSyncs();
-        Checkpoints.open(disk, OpenLog.IDENTITY.clusterId(), opening -> {
-            CheckpointWriter writer = ((Checkpoints.Opening.Ready) opening)
+        CheckpointStore.open(disk, OpenLog.IDENTITY.clusterId(), opening -> {
+            CheckpointWriter writer = ((CheckpointStore.Opening.Ready) opening)
                     .checkpoints()
                     .write(new CheckpointHeader(OpenLog.IDENTITY.clusterId(), 2, 1, OpenLog.bytes("members")));
             writer.add(OpenLog.bytes("one chunk"));
@@ -72,14 +72,14 @@ final class FormatSampleTest {
     void whatVersionOneWroteIsRead() {
         FragileDisk disk = new FragileDisk();
         FILES.forEach(file -> disk.put(file, sample(1, file)));
-        assertThat(FolderCheck.verify(disk, OpenLog.IDENTITY)).isEmpty();
+        assertThat(LogVerifier.verify(disk, OpenLog.IDENTITY)).isEmpty();
         OpenLog opened = OpenLog.on(disk);
         assertThat(opened.recovery().truncatedThrough()).isEqualTo(2);
         assertThat(opened.recovery().hardStates())
                 .isEqualTo(Map.of(
-                        0, new HardState.Intact(OpenLog.bytes("hard state 6")),
-                        1, new HardState.Intact(OpenLog.bytes("hard state 7")),
-                        2, new HardState.Intact(OpenLog.bytes("hard state 8"))));
+                        0, new HardStateValue.Intact(OpenLog.bytes("hard state 6")),
+                        1, new HardStateValue.Intact(OpenLog.bytes("hard state 7")),
+                        2, new HardStateValue.Intact(OpenLog.bytes("hard state 8"))));
         List<SlotContent> entries = new ArrayList<>();
         for (long slot = opened.log().nextSlot(1);
                 slot != DurableLog.NO_SLOT;
@@ -93,9 +93,11 @@ final class FormatSampleTest {
         }
         expected.add(new SlotContent.Intact(20, 9, (byte) 1, OpenLog.bytes("after a gap")));
         assertThat(entries).isEqualTo(expected);
-        Checkpoints.open(disk, OpenLog.IDENTITY.clusterId(), opening -> {
-            Checkpoint checkpoint =
-                    ((Checkpoints.Opening.Ready) opening).checkpoints().newest().orElseThrow();
+        CheckpointStore.open(disk, OpenLog.IDENTITY.clusterId(), opening -> {
+            Checkpoint checkpoint = ((CheckpointStore.Opening.Ready) opening)
+                    .checkpoints()
+                    .newest()
+                    .orElseThrow();
             assertThat(checkpoint.header().slot()).isEqualTo(2);
             assertThat(checkpoint.header().metadata()).isEqualTo(OpenLog.bytes("members"));
             assertThat(checkpoint.read(1).bytes()).isEqualTo(OpenLog.bytes("and another one"));

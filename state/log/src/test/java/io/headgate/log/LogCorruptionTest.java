@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 
 /** What the disk broke is told as such: never given back as data, never taken for what a crash tore. */
 final class LogCorruptionTest {
-    private static final String FIRST = Segment.name(1);
-    private static final String SECOND = Segment.name(2);
+    private static final String FIRST = LogSegment.name(1);
+    private static final String SECOND = LogSegment.name(2);
 
     /** A log of two segments, closed: every way in which records are laid out is in it. */
     private record Image(FragileDisk disk, LogModel model) {
@@ -61,13 +61,13 @@ final class LogCorruptionTest {
                 log.maintain();
             }
             disk.endSyncs();
-            assertThat(disk.list()).contains(SECOND).doesNotContain(Segment.name(3));
+            assertThat(disk.list()).contains(SECOND).doesNotContain(LogSegment.name(3));
             return new Image(disk, model);
         }
 
         private static LogModel append(DurableLog log, LogModel model, long slot, long ballot, int length) {
             ByteBuffer payload = length < 0 ? ByteBuffer.allocate(-length) : OpenLog.payload(slot, ballot, length);
-            assertThat(log.append(slot, ballot, (byte) 5, payload)).isEqualTo(Admission.TAKEN);
+            assertThat(log.append(slot, ballot, (byte) 5, payload)).isEqualTo(AppendResult.TAKEN);
             return model.append(slot, new LogModel.Entry(ballot, (byte) 5, payload));
         }
 
@@ -77,7 +77,7 @@ final class LogCorruptionTest {
             while (used > 0 && bytes[used - 1] == 0) {
                 used--;
             }
-            return Block.roundUp(used);
+            return DiskBlock.roundUp(used);
         }
 
         long highestSlot() {
@@ -115,7 +115,7 @@ final class LogCorruptionTest {
                 .hardStates()
                 .forEach((name, value) -> assertThat(
                                 opened.recovery().hardStates().get(name))
-                        .isIn(new HardState.Intact(value), new HardState.Faulty()));
+                        .isIn(new HardStateValue.Intact(value), new HardStateValue.Faulty()));
         return opened;
     }
 
@@ -125,8 +125,9 @@ final class LogCorruptionTest {
         assertThat(opened.recovery().faultyRanges()).isEmpty();
         image.model
                 .hardStates()
-                .forEach((name, value) ->
-                        assertThat(opened.recovery().hardStates().get(name)).isEqualTo(new HardState.Intact(value)));
+                .forEach((name, value) -> assertThat(
+                                opened.recovery().hardStates().get(name))
+                        .isEqualTo(new HardStateValue.Intact(value)));
         for (long slot = 1; slot <= image.highestSlot(); slot++) {
             if (opened.log().read(slot) instanceof SlotContent.Faulty faulty) {
                 assertThat(faulty.isExact()).isTrue();
@@ -140,7 +141,7 @@ final class LogCorruptionTest {
     private static void checkGoesOn(Image image, FragileDisk broken) {
         DurableLog log = OpenLog.on(broken).log();
         ByteBuffer payload = OpenLog.bytes("goes on");
-        assertThat(log.repair(50_000, 9, (byte) 1, payload)).isEqualTo(Admission.TAKEN);
+        assertThat(log.repair(50_000, 9, (byte) 1, payload)).isEqualTo(AppendResult.TAKEN);
         OpenLog.sync(log, broken);
         broken.failPower(0);
         OpenLog again = check(image, broken);
@@ -154,7 +155,7 @@ final class LogCorruptionTest {
         for (boolean isMaintained : new boolean[] {true, false}) {
             Image image = Image.of(isMaintained);
             for (String segment : List.of(FIRST, SECOND)) {
-                int used = image.used(segment) + Block.BYTES;
+                int used = image.used(segment) + DiskBlock.BYTES;
                 for (int offset = 0; offset < Math.min(used, OpenLog.SMALL.segmentBytes()); offset += stride) {
                     FragileDisk broken = image.disk.copy();
                     broken.bytes(segment)[offset] ^= (byte) (1 << offset % 8);
@@ -171,17 +172,17 @@ final class LogCorruptionTest {
     void aMisdirectedWriteIsKnownAtBothPlaces() {
         Image image = Image.of(/* isMaintained= */ true);
         int segmentBytes = OpenLog.SMALL.segmentBytes();
-        int all = 2 * segmentBytes / Block.BYTES;
+        int all = 2 * segmentBytes / DiskBlock.BYTES;
         for (int meant = 0; meant < all; meant++) {
             for (int hit = meant % 3; hit < all; hit += 3) {
                 FragileDisk broken = image.disk.copy();
                 byte[][] files = {broken.bytes(FIRST), broken.bytes(SECOND)};
-                int perFile = segmentBytes / Block.BYTES;
+                int perFile = segmentBytes / DiskBlock.BYTES;
                 byte[] source = files[meant / perFile];
-                int from = meant % perFile * Block.BYTES;
-                byte[] sector = Arrays.copyOfRange(source, from, from + Block.BYTES);
-                Arrays.fill(source, from, from + Block.BYTES, (byte) 0);
-                System.arraycopy(sector, 0, files[hit / perFile], hit % perFile * Block.BYTES, Block.BYTES);
+                int from = meant % perFile * DiskBlock.BYTES;
+                byte[] sector = Arrays.copyOfRange(source, from, from + DiskBlock.BYTES);
+                Arrays.fill(source, from, from + DiskBlock.BYTES, (byte) 0);
+                System.arraycopy(sector, 0, files[hit / perFile], hit % perFile * DiskBlock.BYTES, DiskBlock.BYTES);
                 check(image, broken);
                 if ((meant + hit) % 31 == 0) {
                     checkGoesOn(image, broken);
@@ -194,19 +195,19 @@ final class LogCorruptionTest {
     void noNumberOfFaultsMakesItGiveBackWhatWasNotWritten(TestCase tc) {
         Image image = Image.of(/* isMaintained= */ true);
         FragileDisk broken = image.disk.copy();
-        int marker = image.used(SECOND) - Block.BYTES;
+        int marker = image.used(SECOND) - DiskBlock.BYTES;
         int faults = tc.draw(integers(0, 6), "faults");
         for (int i = 0; i < faults; i++) {
             String segment = tc.draw(integers(1, 2)) == 1 ? FIRST : SECOND;
             // The last block says that all before it was durable: without it a lost write looks like a torn one.
             int limit = segment.equals(FIRST) ? OpenLog.SMALL.segmentBytes() : marker;
             int offset = tc.draw(integers(0, limit - 1));
-            int begin = offset / Block.BYTES * Block.BYTES;
+            int begin = offset / DiskBlock.BYTES * DiskBlock.BYTES;
             byte[] bytes = broken.bytes(segment);
             switch (tc.draw(integers(0, 2))) {
                 case 0 -> bytes[offset] ^= 0x10;
-                case 1 -> Arrays.fill(bytes, begin, begin + Block.BYTES, (byte) 0);
-                default -> Arrays.fill(bytes, begin, begin + Block.BYTES, (byte) 0x5A);
+                case 1 -> Arrays.fill(bytes, begin, begin + DiskBlock.BYTES, (byte) 0);
+                default -> Arrays.fill(bytes, begin, begin + DiskBlock.BYTES, (byte) 0x5A);
             }
         }
         check(image, broken);
@@ -228,7 +229,7 @@ final class LogCorruptionTest {
     void whatRotsWhileTheLogIsOpenIsFaultyWhenRead() {
         Image image = Image.of(/* isMaintained= */ true);
         DurableLog log = OpenLog.on(image.disk).log();
-        image.disk.bytes(FIRST)[SegmentHeader.BYTES + 2 * Block.BYTES + RecordHead.BYTES + 50] ^= 1;
+        image.disk.bytes(FIRST)[SegmentHeader.BYTES + 2 * DiskBlock.BYTES + RecordHeader.BYTES + 50] ^= 1;
         assertThat(log.read(1)).isEqualTo(new SlotContent.Faulty(1, 1, /* isExact= */ true));
         assertThat(log.read(2)).isInstanceOf(SlotContent.Intact.class);
     }
@@ -236,11 +237,11 @@ final class LogCorruptionTest {
     @Test
     void aRepairedEntryIsIntactAndStaysSo() {
         Image image = Image.of(/* isMaintained= */ true);
-        image.disk.bytes(FIRST)[SegmentHeader.BYTES + 2 * Block.BYTES + RecordHead.BYTES + 50] ^= 1;
+        image.disk.bytes(FIRST)[SegmentHeader.BYTES + 2 * DiskBlock.BYTES + RecordHeader.BYTES + 50] ^= 1;
         DurableLog log = OpenLog.on(image.disk).log();
         assertThat(log.read(1)).isEqualTo(new SlotContent.Faulty(1, 1, /* isExact= */ true));
         LogModel.Entry entry = Objects.requireNonNull(image.model.entries().get(1L));
-        assertThat(log.repair(1, 1, (byte) 5, entry.payload())).isEqualTo(Admission.TAKEN);
+        assertThat(log.repair(1, 1, (byte) 5, entry.payload())).isEqualTo(AppendResult.TAKEN);
         OpenLog.sync(log, image.disk);
         OpenLog again = check(image, image.disk);
         assertThat(again.log().read(1)).isEqualTo(new SlotContent.Intact(1, 1, (byte) 5, entry.payload()));
@@ -253,7 +254,7 @@ final class LogCorruptionTest {
         broken.delete(FIRST);
         DurableLog log = OpenLog.on(broken).log();
         assertThat(log.read(2)).isEqualTo(new SlotContent.Faulty(2, 2, /* isExact= */ false));
-        assertThat(log.discardFaulty(1, 2)).isEqualTo(Admission.TAKEN);
+        assertThat(log.discardFaulty(1, 2)).isEqualTo(AppendResult.TAKEN);
         OpenLog.sync(log, broken);
         for (DurableLog each : List.of(log, OpenLog.on(broken).log())) {
             assertThat(each.read(2)).isEqualTo(new SlotContent.Absent(2));
@@ -271,27 +272,27 @@ final class LogCorruptionTest {
         disk.endSyncs();
         // Both copies, in the batch after the one that opening writes.
         byte[] bytes = disk.bytes(FIRST);
-        bytes[SegmentHeader.BYTES + Block.BYTES + 200] ^= 1;
-        bytes[SegmentHeader.BYTES + Block.BYTES + BatchHead.BYTES + 3] ^= 1;
-        bytes[SegmentHeader.BYTES + 2 * Block.BYTES + 3] ^= 1;
+        bytes[SegmentHeader.BYTES + DiskBlock.BYTES + 200] ^= 1;
+        bytes[SegmentHeader.BYTES + DiskBlock.BYTES + BatchHeader.BYTES + 3] ^= 1;
+        bytes[SegmentHeader.BYTES + 2 * DiskBlock.BYTES + 3] ^= 1;
         OpenLog opened = OpenLog.on(disk);
-        assertThat(opened.recovery().hardStates()).containsEntry(3, new HardState.Faulty());
+        assertThat(opened.recovery().hardStates()).containsEntry(3, new HardStateValue.Faulty());
         log = opened.log();
         for (int slot = 1; slot <= 12; slot++) {
-            assertThat(log.append(slot, 1, (byte) 0, ByteBuffer.allocate(7000))).isEqualTo(Admission.TAKEN);
+            assertThat(log.append(slot, 1, (byte) 0, ByteBuffer.allocate(7000))).isEqualTo(AppendResult.TAKEN);
             OpenLog.sync(log, disk);
             disk.endSyncs();
         }
         log.truncateThrough(12);
         disk.endSyncs();
         assertThat(disk.list()).doesNotContain(FIRST);
-        assertThat(OpenLog.on(disk).recovery().hardStates()).containsEntry(3, new HardState.Faulty());
+        assertThat(OpenLog.on(disk).recovery().hardStates()).containsEntry(3, new HardStateValue.Faulty());
     }
 
     @Test
     void aFileOfANewerVersionIsRefusedByWordsThatSayWhereAndWhat() {
         Image image = Image.of(/* isMaintained= */ true);
-        for (int copy = 0; copy < SegmentHeader.BYTES; copy += Block.BYTES) {
+        for (int copy = 0; copy < SegmentHeader.BYTES; copy += DiskBlock.BYTES) {
             ByteBuffer.wrap(image.disk.bytes(SECOND)).putInt(copy + 8, 7);
         }
         byte[] before = image.disk.bytes(SECOND).clone();
@@ -316,11 +317,11 @@ final class LogCorruptionTest {
         FragileDisk disk = new FragileDisk();
         DurableLog log = OpenLog.on(disk).log();
         long lost = 1_000;
-        assertThat(log.append(lost, 5, (byte) 1, OpenLog.payload(lost, 5, 100))).isEqualTo(Admission.TAKEN);
+        assertThat(log.append(lost, 5, (byte) 1, OpenLog.payload(lost, 5, 100))).isEqualTo(AppendResult.TAKEN);
         long slot = 0;
-        while (!disk.exists(Segment.name(3))) {
+        while (!disk.exists(LogSegment.name(3))) {
             assertThat(log.append(++slot, 5, (byte) 1, OpenLog.payload(slot, 5, 4_000)))
-                    .isEqualTo(Admission.TAKEN);
+                    .isEqualTo(AppendResult.TAKEN);
             OpenLog.sync(log, disk);
             disk.endSyncs();
         }
@@ -339,10 +340,10 @@ final class LogCorruptionTest {
     void aLastBatchThatWasWrittenWholeAndIsBrokenEverywhereMayHaveBeenAnything() {
         FragileDisk disk = new FragileDisk();
         DurableLog log = OpenLog.on(disk).log();
-        assertThat(log.append(1, 5, (byte) 1, OpenLog.bytes("first"))).isEqualTo(Admission.TAKEN);
+        assertThat(log.append(1, 5, (byte) 1, OpenLog.bytes("first"))).isEqualTo(AppendResult.TAKEN);
         OpenLog.sync(log, disk);
         int begin = used(disk);
-        assertThat(log.append(2, 5, (byte) 1, OpenLog.payload(2, 5, 3_000))).isEqualTo(Admission.TAKEN);
+        assertThat(log.append(2, 5, (byte) 1, OpenLog.payload(2, 5, 3_000))).isEqualTo(AppendResult.TAKEN);
         OpenLog.sync(log, disk);
         int end = used(disk);
         breakAll(disk, begin, end);
@@ -360,14 +361,14 @@ final class LogCorruptionTest {
         DurableLog log = OpenLog.on(disk).log();
         int begin = used(disk);
         for (long slot = 1; slot <= 2; slot++) {
-            ByteBuffer payload = OpenLog.payload(slot, 5, Block.BYTES - RecordHead.BYTES);
-            assertThat(log.append(slot, 5, (byte) 1, payload)).isEqualTo(Admission.TAKEN);
+            ByteBuffer payload = OpenLog.payload(slot, 5, DiskBlock.BYTES - RecordHeader.BYTES);
+            assertThat(log.append(slot, 5, (byte) 1, payload)).isEqualTo(AppendResult.TAKEN);
         }
         OpenLog.sync(log, disk);
         log.maintain();
         disk.endSyncs();
         disk.bytes(FIRST)[begin] ^= 1;
-        disk.bytes(FIRST)[begin + Block.BYTES] ^= 1;
+        disk.bytes(FIRST)[begin + DiskBlock.BYTES] ^= 1;
 
         OpenLog opened = OpenLog.on(disk);
         assertThat(opened.log().read(1)).isInstanceOf(SlotContent.Faulty.class);
@@ -413,13 +414,13 @@ final class LogCorruptionTest {
     /** One batch of one entry, durable. */
     private static void append(DurableLog log, FragileDisk disk, long slot) {
         assertThat(log.append(slot, 5, (byte) 1, OpenLog.payload(slot, 5, 3_000)))
-                .isEqualTo(Admission.TAKEN);
+                .isEqualTo(AppendResult.TAKEN);
         OpenLog.sync(log, disk);
         disk.endSyncs();
     }
 
     private static void breakAll(FragileDisk disk, int begin, int end) {
-        for (int block = begin; block < end; block += Block.BYTES) {
+        for (int block = begin; block < end; block += DiskBlock.BYTES) {
             disk.bytes(FIRST)[block] ^= 1;
         }
     }

@@ -37,7 +37,7 @@ final class LogCrashTest {
 
         void append(long slot, long ballot, int length) {
             ByteBuffer payload = OpenLog.payload(slot, ballot, length);
-            if (log.append(slot, ballot, (byte) (slot % 3), payload) == Admission.TAKEN) {
+            if (log.append(slot, ballot, (byte) (slot % 3), payload) == AppendResult.TAKEN) {
                 states.add(now().append(slot, new LogModel.Entry(ballot, (byte) (slot % 3), payload)));
             }
         }
@@ -68,7 +68,8 @@ final class LogCrashTest {
             log = opened.log();
             LogModel found = LogModel.of(log, opened.recovery());
             assertThat(states.subList(acknowledged, states.size())).contains(found);
-            assertThat(opened.recovery().findings()).noneMatch(finding -> finding.severity() == Finding.Severity.LOST);
+            assertThat(opened.recovery().findings())
+                    .noneMatch(finding -> finding.severity() == LogProblem.Severity.LOST);
             states = new ArrayList<>(List.of(found));
             acknowledged = 0;
         }
@@ -136,10 +137,10 @@ final class LogCrashTest {
     }
 
     /** While a log is open its caller knows the hard state. */
-    private static Recovery hardStates(LogModel model) {
-        java.util.TreeMap<Integer, HardState> states = new java.util.TreeMap<>();
-        model.hardStates().forEach((name, value) -> states.put(name, new HardState.Intact(value)));
-        return new Recovery(states, List.of(), model.truncatedThrough(), List.of());
+    private static LogRecovery hardStates(LogModel model) {
+        java.util.TreeMap<Integer, HardStateValue> states = new java.util.TreeMap<>();
+        model.hardStates().forEach((name, value) -> states.put(name, new HardStateValue.Intact(value)));
+        return new LogRecovery(states, List.of(), model.truncatedThrough(), List.of());
     }
 
     /** Long enough for three segments, overwrites, hard state, truncation. */

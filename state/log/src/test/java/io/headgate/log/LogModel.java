@@ -46,7 +46,7 @@ record LogModel(Map<Long, Entry> entries, Map<Integer, ByteBuffer> hardStates, l
     }
 
     /** What a log says that it holds, where nothing may be faulty. */
-    static LogModel of(DurableLog log, Recovery recovery) {
+    static LogModel of(DurableLog log, LogRecovery recovery) {
         LogModel model = EMPTY.truncate(log.truncatedThrough());
         for (long slot = log.nextSlot(1); slot != DurableLog.NO_SLOT; slot = log.nextSlot(slot + 1)) {
             SlotContent content = log.read(slot);
@@ -55,8 +55,8 @@ record LogModel(Map<Long, Entry> entries, Map<Integer, ByteBuffer> hardStates, l
             }
             model = model.append(slot, new Entry(intact.ballot(), intact.kind(), intact.payload()));
         }
-        for (Map.Entry<Integer, HardState> state : recovery.hardStates().entrySet()) {
-            if (!(state.getValue() instanceof HardState.Intact intact)) {
+        for (Map.Entry<Integer, HardStateValue> state : recovery.hardStates().entrySet()) {
+            if (!(state.getValue() instanceof HardStateValue.Intact intact)) {
                 throw new AssertionError("hard state " + state + " " + recovery);
             }
             model = model.keep(state.getKey(), intact.value());

@@ -20,13 +20,13 @@ final class LogNode implements Node<LogNodeMessage> {
     private static final int HARD_STATE = 4;
 
     private final NodeEnvironment<LogNodeMessage> environment;
-    private final Promises promises;
-    private @Nullable Checkpoints checkpoints;
+    private final AcknowledgedWrites promises;
+    private @Nullable CheckpointStore checkpoints;
     private @Nullable DurableLog log;
     private long nextSlot;
     private Timer maintenance = () -> {};
 
-    LogNode(NodeEnvironment<LogNodeMessage> environment, Promises promises) {
+    LogNode(NodeEnvironment<LogNodeMessage> environment, AcknowledgedWrites promises) {
         this.environment = environment;
         this.promises = promises;
     }
@@ -34,13 +34,13 @@ final class LogNode implements Node<LogNodeMessage> {
     @Override
     public void start() {
         try {
-            Checkpoints.open(environment.disk(), CLUSTER, opening -> {
+            CheckpointStore.open(environment.disk(), CLUSTER, opening -> {
                 switch (opening) {
-                    case Checkpoints.Opening.Ready(Checkpoints opened) -> {
+                    case CheckpointStore.Opening.Ready(CheckpointStore opened) -> {
                         checkpoints = opened;
                         DurableLog.open(environment.disk(), OpenLog.IDENTITY, OpenLog.SMALL, this::opened);
                     }
-                    case Checkpoints.Opening.Failed(String reason) -> environment.halt(reason);
+                    case CheckpointStore.Opening.Failed(String reason) -> environment.halt(reason);
                 }
             });
         } catch (LogFormatException refused) {
@@ -49,10 +49,10 @@ final class LogNode implements Node<LogNodeMessage> {
         }
     }
 
-    private void opened(Opening opening) {
+    private void opened(LogOpenResult opening) {
         switch (opening) {
-            case Opening.Failed(String reason) -> environment.halt(reason);
-            case Opening.Ready(DurableLog opened, Recovery recovery) -> {
+            case LogOpenResult.Failed(String reason) -> environment.halt(reason);
+            case LogOpenResult.Ready(DurableLog opened, LogRecovery recovery) -> {
                 Probes probes = environment.probes();
                 promises.check(
                         opened,
@@ -97,9 +97,9 @@ final class LogNode implements Node<LogNodeMessage> {
         }
         long slot = nextSlot;
         ByteBuffer payload = OpenLog.payload(slot, slot, payloadBytes);
-        Admission admission = log.append(slot, slot, (byte) 1, payload);
-        if (admission != Admission.TAKEN) {
-            environment.probes().sometimes(admission == Admission.FULL, "a disk is full");
+        AppendResult admission = log.append(slot, slot, (byte) 1, payload);
+        if (admission != AppendResult.TAKEN) {
+            environment.probes().sometimes(admission == AppendResult.FULL, "a disk is full");
             environment.send(from, new LogNodeMessage.Refused(operation, admission.toString()));
             return;
         }

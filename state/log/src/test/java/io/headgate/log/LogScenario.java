@@ -24,7 +24,7 @@ import java.util.Set;
 public class LogScenario implements Scenario<LogNodeMessage, Integer, Boolean> {
     private static final long PATIENCE_NANOS = 200_000_000;
 
-    private final Promises promises;
+    private final AcknowledgedWrites promises;
     private final boolean rots;
 
     /** A disk that does what it promises. */
@@ -35,7 +35,7 @@ public class LogScenario implements Scenario<LogNodeMessage, Integer, Boolean> {
     /** A disk that may hold what nobody wrote there. */
     LogScenario(boolean rots) {
         this.rots = rots;
-        this.promises = new Promises(rots);
+        this.promises = new AcknowledgedWrites(rots);
     }
 
     @Override

@@ -8,16 +8,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A log that was opened on a disk in a test's hand. */
-record OpenLog(DurableLog log, Recovery recovery) {
+record OpenLog(DurableLog log, LogRecovery recovery) {
     static final LogIdentity IDENTITY = new LogIdentity(0xC1, 0x3);
     static final LogSettings SMALL = new LogSettings(LogSettings.LEAST_SEGMENT_BYTES);
 
     /** Opens, and lets all syncs end that it waits for. */
     static OpenLog on(FragileDisk disk) {
-        List<Opening> openings = new ArrayList<>();
+        List<LogOpenResult> openings = new ArrayList<>();
         DurableLog.open(disk, IDENTITY, SMALL, openings::add);
         while (openings.isEmpty() && disk.endSync()) {}
-        if (openings.size() != 1 || !(openings.getFirst() instanceof Opening.Ready(DurableLog log, Recovery found))) {
+        if (openings.size() != 1
+                || !(openings.getFirst() instanceof LogOpenResult.Ready(DurableLog log, LogRecovery found))) {
             throw new AssertionError("opening: " + openings);
         }
         return new OpenLog(log, found);

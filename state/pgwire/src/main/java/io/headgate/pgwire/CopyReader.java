@@ -41,8 +41,8 @@ final class CopyReader {
                 endLine();
                 continue;
             }
-            if (line.size() == MessageReader.MAX_MESSAGE_BYTES) {
-                throw wrong(SqlState.PROGRAM_LIMIT, "longer than " + MessageReader.MAX_MESSAGE_BYTES + " bytes");
+            if (line.size() == PgMessageReader.MAX_MESSAGE_BYTES) {
+                throw wrong(SqlState.PROGRAM_LIMIT, "longer than " + PgMessageReader.MAX_MESSAGE_BYTES + " bytes");
             }
             line.write(next);
             if (isEscaped) {

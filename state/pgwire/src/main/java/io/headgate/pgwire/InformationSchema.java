@@ -18,15 +18,15 @@ final class InformationSchema {
 
     static List<SystemTable> tables() {
         return List.of(
-                DescribedTable.of(
+                PgCatalogTable.of(
                         "information_schema.schemata",
                         "catalog_name schema_name schema_owner",
                         _ -> List.of(row(DATABASE, "public", DATABASE), row(DATABASE, "headgate", DATABASE))),
-                DescribedTable.of(
+                PgCatalogTable.of(
                         "information_schema.tables",
                         "table_catalog table_schema table_name table_type is_insertable_into",
                         InformationSchema::tables),
-                DescribedTable.of(
+                PgCatalogTable.of(
                         "information_schema.columns",
                         "table_catalog table_schema table_name column_name ordinal_position:integer column_default"
                                 + " is_nullable data_type udt_schema udt_name is_identity identity_generation",
@@ -61,7 +61,7 @@ final class InformationSchema {
                         column.isNullable() ? "YES" : "NO",
                         column.type().postgresName(),
                         "pg_catalog",
-                        CatalogFunctions.internalName(column.type()),
+                        PgCatalogFunctions.internalName(column.type()),
                         isIdentity ? "YES" : "NO",
                         !isIdentity ? null : column.identity().equals("a") ? "ALWAYS" : "BY DEFAULT"));
             }

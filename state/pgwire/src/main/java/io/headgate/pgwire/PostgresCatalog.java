@@ -41,33 +41,33 @@ public final class PostgresCatalog {
     /** For {@link io.headgate.sql.SqlEngine}, beside the program's own. */
     public static List<SystemTable> tables() {
         List<SystemTable> tables = new ArrayList<>(List.of(
-                DescribedTable.of(
+                PgCatalogTable.of(
                         "pg_catalog.pg_namespace",
                         "oid:oid nspname:name nspowner:oid nspacl:text_array",
                         _ -> SCHEMAS.entrySet().stream()
                                 .map(schema -> row(schema.getValue(), schema.getKey(), OWNER, null))
                                 .toList()),
-                DescribedTable.of("pg_catalog.pg_class", CLASS, PostgresCatalog::classes),
-                DescribedTable.of("pg_catalog.pg_attribute", ATTRIBUTE, PostgresCatalog::attributes),
-                DescribedTable.of(
+                PgCatalogTable.of("pg_catalog.pg_class", CLASS, PostgresCatalog::classes),
+                PgCatalogTable.of("pg_catalog.pg_attribute", ATTRIBUTE, PostgresCatalog::attributes),
+                PgCatalogTable.of(
                         "pg_catalog.pg_attrdef",
                         "oid:oid adrelid:oid adnum:smallint adbin",
                         each(PostgresCatalog::defaults)),
-                DescribedTable.of("pg_catalog.pg_index", INDEX, each(PostgresCatalog::indexes)),
-                DescribedTable.of(
+                PgCatalogTable.of("pg_catalog.pg_index", INDEX, each(PostgresCatalog::indexes)),
+                PgCatalogTable.of(
                         "pg_catalog.headgate_indexdef",
                         "indexrelid:oid colno:integer attnum:smallint def",
                         each(PostgresCatalog::indexDefinitions)),
-                DescribedTable.of(
+                PgCatalogTable.of(
                         "pg_catalog.pg_constraint",
                         CONSTRAINT,
                         all -> each((table, rows) -> constraints(table, all, rows))
                                 .apply(all)),
-                DescribedTable.of(
+                PgCatalogTable.of(
                         "pg_catalog.headgate_viewdef",
                         "oid:oid def",
                         each((table, rows) -> rows.accept(table, row((long) table.id(), table.viewSql())))),
-                DescribedTable.of(
+                PgCatalogTable.of(
                         "pg_catalog.pg_description",
                         "objoid:oid classoid:oid objsubid:integer description",
                         each((table, rows) -> {
@@ -75,32 +75,32 @@ public final class PostgresCatalog {
                                 rows.accept(table, row((long) table.id(), 1_259L, 0, table.comment()));
                             }
                         })),
-                DescribedTable.of("pg_catalog.pg_type", TYPE, _ -> types()),
-                DescribedTable.of(
+                PgCatalogTable.of("pg_catalog.pg_type", TYPE, _ -> types()),
+                PgCatalogTable.of(
                         "pg_catalog.pg_am",
                         "oid:oid amname:name amhandler amtype amcanorder:boolean",
                         _ -> List.of(row(HEAP, "heap", "", "t", false), row(BTREE, "btree", "", "i", true))),
-                DescribedTable.of(
+                PgCatalogTable.of(
                         "pg_catalog.pg_settings",
                         "name setting",
                         _ -> List.of(
                                 row("max_index_keys", "32"),
                                 row("max_identifier_length", "63"),
                                 row("default_transaction_isolation", "serializable"))),
-                DescribedTable.of(
+                PgCatalogTable.of(
                         "pg_catalog.pg_database",
                         "oid:oid datname:name datdba:oid encoding:integer datlocprovider datistemplate:boolean"
                                 + " datallowconn:boolean datconnlimit:integer dattablespace:oid datcollate:name"
                                 + " datctype:name daticulocale datcollversion datacl:text_array",
                         _ -> List.of(
                                 row(1L, "headgate", OWNER, 6, "c", false, true, -1, 0L, "C", "C", null, null, null))),
-                DescribedTable.of(
+                PgCatalogTable.of(
                         "pg_catalog.pg_roles",
                         "oid:oid rolname:name rolsuper:boolean rolinherit:boolean rolcreaterole:boolean"
                                 + " rolcreatedb:boolean rolcanlogin:boolean rolconnlimit:integer"
                                 + " rolvaliduntil:timestamptz rolreplication:boolean rolbypassrls:boolean",
                         _ -> List.of(row(OWNER, "headgate", true, true, true, true, true, -1, null, false, false)))));
-        NOTHING.forEach((name, columns) -> tables.add(DescribedTable.empty("pg_catalog." + name, columns)));
+        NOTHING.forEach((name, columns) -> tables.add(PgCatalogTable.empty("pg_catalog." + name, columns)));
         tables.addAll(InformationSchema.tables());
         return tables;
     }
@@ -298,7 +298,7 @@ public final class PostgresCatalog {
                 column.name(),
                 (long) column.type().oid(),
                 -1,
-                (short) WireTypes.length(column.type()),
+                (short) PgTypeOids.length(column.type()),
                 (short) number,
                 0,
                 modifier(column),
@@ -457,11 +457,11 @@ public final class PostgresCatalog {
             boolean isArray = type == SqlType.TEXT_ARRAY;
             rows.add(row(
                     (long) type.oid(),
-                    CatalogFunctions.internalName(type),
+                    PgCatalogFunctions.internalName(type),
                     11L,
                     OWNER,
-                    (short) WireTypes.length(type),
-                    WireTypes.length(type) > 0 && WireTypes.length(type) <= 8,
+                    (short) PgTypeOids.length(type),
+                    PgTypeOids.length(type) > 0 && PgTypeOids.length(type) <= 8,
                     "b",
                     category,
                     false,
@@ -470,7 +470,7 @@ public final class PostgresCatalog {
                     0L,
                     isArray ? (long) SqlType.TEXT.oid() : 0L,
                     type == SqlType.TEXT ? (long) SqlType.TEXT_ARRAY.oid() : 0L,
-                    isArray ? "pg_catalog.array_in" : CatalogFunctions.internalName(type) + "in",
+                    isArray ? "pg_catalog.array_in" : PgCatalogFunctions.internalName(type) + "in",
                     false,
                     0L,
                     -1,
@@ -483,6 +483,6 @@ public final class PostgresCatalog {
 
     /** Functions that clients call beside those that the engine has. */
     public static List<SqlFunction> functions() {
-        return CatalogFunctions.all();
+        return PgCatalogFunctions.all();
     }
 }

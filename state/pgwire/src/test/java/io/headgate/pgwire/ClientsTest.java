@@ -3,8 +3,8 @@ package io.headgate.pgwire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.headgate.pgwire.Gatekeeper.Ruling;
-import io.headgate.pgwire.PostgresServer.Settings;
+import io.headgate.pgwire.PgAuthenticator.AuthResult;
+import io.headgate.pgwire.PgWireServer.Settings;
 import io.headgate.sql.SqlEngine;
 import io.headgate.sql.SqlUser;
 import io.headgate.store.EphemeralMember;
@@ -48,18 +48,18 @@ final class ClientsTest {
     private final EphemeralMember member = new EphemeralMember();
     private final SqlEngine engine = new SqlEngine(
             new MemberStore(member, Duration.ofSeconds(30)), PostgresCatalog::tables, PostgresCatalog.functions());
-    private final PostgresServer server = serve();
+    private final PgWireServer server = serve();
 
-    private PostgresServer serve() {
+    private PgWireServer serve() {
         try {
-            return new PostgresServer(
+            return new PgWireServer(
                     new ServerSocket(0, 50, InetAddress.getLoopbackAddress()),
                     new Settings(SEATS, null, false),
                     visitor -> visitor.user().equals("eve")
-                            ? new Ruling.Refused("eve may not ask")
+                            ? new AuthResult.Refused("eve may not ask")
                             : !visitor.user().equals("ada") || "secret".equals(visitor.password())
-                                    ? new Ruling.Welcome(() -> engine.open(new SqlUser(visitor.user(), true, true)))
-                                    : new Ruling.PasswordWanted(),
+                                    ? new AuthResult.Welcome(() -> engine.open(new SqlUser(visitor.user(), true, true)))
+                                    : new AuthResult.PasswordWanted(),
                     /* node= */ 7,
                     _ -> {});
         } catch (IOException e) {
@@ -91,12 +91,12 @@ final class ClientsTest {
                 "jdbc:postgresql://127.0.0.1:" + server.address().getPort() + "/headgate", its);
     }
 
-    private Ran psql(String input, String... options) throws IOException, InterruptedException {
+    private ProgramResult psql(String input, String... options) throws IOException, InterruptedException {
         String[] command = new String[options.length + 2];
         command[0] = "psql";
         command[1] = "-X";
         System.arraycopy(options, 0, command, 2, options.length);
-        return Ran.of("psql", environment(), input, command);
+        return ProgramResult.of("psql", environment(), input, command);
     }
 
     private Map<String, String> environment() {
@@ -114,7 +114,7 @@ final class ClientsTest {
 
     @Test
     void psqlShowsRowsErrorsAndWhatWasDone() throws IOException, InterruptedException {
-        Ran ran = psql("""
+        ProgramResult ran = psql("""
                 insert into ships values (1, 'Ünion', 12.50), (2, null, null);
                 select * from ships order by id;
                 select 'ü', nonsense from ships;
@@ -145,7 +145,7 @@ final class ClientsTest {
 
     @Test
     void psqlCopiesRowsInAndOut() throws IOException, InterruptedException {
-        Ran ran = psql("""
+        ProgramResult ran = psql("""
                 copy ships from stdin;
                 1\ta\\tb\t1.00
                 2\t\\N\t2.00
@@ -174,7 +174,7 @@ final class ClientsTest {
 
     @Test
     void psqlReadsByACursor() throws IOException, InterruptedException {
-        Ran ran = psql("""
+        ProgramResult ran = psql("""
                 \\set FETCH_COUNT 3
                 select * from generate_series(1, 7);
                 begin; declare c cursor for select * from generate_series(1, 5);
@@ -277,7 +277,8 @@ final class ClientsTest {
 
     @Test
     void whatIsSentTogetherIsDoneAsAWholeOrNotAtAll() throws Exception {
-        Ran ran = psql("", "-tA", "-c", "insert into ships values (1, 'a', 1); insert into ships values (1, 'b', 2)");
+        ProgramResult ran =
+                psql("", "-tA", "-c", "insert into ships values (1, 'a', 1); insert into ships values (1, 'b', 2)");
         assertThat(ran.err()).contains("duplicate key");
         ran = psql(
                 "",
@@ -446,7 +447,8 @@ final class ClientsTest {
 
     @Test
     void pythonAsksWithParametersAndCursors() throws IOException, InterruptedException {
-        Ran ran = Ran.of("/usr/lib/python3/dist-packages/psycopg2", environment(), """
+        ProgramResult ran = ProgramResult.of(
+                "/usr/lib/python3/dist-packages/psycopg2", environment(), """
                 import psycopg2, io, datetime, decimal
                 c = psycopg2.connect('')
                 with c, c.cursor() as q:
@@ -514,7 +516,7 @@ final class ClientsTest {
             server.look(System.nanoTime());
             silent.getOutputStream().write(new byte[] {0, 0, 0, 8, 4, (byte) 0xd2, 22, 48});
             assertThat(silent.getInputStream().read()).isEqualTo('N');
-            server.look(System.nanoTime() + Visit.UNKNOWN_FOR.toNanos());
+            server.look(System.nanoTime() + PgClientConnection.UNKNOWN_FOR.toNanos());
             assertThat(ended(silent)).isTrue();
         }
     }
@@ -524,12 +526,12 @@ final class ClientsTest {
         try (Socket deaf =
                 new Socket(server.address().getAddress(), server.address().getPort())) {
             OutputStream out = deaf.getOutputStream();
-            out.write(Spoken.bytes(List.of(
-                    new ClientMessage.StartUp(3, 0, Map.of("user", "bob")),
-                    new ClientMessage.Query("select repeat('x', 1000) from generate_series(1, 100000)"))));
+            out.write(FrontendMessages.bytes(List.of(
+                    new PgClientMessage.StartUp(3, 0, Map.of("user", "bob")),
+                    new PgClientMessage.Query("select repeat('x', 1000) from generate_series(1, 100000)"))));
             // Its answer is longer than all buffers on the way, so that it is written to until it is sent away.
             while (server.figures().clients() > 0) {
-                server.look(System.nanoTime() + Visit.UNREAD_FOR.toNanos() + 1);
+                server.look(System.nanoTime() + PgClientConnection.UNREAD_FOR.toNanos() + 1);
                 Thread.onSpinWait();
             }
         }

@@ -2,12 +2,12 @@ package io.headgate.pgwire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.pgwire.ClientMessage.Bind;
-import io.headgate.pgwire.ClientMessage.Execute;
-import io.headgate.pgwire.ClientMessage.Parse;
-import io.headgate.pgwire.ClientMessage.Query;
-import io.headgate.pgwire.ClientMessage.Sync;
-import io.headgate.pgwire.Gatekeeper.Ruling;
+import io.headgate.pgwire.PgAuthenticator.AuthResult;
+import io.headgate.pgwire.PgClientMessage.Bind;
+import io.headgate.pgwire.PgClientMessage.Execute;
+import io.headgate.pgwire.PgClientMessage.Parse;
+import io.headgate.pgwire.PgClientMessage.Query;
+import io.headgate.pgwire.PgClientMessage.Sync;
 import io.headgate.sql.SqlEngine;
 import io.headgate.sql.SqlType;
 import io.headgate.sql.SqlUser;
@@ -33,16 +33,16 @@ final class ProtocolTest {
     private final EphemeralMember member = new EphemeralMember();
     private final SqlEngine engine =
             new SqlEngine(new MemberStore(member, Duration.ofSeconds(30)), List::of, PostgresCatalog.functions());
-    private final PostgresServer server;
+    private final PgWireServer server;
     private final Socket socket;
 
     ProtocolTest() throws IOException {
-        server = new PostgresServer(
+        server = new PgWireServer(
                 new ServerSocket(0, 1, InetAddress.getLoopbackAddress()),
-                new PostgresServer.Settings(1, null, false),
+                new PgWireServer.Settings(1, null, false),
                 visitor -> visitor.password() == null
-                        ? new Ruling.PasswordWanted()
-                        : new Ruling.Welcome(() -> engine.open(new SqlUser(visitor.user(), true, true))),
+                        ? new AuthResult.PasswordWanted()
+                        : new AuthResult.Welcome(() -> engine.open(new SqlUser(visitor.user(), true, true))),
                 /* node= */ 7,
                 _ -> {});
         socket = new Socket(server.address().getAddress(), server.address().getPort());
@@ -111,7 +111,7 @@ final class ProtocolTest {
     @Test
     void statementLimitCountsOnlyNamedStatementsThatStillExist() throws IOException {
         connect();
-        for (int i = 0; i < Conversation.MOST_STATEMENTS; i++) {
+        for (int i = 0; i < PgQueryProtocol.MOST_STATEMENTS; i++) {
             assertThat(exchange(new Parse("s" + i, "", List.of()), new Sync())).isEmpty();
         }
         assertThat(exchange(parse("more"), new Sync())).containsExactly("error 54000");
@@ -225,7 +225,7 @@ final class ProtocolTest {
     }
 
     private List<String> connect(int minor, Map<String, String> settings) throws IOException {
-        return exchange(new ClientMessage.StartUp(3, minor, settings), new ClientMessage.Password("secret"));
+        return exchange(new PgClientMessage.StartUp(3, minor, settings), new PgClientMessage.Password("secret"));
     }
 
     private List<String> query(String sql) throws IOException {
@@ -251,8 +251,8 @@ final class ProtocolTest {
     }
 
     /** Sends messages, and returns a summary of the responses up to ReadyForQuery. */
-    private List<String> exchange(ClientMessage... messages) throws IOException {
-        socket.getOutputStream().write(Spoken.bytes(List.of(messages)));
+    private List<String> exchange(PgClientMessage... messages) throws IOException {
+        socket.getOutputStream().write(FrontendMessages.bytes(List.of(messages)));
         var in = new DataInputStream(socket.getInputStream());
         var responses = new ArrayList<String>();
         while (true) {

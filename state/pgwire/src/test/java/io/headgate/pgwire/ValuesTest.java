@@ -39,7 +39,7 @@ final class ValuesTest {
     void whatIsWrittenAsTextIsReadAsTheSame(TestCase tc) {
         SqlType type = tc.draw(sampledFrom(SqlType.values()), "type");
         Object value = value(type, tc);
-        Object read = ValueText.parse(type, ValueText.format(type, value, ZONE), ZONE);
+        Object read = PgTextFormat.parse(type, PgTextFormat.format(type, value, ZONE), ZONE);
         assertThat(read instanceof OffsetDateTime its ? its.withOffsetSameInstant(ZoneOffset.UTC) : read)
                 .isEqualTo(value);
     }
@@ -48,7 +48,7 @@ final class ValuesTest {
     void whatIsWrittenInBinaryIsReadAsTheSame(TestCase tc) {
         SqlType type = tc.draw(sampledFrom(SqlType.values()), "type");
         Object value = value(type, tc);
-        assertThat(ValueBinary.parse(type, ByteBuffer.wrap(ValueBinary.format(type, value))))
+        assertThat(PgBinaryFormat.parse(type, ByteBuffer.wrap(PgBinaryFormat.format(type, value))))
                 .isEqualTo(value);
     }
 
@@ -57,13 +57,13 @@ final class ValuesTest {
         SqlType type = tc.draw(sampledFrom(SqlType.values()), "type");
         byte[] bytes = tc.draw(binary().maxSize(30), "bytes");
         try {
-            ValueBinary.parse(type, ByteBuffer.wrap(bytes));
+            PgBinaryFormat.parse(type, ByteBuffer.wrap(bytes));
         } catch (SqlRefused refused) {
             assertThat(refused).hasMessageContaining(type.postgresName());
         }
         String written = tc.draw(text().maxSize(30), "text");
         try {
-            ValueText.parse(type, written, ZONE);
+            PgTextFormat.parse(type, written, ZONE);
         } catch (SqlRefused refused) {
             assertThat(refused).hasMessageContaining(type.postgresName());
         }
@@ -138,7 +138,7 @@ final class ValuesTest {
             """)
     void valuesLookAsPostgresHasThem(SqlType type, String written, String shown) {
         String read = written.replace("\\\\", "\\");
-        assertThat(ValueText.format(type, ValueText.parse(type, read, ZONE), ZONE))
+        assertThat(PgTextFormat.format(type, PgTextFormat.parse(type, read, ZONE), ZONE))
                 .isEqualTo(shown.replace("\\\\", "\\"));
     }
 
@@ -151,7 +151,7 @@ final class ValuesTest {
             DATE      | 2026-02-30  | invalid input syntax for type date: "2026-02-30"
             """)
     void whatCannotBeIsRefusedByName(SqlType type, String written, String why) {
-        assertThatThrownBy(() -> ValueText.parse(type, written, ZONE))
+        assertThatThrownBy(() -> PgTextFormat.parse(type, written, ZONE))
                 .isInstanceOf(SqlRefused.class)
                 .hasMessage(why);
     }

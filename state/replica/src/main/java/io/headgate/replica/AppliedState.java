@@ -1,7 +1,7 @@
 package io.headgate.replica;
 
 import io.headgate.consensus.Membership;
-import io.headgate.replica.Batch.Content;
+import io.headgate.replica.CommandBatch.Content;
 import io.headgate.store.Keyspace;
 import io.headgate.store.MemberInfo;
 import io.headgate.store.Reply;
@@ -26,15 +26,15 @@ final class AppliedState {
     private final Keyspace keyspace;
 
     /** Members by id. */
-    private final TreeMap<Long, DirectoryEntry> directory;
+    private final TreeMap<Long, MemberDirectoryEntry> directory;
 
     /** The last batch of each origin that was applied. A member that was removed never comes back, and is forgotten. */
-    private final TreeMap<Long, BatchName> lastBatches;
+    private final TreeMap<Long, BatchId> lastBatches;
 
     private Membership membership;
     private long slot;
 
-    /** As in {@link Formats}; rises. */
+    /** As in {@link ClusterFormats}; rises. */
     private int format;
 
     /** The state that a cluster begins with, or nothing at all, in format 0. */
@@ -42,8 +42,8 @@ final class AppliedState {
             long slot,
             Keyspace keyspace,
             Membership membership,
-            Map<Long, DirectoryEntry> directory,
-            Map<Long, BatchName> lastBatches) {
+            Map<Long, MemberDirectoryEntry> directory,
+            Map<Long, BatchId> lastBatches) {
         this(/* format= */ 0, slot, keyspace, membership, directory, lastBatches);
     }
 
@@ -52,8 +52,8 @@ final class AppliedState {
             long slot,
             Keyspace keyspace,
             Membership membership,
-            Map<Long, DirectoryEntry> directory,
-            Map<Long, BatchName> lastBatches) {
+            Map<Long, MemberDirectoryEntry> directory,
+            Map<Long, BatchId> lastBatches) {
         this.format = format;
         this.slot = slot;
         this.keyspace = keyspace;
@@ -88,14 +88,14 @@ final class AppliedState {
     }
 
     /** How they are reached, by id. */
-    SortedMap<Long, DirectoryEntry> directory() {
+    SortedMap<Long, MemberDirectoryEntry> directory() {
         return Collections.unmodifiableSortedMap(directory);
     }
 
     /** Who the members are and how they are reached, for whoever asks. */
     List<MemberInfo> members() {
         List<MemberInfo> members = new ArrayList<>();
-        for (DirectoryEntry entry : directory.values()) {
+        for (MemberDirectoryEntry entry : directory.values()) {
             MemberInfo member = entry.member();
             if (membership.contains(member.id())) {
                 members.add(new MemberInfo(
@@ -118,7 +118,7 @@ final class AppliedState {
     }
 
     /** The last batch of each origin. */
-    SortedMap<Long, BatchName> lastBatches() {
+    SortedMap<Long, BatchId> lastBatches() {
         return Collections.unmodifiableSortedMap(lastBatches);
     }
 
@@ -132,9 +132,9 @@ final class AppliedState {
     }
 
     /** Applies the batch in the next slot. */
-    Applied apply(long next, Batch batch) {
+    Applied apply(long next, CommandBatch batch) {
         advance(next);
-        BatchName last = lastBatches.get(batch.name().origin());
+        BatchId last = lastBatches.get(batch.name().origin());
         boolean isLate = last != null && !batch.name().isAfter(last);
         if (isLate || !directory.containsKey(batch.name().origin())) {
             return new Applied.Overtaken();
@@ -146,11 +146,11 @@ final class AppliedState {
                     switch (content) {
                         case Content.ForStore(var command) -> keyspace.apply(next, batch.timeMillis(), command);
                         case Content.ForDirectory(var entry) -> {
-                            directory.merge(entry.member().id(), entry, DirectoryEntry::replacedBy);
+                            directory.merge(entry.member().id(), entry, MemberDirectoryEntry::replacedBy);
                             yield new Reply(next, keyspace.revision(), NOTHING);
                         }
                         case Content.ForFormat(var later) -> {
-                            format = Formats.isHeld(keyspace) ? format : Math.max(format, later);
+                            format = ClusterFormats.isHeld(keyspace) ? format : Math.max(format, later);
                             yield new Reply(next, keyspace.revision(), NOTHING);
                         }
                     });
@@ -168,7 +168,7 @@ final class AppliedState {
      *
      * @param joins how a new member is reached; null if there is none
      */
-    void adopt(long next, Membership members, @Nullable DirectoryEntry joins) {
+    void adopt(long next, Membership members, @Nullable MemberDirectoryEntry joins) {
         advance(next);
         membership = members;
         directory.keySet().removeIf(member -> !members.contains(member));

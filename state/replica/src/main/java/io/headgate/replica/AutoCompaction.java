@@ -23,7 +23,7 @@ final class AutoCompaction {
     /** Which revision was the newest then. */
     private record Mark(long atNanos, long revision) {}
 
-    private final Retention retention;
+    private final HistoryRetention retention;
 
     /** How far back the newest version has to be that is forgotten. */
     private final long ageNanos;
@@ -39,9 +39,9 @@ final class AutoCompaction {
     /** What was asked for and may not be done yet; 0 for nothing. */
     private long wanted;
 
-    AutoCompaction(Retention retention, long nowNanos) {
+    AutoCompaction(HistoryRetention retention, long nowNanos) {
         this.retention = retention;
-        ageNanos = retention instanceof Retention.Age(var age) ? age.toNanos() : 0;
+        ageNanos = retention instanceof HistoryRetention.Age(var age) ? age.toNanos() : 0;
         periodNanos = ageNanos == 0 ? BY_REVISIONS_NANOS : Math.min(ageNanos, LONGEST_NANOS);
         dueNanos = nowNanos + Math.max(ageNanos, periodNanos);
     }
@@ -53,7 +53,7 @@ final class AutoCompaction {
      * @return the revision to compact to now; 0 for not now
      */
     long due(long revision, long compactedRevision, boolean leads, long nowNanos) {
-        if (retention instanceof Retention.All) {
+        if (retention instanceof HistoryRetention.All) {
             return 0;
         }
         follow(revision, nowNanos);
@@ -65,7 +65,7 @@ final class AutoCompaction {
         if (!isDue || !leads) {
             return 0;
         }
-        long old = retention instanceof Retention.Revisions(var kept)
+        long old = retention instanceof HistoryRetention.Revisions(var kept)
                 ? revision - kept
                 : marks.element().revision();
         if (old <= Math.max(0, compactedRevision)) {

@@ -1,6 +1,6 @@
 package io.headgate.replica;
 
-import io.headgate.replica.Batch.Content;
+import io.headgate.replica.CommandBatch.Content;
 import io.headgate.store.CommandCodec;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -10,7 +10,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a {@link Batch} stands in the log. Format 1, all numbers big-endian:
+ * How a {@link CommandBatch} stands in the log. Format 1, all numbers big-endian:
  *
  * <pre>
  * header    format 1 byte = 1 · origin 8 · incarnation 8 · sequence 8 · time in milliseconds 8
@@ -64,7 +64,7 @@ final class BatchCodec {
     }
 
     /** The bytes of a batch: its header, and contents that were encoded before. */
-    static byte[] join(BatchName name, long timeMillis, byte[] contents) {
+    static byte[] join(BatchId name, long timeMillis, byte[] contents) {
         return ByteBuffer.allocate(HEADER_BYTES + contents.length)
                 .put(FORMAT)
                 .putLong(name.origin())
@@ -79,34 +79,34 @@ final class BatchCodec {
      * The batch that these bytes are.
      *
      * @param made gives the contents of batches that were made here: they need not be read; null for any other
-     * @throws MalformedException if they are none
+     * @throws MalformedDataException if they are none
      */
-    static Batch decode(ByteBuffer from, Function<BatchName, @Nullable List<Content>> made) {
+    static CommandBatch decode(ByteBuffer from, Function<BatchId, @Nullable List<Content>> made) {
         try {
             byte format = from.get();
             if (format != FORMAT) {
-                throw new MalformedException("format of a batch: " + format + " (expected: " + FORMAT + ")");
+                throw new MalformedDataException("format of a batch: " + format + " (expected: " + FORMAT + ")");
             }
-            BatchName name = new BatchName(from.getLong(), from.getLong(), from.getLong());
+            BatchId name = new BatchId(from.getLong(), from.getLong(), from.getLong());
             long timeMillis = from.getLong();
             List<Content> known = made.apply(name);
-            return new Batch(name, timeMillis, known == null ? decodeContents(from) : known);
+            return new CommandBatch(name, timeMillis, known == null ? decodeContents(from) : known);
         } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw new MalformedException("batch: " + e);
+            throw new MalformedDataException("batch: " + e);
         }
     }
 
     private static List<Content> decodeContents(ByteBuffer from) {
         int count = from.getInt();
         if (count < 0 || count > from.remaining() / (1 + Integer.BYTES)) {
-            throw new MalformedException("contents of a batch: " + count + " in " + from.remaining() + " bytes");
+            throw new MalformedDataException("contents of a batch: " + count + " in " + from.remaining() + " bytes");
         }
         List<Content> contents = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             byte kind = from.get();
             int length = from.getInt();
             if (length < 0 || length > from.remaining()) {
-                throw new MalformedException("content of a batch: " + length + " bytes in " + from.remaining());
+                throw new MalformedDataException("content of a batch: " + length + " bytes in " + from.remaining());
             }
             ByteBuffer one = from.slice(from.position(), length);
             from.position(from.position() + length);
@@ -115,7 +115,7 @@ final class BatchCodec {
                         case STORE -> new Content.ForStore(CommandCodec.decode(one));
                         case DIRECTORY -> new Content.ForDirectory(DirectoryCodec.decode(one));
                         case CLUSTER_FORMAT -> new Content.ForFormat(one.getInt());
-                        default -> throw new MalformedException("kind of a content: " + kind + " (expected: 0..2)");
+                        default -> throw new MalformedDataException("kind of a content: " + kind + " (expected: 0..2)");
                     });
         }
         return contents;

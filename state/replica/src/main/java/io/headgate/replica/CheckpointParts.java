@@ -86,7 +86,7 @@ final class CheckpointParts {
     static First decodeFirst(Payload part) {
         ByteBuffer from = part.buffer();
         if (from.remaining() < FIRST_BYTES) {
-            throw new MalformedException("first part of a checkpoint: " + from.remaining() + " bytes (expected: "
+            throw new MalformedDataException("first part of a checkpoint: " + from.remaining() + " bytes (expected: "
                     + FIRST_BYTES + " or more)");
         }
         long cluster = from.getLong();
@@ -99,8 +99,8 @@ final class CheckpointParts {
     static CheckpointChunk decodeChunk(Payload part) {
         ByteBuffer from = part.buffer();
         if (from.remaining() <= CHUNK_HEAD_BYTES) {
-            throw new MalformedException("part of a checkpoint: " + from.remaining() + " bytes (expected: more than "
-                    + CHUNK_HEAD_BYTES + ")");
+            throw new MalformedDataException("part of a checkpoint: " + from.remaining()
+                    + " bytes (expected: more than " + CHUNK_HEAD_BYTES + ")");
         }
         int index = from.getInt();
         int checksum = from.getInt();

@@ -20,7 +20,7 @@ final class DirectoryCodec {
 
     private DirectoryCodec() {}
 
-    static int size(DirectoryEntry entry) {
+    static int size(MemberDirectoryEntry entry) {
         MemberInfo member = entry.member();
         return 2 * Long.BYTES + 1 + size(member.name()) + size(member.peerUrls()) + size(member.clientUrls());
     }
@@ -34,13 +34,13 @@ final class DirectoryCodec {
     }
 
     /** As a note of a change of members: who joins is reached from the slot on in which it becomes a member. */
-    static Payload toPayload(DirectoryEntry entry) {
+    static Payload toPayload(MemberDirectoryEntry entry) {
         ByteBuffer bytes = ByteBuffer.allocate(size(entry));
         encode(entry, bytes);
         return Payload.of(bytes.array());
     }
 
-    static void encode(DirectoryEntry entry, ByteBuffer into) {
+    static void encode(MemberDirectoryEntry entry, ByteBuffer into) {
         MemberInfo member = entry.member();
         into.putLong(entry.disk()).putLong(member.id()).put((byte) (member.learner() ? 1 : 0));
         encode(member.name(), into);
@@ -59,11 +59,11 @@ final class DirectoryCodec {
         texts.forEach(text -> encode(text, into));
     }
 
-    static DirectoryEntry decode(ByteBuffer from) {
+    static MemberDirectoryEntry decode(ByteBuffer from) {
         long disk = from.getLong();
         long id = from.getLong();
         boolean learner = from.get() != 0;
-        return new DirectoryEntry(new MemberInfo(id, text(from), texts(from), texts(from), learner), disk);
+        return new MemberDirectoryEntry(new MemberInfo(id, text(from), texts(from), texts(from), learner), disk);
     }
 
     private static String text(ByteBuffer from) {

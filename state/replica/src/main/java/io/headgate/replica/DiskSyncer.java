@@ -43,7 +43,7 @@ final class DiskSyncer {
     private static final long SHORT_NANOS = 2_000_000;
 
     private final Executor owner;
-    private final SyncTimes times = new SyncTimes();
+    private final SyncLatencyHistogram times = new SyncLatencyHistogram();
     private final Thread thread;
 
     /** Of the owner: it wants to hear nothing more. */
@@ -86,7 +86,7 @@ final class DiskSyncer {
         }
     }
 
-    SyncTimes times() {
+    SyncLatencyHistogram times() {
         return times;
     }
 

@@ -53,7 +53,7 @@ public final class FileDisk implements Disk, AutoCloseable {
     private Consumer<Runnable> guard = Runnable::run;
 
     /** Why a file could not be opened, if the last one could not. Written by the owner, read by anyone. */
-    private volatile Shortage shortage = Shortage.ROOM;
+    private volatile ResourceShortage shortage = ResourceShortage.ROOM;
 
     private FileDisk(Path folder, FileChannel folderChannel, FileChannel lockChannel, FileLock lock, Executor owner) {
         this.folder = folder;
@@ -70,7 +70,7 @@ public final class FileDisk implements Disk, AutoCloseable {
      * @throws UncheckedIOException if the folder cannot be used, or another process has it
      */
     public static FileDisk open(Path folder, Executor owner) {
-        Shortage.learnWords();
+        ResourceShortage.learnWords();
         try {
             makeFolder(folder);
             FileChannel lockChannel =
@@ -141,14 +141,14 @@ public final class FileDisk implements Disk, AutoCloseable {
             FileChannel channel = PrivateFiles.open(path(name), options);
             FileDiskFile file = new FileDiskFile(path(name), channel, syncer);
             files.put(name, file);
-            shortage = Shortage.ROOM;
+            shortage = ResourceShortage.ROOM;
             return file;
         } catch (FileAlreadyExistsException _) {
             throw new DiskException(Reason.EXISTS, what + " " + path(name) + ": there is such a file");
         } catch (NoSuchFileException _) {
             throw missing(what, name);
         } catch (IOException failed) {
-            Shortage lacking = Shortage.of(failed).orElseThrow(() -> new UncheckedIOException(failed));
+            ResourceShortage lacking = ResourceShortage.of(failed).orElseThrow(() -> new UncheckedIOException(failed));
             shortage = lacking;
             throw new DiskException(Reason.FULL, what + " " + path(name) + ": " + lacking.complaint);
         }
@@ -195,12 +195,12 @@ public final class FileDisk implements Disk, AutoCloseable {
     }
 
     /** How long its syncs took. May be read by any thread. */
-    public SyncTimes syncTimes() {
+    public SyncLatencyHistogram syncTimes() {
         return syncer.times();
     }
 
     /** What is missing to a disk that has no room for what is written. May be asked by any thread. */
-    Shortage shortage() {
+    ResourceShortage shortage() {
         return shortage;
     }
 

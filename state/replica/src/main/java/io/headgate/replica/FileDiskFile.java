@@ -123,7 +123,7 @@ final class FileDiskFile implements DiskFile {
 
     /** Takes back what a write did to the file's size before it failed. */
     private RuntimeException refused(long position, IOException failed) {
-        if (Shortage.of(failed).isEmpty() || position < size) {
+        if (ResourceShortage.of(failed).isEmpty() || position < size) {
             // Bytes that were there before may be others now.
             return new UncheckedIOException(failed);
         }

@@ -14,23 +14,23 @@ interface MemberEnvironment {
     Disk disk();
 
     /** What is missing to a {@link #disk} that has no room for what is written. */
-    default Shortage shortage() {
-        return Shortage.ROOM;
+    default ResourceShortage shortage() {
+        return ResourceShortage.ROOM;
     }
 
     /** The heap that the member lives in, as it is now. */
-    default HeapUse heap() {
-        return HeapUse.ENDLESS;
+    default HeapUsage heap() {
+        return HeapUsage.ENDLESS;
     }
 
-    /** The newest format that this member's release knows, as {@link Formats} has them. */
+    /** The newest format that this member's release knows, as {@link ClusterFormats} has them. */
     default int newestFormat() {
-        return Formats.NEWEST;
+        return ClusterFormats.NEWEST;
     }
 
     /** How far this member raises the format of a cluster that it leads; at most {@link #newestFormat}. */
     default int usefulFormat() {
-        return Formats.USEFUL;
+        return ClusterFormats.USEFUL;
     }
 
     /** A monotonic clock. Compare by subtraction. */

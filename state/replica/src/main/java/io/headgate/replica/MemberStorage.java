@@ -1,19 +1,19 @@
 package io.headgate.replica;
 
 import io.headgate.consensus.Ballot;
-import io.headgate.consensus.Effect;
-import io.headgate.consensus.Entry;
-import io.headgate.consensus.Faulty;
+import io.headgate.consensus.FaultyVote;
+import io.headgate.consensus.LogEntry;
 import io.headgate.consensus.Membership;
+import io.headgate.consensus.PaxosEffect;
 import io.headgate.consensus.Payload;
-import io.headgate.consensus.Recovered;
+import io.headgate.consensus.RecoveredState;
 import io.headgate.consensus.Vote;
-import io.headgate.log.Admission;
+import io.headgate.log.AppendResult;
 import io.headgate.log.Checkpoint;
 import io.headgate.log.DurableLog;
 import io.headgate.log.FaultyRange;
-import io.headgate.log.HardState;
-import io.headgate.log.Recovery;
+import io.headgate.log.HardStateValue;
+import io.headgate.log.LogRecovery;
 import io.headgate.log.SlotContent;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -44,7 +44,7 @@ final class MemberStorage {
     private final long clusterId;
     private final DurableLog log;
     private final LongConsumer persisted;
-    private final Deque<Effect.Persist> unwritten = new ArrayDeque<>();
+    private final Deque<PaxosEffect.Persist> unwritten = new ArrayDeque<>();
     private int writtenEntriesOfFirst;
 
     private long writtenSequence;
@@ -71,7 +71,7 @@ final class MemberStorage {
     }
 
     /** Writes it as soon as it can be. Durable after a {@link #sync} that comes later. */
-    void persist(Effect.Persist persist) {
+    void persist(PaxosEffect.Persist persist) {
         unwritten.add(persist);
         if (unwritten.size() == 1 && !isDead()) {
             write();
@@ -87,8 +87,8 @@ final class MemberStorage {
             writtenSequence = sequence;
             isUnsynced = true;
         } else {
-            unwritten.add(
-                    new Effect.Persist(sequence, List.of(), unwritten.getLast().hardState()));
+            unwritten.add(new PaxosEffect.Persist(
+                    sequence, List.of(), unwritten.getLast().hardState()));
         }
     }
 
@@ -147,12 +147,12 @@ final class MemberStorage {
     }
 
     private boolean hasNoRoomFor(int payloadBytes) {
-        return !isDead() && log.admission(payloadBytes) == Admission.FULL;
+        return !isDead() && log.admission(payloadBytes) == AppendResult.FULL;
     }
 
     /** Of the payload of the next entry that the log did not take yet. */
     private int waitingBytes() {
-        Effect.Persist first = unwritten.peek();
+        PaxosEffect.Persist first = unwritten.peek();
         return first == null || writtenEntriesOfFirst == first.entries().size()
                 ? 0
                 : first.entries().get(writtenEntriesOfFirst).payload().size();
@@ -160,10 +160,10 @@ final class MemberStorage {
 
     private void write() {
         while (!unwritten.isEmpty()) {
-            Effect.Persist first = unwritten.element();
-            List<Entry> entries = first.entries();
+            PaxosEffect.Persist first = unwritten.element();
+            List<LogEntry> entries = first.entries();
             while (writtenEntriesOfFirst < entries.size()) {
-                if (append(entries.get(writtenEntriesOfFirst)) != Admission.TAKEN) {
+                if (append(entries.get(writtenEntriesOfFirst)) != AppendResult.TAKEN) {
                     return;
                 }
                 writtenEntriesOfFirst++;
@@ -181,12 +181,12 @@ final class MemberStorage {
     }
 
     /** Entries that a checkpoint covers by now need not be written. */
-    private Admission append(Entry entry) {
+    private AppendResult append(LogEntry entry) {
         if (entry.slot() <= log.truncatedThrough()) {
-            return Admission.TAKEN;
+            return AppendResult.TAKEN;
         }
         long ballot = VoteCodec.encode(entry.ballot());
-        byte kind = EntryKinds.encode(entry.kind());
+        byte kind = EntryKindCodec.encode(entry.kind());
         ByteBuffer payload = entry.payload().buffer();
         return log.ballot(entry.slot()) > ballot
                 ? log.repair(entry.slot(), ballot, kind, payload)
@@ -205,7 +205,7 @@ final class MemberStorage {
 
     /** The payload of an entry that is chosen and that the log has taken; null if it cannot be read. */
     @Nullable
-    Payload read(Entry entry) {
+    Payload read(LogEntry entry) {
         if (isDead() || isTruncated(entry.slot())) {
             return null;
         }
@@ -219,7 +219,7 @@ final class MemberStorage {
     /** From now on entries may hold what comes with this format: older releases have to refuse the folder. */
     void raise(int format) {
         if (!isDead()) {
-            log.raise(Formats.version(format));
+            log.raise(ClusterFormats.version(format));
         }
     }
 
@@ -243,8 +243,8 @@ final class MemberStorage {
     }
 
     /** A hard state that is one number; 0 if it is not there or cannot be read. */
-    static long number(Recovery recovery, int name) {
-        return recovery.hardStates().get(name) instanceof HardState.Intact(var value) ? value.getLong() : 0;
+    static long number(LogRecovery recovery, int name) {
+        return recovery.hardStates().get(name) instanceof HardStateValue.Intact(var value) ? value.getLong() : 0;
     }
 
     /**
@@ -253,32 +253,34 @@ final class MemberStorage {
      * @param checkpointSlot what the state goes up to that the log goes on from
      * @param membership as of that slot
      */
-    static Recovered recovered(DurableLog log, Recovery recovery, long checkpointSlot, Membership membership) {
-        if (!(recovery.hardStates().get(CONSENSUS) instanceof HardState.Intact(var value))
+    static RecoveredState recovered(DurableLog log, LogRecovery recovery, long checkpointSlot, Membership membership) {
+        if (!(recovery.hardStates().get(CONSENSUS) instanceof HardStateValue.Intact(var value))
                 || recovery.truncatedThrough() > checkpointSlot) {
-            return Recovered.forgetful(checkpointSlot, membership);
+            return RecoveredState.forgetful(checkpointSlot, membership);
         }
         io.headgate.consensus.HardState state = VoteCodec.decodeHardState(value);
         TreeMap<Long, Vote> votes = new TreeMap<>();
         for (FaultyRange range : recovery.faultyRanges()) {
             if (range.highestSlot() - range.lowestSlot() > MOST_FAULTY_SLOTS) {
-                return Recovered.forgetful(checkpointSlot, membership);
+                return RecoveredState.forgetful(checkpointSlot, membership);
             }
             for (long slot = Math.max(range.lowestSlot(), checkpointSlot + 1); slot <= range.highestSlot(); slot++) {
-                votes.put(slot, new Faulty(slot, faultyBallot(range.highestBallot(), state.promised())));
+                votes.put(slot, new FaultyVote(slot, faultyBallot(range.highestBallot(), state.promised())));
             }
         }
         for (long slot = log.nextSlot(checkpointSlot + 1); slot != DurableLog.NO_SLOT; slot = log.nextSlot(slot + 1)) {
             switch (log.read(slot)) {
                 case SlotContent.Intact(var at, var ballot, var kind, var payload) ->
                     votes.put(
-                            at, new Entry(at, VoteCodec.decodeBallot(ballot), EntryKinds.decode(kind), copy(payload)));
+                            at,
+                            new LogEntry(
+                                    at, VoteCodec.decodeBallot(ballot), EntryKindCodec.decode(kind), copy(payload)));
                 case SlotContent.Faulty(var at, var ballot, var isExact) ->
-                    votes.put(at, new Faulty(at, faultyBallot(ballot, state.promised())));
+                    votes.put(at, new FaultyVote(at, faultyBallot(ballot, state.promised())));
                 case SlotContent.Absent absent -> votes.remove(absent.slot());
             }
         }
-        return new Recovered(state, checkpointSlot, membership, new ArrayList<>(votes.values()));
+        return new RecoveredState(state, checkpointSlot, membership, new ArrayList<>(votes.values()));
     }
 
     private static Ballot faultyBallot(long highest, Ballot promised) {

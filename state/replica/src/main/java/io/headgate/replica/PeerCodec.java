@@ -1,10 +1,10 @@
 package io.headgate.replica;
 
 import io.headgate.consensus.Ballot;
-import io.headgate.consensus.Entry;
-import io.headgate.consensus.Faulty;
+import io.headgate.consensus.FaultyVote;
+import io.headgate.consensus.LogEntry;
 import io.headgate.consensus.Membership;
-import io.headgate.consensus.Message;
+import io.headgate.consensus.PaxosMessage;
 import io.headgate.consensus.Payload;
 import io.headgate.consensus.SnapshotPart;
 import io.headgate.consensus.Vote;
@@ -84,23 +84,23 @@ final class PeerCodec {
 
     private PeerCodec() {}
 
-    static void encode(Greeting greeting, ByteBuf into) {
-        into.writeInt(GREETING_BYTES).writeInt(MAGIC | Formats.version(greeting.format()));
+    static void encode(PeerHandshake greeting, ByteBuf into) {
+        into.writeInt(GREETING_BYTES).writeInt(MAGIC | ClusterFormats.version(greeting.format()));
         into.writeLong(greeting.cluster())
                 .writeLong(greeting.from())
                 .writeLong(greeting.disk())
                 .writeLong(greeting.to());
     }
 
-    static Greeting decodeGreeting(ByteBuf frame) {
+    static PeerHandshake decodeGreeting(ByteBuf frame) {
         int bytes = frame.readableBytes();
         int begin = bytes < GREETING_BYTES ? 0 : frame.readInt();
-        int format = (begin & VERSION_BITS) - Formats.version(0);
-        boolean isTooLong = bytes > GREETING_BYTES && format <= Formats.NEWEST;
+        int format = (begin & VERSION_BITS) - ClusterFormats.version(0);
+        boolean isTooLong = bytes > GREETING_BYTES && format <= ClusterFormats.NEWEST;
         if ((begin & ~VERSION_BITS) != MAGIC || format < 0 || isTooLong) {
-            throw new MalformedException("a connection that does not begin as one between members");
+            throw new MalformedDataException("a connection that does not begin as one between members");
         }
-        return new Greeting(frame.readLong(), frame.readLong(), frame.readLong(), frame.readLong(), format);
+        return new PeerHandshake(frame.readLong(), frame.readLong(), frame.readLong(), frame.readLong(), format);
     }
 
     /** Writes a whole frame. */
@@ -145,24 +145,24 @@ final class PeerCodec {
         }
     }
 
-    private static void encode(Message message, ByteBuf into) {
+    private static void encode(PaxosMessage message, ByteBuf into) {
         switch (message) {
-            case Message.PreVote(var ballot, var from) -> {
+            case PaxosMessage.PreVote(var ballot, var from) -> {
                 ballot(PRE_VOTE, ballot, into);
                 into.writeLong(from);
             }
-            case Message.PreVoteAnswer(var ballot, var isGranted, var promised, var chosenThrough) -> {
+            case PaxosMessage.PreVoteAnswer(var ballot, var isGranted, var promised, var chosenThrough) -> {
                 ballot(PRE_VOTE_ANSWER, ballot, into);
                 into.writeBoolean(isGranted);
                 ballot(promised, into);
                 into.writeLong(chosenThrough);
             }
-            case Message.Prepare(var ballot, var from, var released) -> {
+            case PaxosMessage.Prepare(var ballot, var from, var released) -> {
                 ballot(PREPARE, ballot, into);
                 into.writeLong(from);
                 ballot(released, into);
             }
-            case Message.Promise promise -> {
+            case PaxosMessage.Promise promise -> {
                 ballot(PROMISE, promise.ballot(), into);
                 into.writeLong(promise.from()).writeLong(promise.next()).writeLong(promise.last());
                 ballot(promise.logBallot(), into);
@@ -170,45 +170,45 @@ final class PeerCodec {
                 into.writeInt(promise.votes().size());
                 promise.votes().forEach(vote -> encode(vote, into));
             }
-            case Message.Reject(var ballot, var promised) -> {
+            case PaxosMessage.Reject(var ballot, var promised) -> {
                 ballot(REJECT, ballot, into);
                 ballot(promised, into);
             }
-            case Message.Accept accept -> {
+            case PaxosMessage.Accept accept -> {
                 ballot(ACCEPT, accept.ballot(), into);
                 into.writeLong(accept.opening()).writeLong(accept.chosenThrough());
                 into.writeLong(accept.round()).writeLong(accept.first());
                 into.writeInt(accept.entries().size());
-                for (Entry entry : accept.entries()) {
-                    into.writeByte(EntryKinds.encode(entry.kind()));
+                for (LogEntry entry : accept.entries()) {
+                    into.writeByte(EntryKindCodec.encode(entry.kind()));
                     encode(entry.payload(), into);
                 }
             }
-            case Message.Voted voted -> {
+            case PaxosMessage.Voted voted -> {
                 ballot(VOTED, voted.ballot(), into);
                 into.writeLong(voted.through()).writeLong(voted.wanted()).writeLong(voted.round());
                 into.writeBoolean(voted.counts());
             }
-            case Message.StandNow(var ballot) -> ballot(STAND_NOW, ballot, into);
-            case Message.Install(var ballot, var opening, var part) -> {
+            case PaxosMessage.StandNow(var ballot) -> ballot(STAND_NOW, ballot, into);
+            case PaxosMessage.Install(var ballot, var opening, var part) -> {
                 ballot(INSTALL, ballot, into);
                 into.writeLong(opening);
                 encode(part, into);
             }
-            case Message.Stored(var ballot, var slot, var end) -> {
+            case PaxosMessage.Stored(var ballot, var slot, var end) -> {
                 ballot(STORED, ballot, into);
                 into.writeLong(slot).writeLong(end);
             }
-            case Message.Fetch(var ballot, var from, var snapshotSlot, var offset) -> {
+            case PaxosMessage.Fetch(var ballot, var from, var snapshotSlot, var offset) -> {
                 ballot(FETCH, ballot, into);
                 into.writeLong(from).writeLong(snapshotSlot).writeLong(offset);
             }
-            case Message.Learn(var ballot, var entries, var chosenThrough) -> {
+            case PaxosMessage.Learn(var ballot, var entries, var chosenThrough) -> {
                 ballot(LEARN, ballot, into);
                 into.writeLong(chosenThrough).writeInt(entries.size());
                 entries.forEach(entry -> encode(entry, into));
             }
-            case Message.Part(var ballot, var part) -> {
+            case PaxosMessage.Part(var ballot, var part) -> {
                 ballot(PART, ballot, into);
                 encode(part, into);
             }
@@ -226,11 +226,11 @@ final class PeerCodec {
         into.writeLong(vote.slot());
         ballot(vote.ballot(), into);
         switch (vote) {
-            case Entry entry -> {
-                into.writeByte(EntryKinds.encode(entry.kind()));
+            case LogEntry entry -> {
+                into.writeByte(EntryKindCodec.encode(entry.kind()));
                 encode(entry.payload(), into);
             }
-            case Faulty _ -> into.writeByte(-1);
+            case FaultyVote _ -> into.writeByte(-1);
         }
     }
 
@@ -299,17 +299,17 @@ final class PeerCodec {
     /**
      * What a frame says, which is here without its length.
      *
-     * @throws MalformedException if it says nothing; nothing larger than the frame was allocated
+     * @throws MalformedDataException if it says nothing; nothing larger than the frame was allocated
      */
     static PeerMessage decode(ByteBuf frame) {
         try {
             PeerMessage message = message(frame);
             if (frame.isReadable()) {
-                throw new MalformedException("a message with " + frame.readableBytes() + " bytes too many");
+                throw new MalformedDataException("a message with " + frame.readableBytes() + " bytes too many");
             }
             return message;
         } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
-            throw new MalformedException("message of a member: " + e);
+            throw new MalformedDataException("message of a member: " + e);
         }
     }
 
@@ -317,7 +317,7 @@ final class PeerCodec {
         byte kind = frame.readByte();
         return switch (kind) {
             case FORWARD -> {
-                BatchName name = new BatchName(frame.readLong(), frame.readLong(), frame.readLong());
+                BatchId name = new BatchId(frame.readLong(), frame.readLong(), frame.readLong());
                 yield new PeerMessage.Forward(name, payload(frame));
             }
             case ASK -> new PeerMessage.Ask(frame.readLong(), question(frame));
@@ -329,7 +329,7 @@ final class PeerCodec {
                 long from = frame.readLong();
                 long to = frame.readLong();
                 if (frame.getByte(frame.readerIndex()) == DETOUR) {
-                    throw new MalformedException("a detour within a detour");
+                    throw new MalformedDataException("a detour within a detour");
                 }
                 yield new PeerMessage.Detour(from, to, message(frame));
             }
@@ -348,13 +348,13 @@ final class PeerCodec {
         return new PeerMessage.Hears(heard, reached, knows);
     }
 
-    private static Message consensus(byte kind, ByteBuf frame) {
+    private static PaxosMessage consensus(byte kind, ByteBuf frame) {
         Ballot ballot = ballot(frame);
         return switch (kind) {
-            case PRE_VOTE -> new Message.PreVote(ballot, frame.readLong());
+            case PRE_VOTE -> new PaxosMessage.PreVote(ballot, frame.readLong());
             case PRE_VOTE_ANSWER ->
-                new Message.PreVoteAnswer(ballot, frame.readBoolean(), ballot(frame), frame.readLong());
-            case PREPARE -> new Message.Prepare(ballot, frame.readLong(), ballot(frame));
+                new PaxosMessage.PreVoteAnswer(ballot, frame.readBoolean(), ballot(frame), frame.readLong());
+            case PREPARE -> new PaxosMessage.Prepare(ballot, frame.readLong(), ballot(frame));
             case PROMISE -> {
                 long from = frame.readLong();
                 long next = frame.readLong();
@@ -367,41 +367,43 @@ final class PeerCodec {
                 for (int i = 0; i < count; i++) {
                     votes.add(vote(frame));
                 }
-                yield new Message.Promise(ballot, from, next, last, logBallot, opening, chosenThrough, votes);
+                yield new PaxosMessage.Promise(ballot, from, next, last, logBallot, opening, chosenThrough, votes);
             }
-            case REJECT -> new Message.Reject(ballot, ballot(frame));
+            case REJECT -> new PaxosMessage.Reject(ballot, ballot(frame));
             case ACCEPT -> {
                 long opening = frame.readLong();
                 long chosenThrough = frame.readLong();
                 long round = frame.readLong();
                 long first = frame.readLong();
                 int count = count(frame, /* leastBytes= */ 5);
-                List<Entry> entries = new ArrayList<>(count);
+                List<LogEntry> entries = new ArrayList<>(count);
                 for (int i = 0; i < count; i++) {
-                    entries.add(new Entry(first + i, ballot, EntryKinds.decode(frame.readByte()), payload(frame)));
+                    entries.add(
+                            new LogEntry(first + i, ballot, EntryKindCodec.decode(frame.readByte()), payload(frame)));
                 }
-                yield new Message.Accept(ballot, opening, chosenThrough, round, first, entries);
+                yield new PaxosMessage.Accept(ballot, opening, chosenThrough, round, first, entries);
             }
             case VOTED ->
-                new Message.Voted(ballot, frame.readLong(), frame.readLong(), frame.readLong(), frame.readBoolean());
-            case STAND_NOW -> new Message.StandNow(ballot);
-            case INSTALL -> new Message.Install(ballot, frame.readLong(), part(frame));
-            case STORED -> new Message.Stored(ballot, frame.readLong(), frame.readLong());
-            case FETCH -> new Message.Fetch(ballot, frame.readLong(), frame.readLong(), frame.readLong());
+                new PaxosMessage.Voted(
+                        ballot, frame.readLong(), frame.readLong(), frame.readLong(), frame.readBoolean());
+            case STAND_NOW -> new PaxosMessage.StandNow(ballot);
+            case INSTALL -> new PaxosMessage.Install(ballot, frame.readLong(), part(frame));
+            case STORED -> new PaxosMessage.Stored(ballot, frame.readLong(), frame.readLong());
+            case FETCH -> new PaxosMessage.Fetch(ballot, frame.readLong(), frame.readLong(), frame.readLong());
             case LEARN -> {
                 long chosenThrough = frame.readLong();
                 int count = count(frame, LEAST_VOTE_BYTES);
-                List<Entry> entries = new ArrayList<>(count);
+                List<LogEntry> entries = new ArrayList<>(count);
                 for (int i = 0; i < count; i++) {
-                    if (!(vote(frame) instanceof Entry entry)) {
-                        throw new MalformedException("a chosen entry that cannot be read");
+                    if (!(vote(frame) instanceof LogEntry entry)) {
+                        throw new MalformedDataException("a chosen entry that cannot be read");
                     }
                     entries.add(entry);
                 }
-                yield new Message.Learn(ballot, entries, chosenThrough);
+                yield new PaxosMessage.Learn(ballot, entries, chosenThrough);
             }
-            case PART -> new Message.Part(ballot, part(frame));
-            default -> throw new MalformedException("kind of a message: " + kind);
+            case PART -> new PaxosMessage.Part(ballot, part(frame));
+            default -> throw new MalformedDataException("kind of a message: " + kind);
         };
     }
 
@@ -417,7 +419,9 @@ final class PeerCodec {
         long slot = frame.readLong();
         Ballot ballot = ballot(frame);
         byte kind = frame.readByte();
-        return kind == -1 ? new Faulty(slot, ballot) : new Entry(slot, ballot, EntryKinds.decode(kind), payload(frame));
+        return kind == -1
+                ? new FaultyVote(slot, ballot)
+                : new LogEntry(slot, ballot, EntryKindCodec.decode(kind), payload(frame));
     }
 
     private static Question question(ByteBuf frame) {
@@ -434,7 +438,7 @@ final class PeerCodec {
             case REMOVE -> new Question.Change(new MembershipChange.Remove(frame.readLong()));
             case UPDATE -> new Question.Change(new MembershipChange.Update(frame.readLong(), texts(frame)));
             case PROMOTE -> new Question.Change(new MembershipChange.Promote(frame.readLong()));
-            default -> throw new MalformedException("kind of a question: " + kind);
+            default -> throw new MalformedDataException("kind of a question: " + kind);
         };
     }
 
@@ -447,7 +451,7 @@ final class PeerCodec {
                 yield new Answer.Failed(Unavailable.Reason.valueOf(text(frame)), definite, text(frame));
             }
             case REFUSED -> new Answer.Refused(ChangeRefused.Reason.valueOf(text(frame)), text(frame));
-            default -> throw new MalformedException("kind of an answer: " + kind);
+            default -> throw new MalformedDataException("kind of an answer: " + kind);
         };
     }
 
@@ -478,7 +482,7 @@ final class PeerCodec {
     private static int count(ByteBuf frame, int leastBytes) {
         int count = frame.readInt();
         if (count < 0 || count > frame.readableBytes() / leastBytes) {
-            throw new MalformedException("a count of " + count + " in " + frame.readableBytes() + " bytes");
+            throw new MalformedDataException("a count of " + count + " in " + frame.readableBytes() + " bytes");
         }
         return count;
     }
@@ -486,7 +490,7 @@ final class PeerCodec {
     private static String text(ByteBuf frame) {
         int length = frame.readUnsignedShort();
         if (length > frame.readableBytes()) {
-            throw new MalformedException("a text of " + length + " in " + frame.readableBytes() + " bytes");
+            throw new MalformedDataException("a text of " + length + " in " + frame.readableBytes() + " bytes");
         }
         return frame.readString(length, StandardCharsets.UTF_8);
     }
@@ -494,7 +498,7 @@ final class PeerCodec {
     private static List<String> texts(ByteBuf frame) {
         int count = frame.readUnsignedShort();
         if (count > frame.readableBytes() / Short.BYTES) {
-            throw new MalformedException(count + " texts in " + frame.readableBytes() + " bytes");
+            throw new MalformedDataException(count + " texts in " + frame.readableBytes() + " bytes");
         }
         List<String> texts = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

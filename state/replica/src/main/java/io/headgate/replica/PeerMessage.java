@@ -1,6 +1,6 @@
 package io.headgate.replica;
 
-import io.headgate.consensus.Message;
+import io.headgate.consensus.PaxosMessage;
 import io.headgate.consensus.Payload;
 import io.headgate.store.ChangeRefused;
 import io.headgate.store.MembershipChange;
@@ -13,10 +13,10 @@ import java.util.TreeSet;
 sealed interface PeerMessage {
 
     /** For the consensus. */
-    record Consensus(Message message) implements PeerMessage {}
+    record Consensus(PaxosMessage message) implements PeerMessage {}
 
     /** Contents of a batch of the sender's, for the leader to propose. */
-    record Forward(BatchName name, Payload contents) implements PeerMessage {}
+    record Forward(BatchId name, Payload contents) implements PeerMessage {}
 
     /** Something only the leader knows. Asked again until answered, so that it may be asked twice. */
     record Ask(long id, Question question) implements PeerMessage {}

@@ -1,7 +1,7 @@
 package io.headgate.replica;
 
 import io.headgate.pki.AddressText;
-import io.headgate.pki.CertifiedNames;
+import io.headgate.pki.CertificateHostMatcher;
 import io.headgate.pki.ConnectionFailure;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The connections between a member and its peers. Each member opens one connection to each other and says what it has
- * to say on that; it listens on the ones that they open. A connection begins with a {@link Greeting}. What cannot be
- * sent now is dropped: who needs an answer asks again.
+ * to say on that; it listens on the ones that they open. A connection begins with a {@link PeerHandshake}. What cannot
+ * be sent now is dropped: who needs an answer asks again.
  *
  * <p>Confined to one event loop, on which all channels are registered.
  */
@@ -58,9 +58,9 @@ final class PeerNetwork implements AutoCloseable {
 
     private final EventLoop loop;
     /** Set once, before anything is sent or taken. */
-    private Greeting greeting;
+    private PeerHandshake greeting;
 
-    private final SocketKinds sockets;
+    private final NettyTransport sockets;
     /** Asked for each connection. */
     private final Supplier<PeerTls> tls;
 
@@ -75,7 +75,7 @@ final class PeerNetwork implements AutoCloseable {
     /** The newest connection on which each member speaks to this one. */
     private final Map<Long, Channel> speaking = new TreeMap<>();
 
-    private final Complaints complaints = new Complaints();
+    private final WarningThrottle complaints = new WarningThrottle();
     private @Nullable Channel listening;
     private boolean closed;
 
@@ -88,7 +88,8 @@ final class PeerNetwork implements AutoCloseable {
         void tooOld(String why);
     }
 
-    PeerNetwork(EventLoop loop, SocketKinds sockets, Greeting greeting, Supplier<PeerTls> tls, Receiver receiver) {
+    PeerNetwork(
+            EventLoop loop, NettyTransport sockets, PeerHandshake greeting, Supplier<PeerTls> tls, Receiver receiver) {
         this.loop = loop;
         this.sockets = sockets;
         this.greeting = greeting;
@@ -174,7 +175,7 @@ final class PeerNetwork implements AutoCloseable {
     /** Sends at the next {@link #flush}, or drops, a message. */
     void send(long to, PeerMessage message) {
         Peer peer = peers.get(to);
-        if (peer != null && Formats.since(message) <= greeting.format()) {
+        if (peer != null && ClusterFormats.since(message) <= greeting.format()) {
             peer.send(message);
         }
     }
@@ -397,13 +398,13 @@ final class PeerNetwork implements AutoCloseable {
             }
         }
 
-        private void greeted(ChannelHandlerContext context, Greeting other) {
+        private void greeted(ChannelHandlerContext context, PeerHandshake other) {
             String wrong = greeting.refuses(other, disks.getOrDefault(other.from(), 0L));
             if (wrong.isEmpty()) {
                 wrong = otherName(context.pipeline().get(SslHandler.class), peers.get(other.from()));
             }
-            if (wrong.isEmpty() && other.format() > Formats.NEWEST) {
-                wrong = Formats.tooOld(other.format(), Formats.NEWEST);
+            if (wrong.isEmpty() && other.format() > ClusterFormats.NEWEST) {
+                wrong = ClusterFormats.tooOld(other.format(), ClusterFormats.NEWEST);
                 receiver.tooOld(wrong);
             }
             if (!wrong.isEmpty()) {
@@ -428,7 +429,7 @@ final class PeerNetwork implements AutoCloseable {
             String host = known.address.getHostString();
             try {
                 Certificate shown = tls.engine().getSession().getPeerCertificates()[0];
-                return shown instanceof X509Certificate its && CertifiedNames.include(its, host)
+                return shown instanceof X509Certificate its && CertificateHostMatcher.include(its, host)
                         ? ""
                         : "it says it is member " + Long.toHexString(known.member)
                                 + ", and shows a certificate that is not for " + host

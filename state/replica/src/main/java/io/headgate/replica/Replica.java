@@ -1,16 +1,16 @@
 package io.headgate.replica;
 
-import io.headgate.consensus.Effect;
-import io.headgate.consensus.Entry;
-import io.headgate.consensus.Input;
+import io.headgate.consensus.LogEntry;
 import io.headgate.consensus.Membership;
 import io.headgate.consensus.MembershipEntry;
-import io.headgate.consensus.Message;
 import io.headgate.consensus.Paxos;
+import io.headgate.consensus.PaxosEffect;
+import io.headgate.consensus.PaxosInput;
+import io.headgate.consensus.PaxosMessage;
+import io.headgate.consensus.PaxosRejection;
 import io.headgate.consensus.PaxosStatus;
 import io.headgate.consensus.Payload;
-import io.headgate.consensus.Refusal;
-import io.headgate.replica.Batch.Content;
+import io.headgate.replica.CommandBatch.Content;
 import io.headgate.replica.PeerMessage.Answer;
 import io.headgate.replica.PeerMessage.Question;
 import io.headgate.store.CodecException;
@@ -43,15 +43,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>A command</h2>
  *
- * It is put into this member's batch ({@link OwnBatches}). A member that leads proposes the batch, any other forwards
- * it to the leader. Who leads may change at any time, so a batch is proposed or forwarded again until it is seen
- * applied here; names of batches make sure that it is applied once at most. So a client is told of a change of leaders
- * only if that takes longer than the client's time.
+ * It is put into this member's batch ({@link PendingBatches}). A member that leads proposes the batch, any other
+ * forwards it to the leader. Who leads may change at any time, so a batch is proposed or forwarded again until it is
+ * seen applied here; names of batches make sure that it is applied once at most. So a client is told of a change of
+ * leaders only if that takes longer than the client's time.
  *
  * <h2>A read</h2>
  *
  * Reads need nobody but a place in the log that is recent enough: all reads of one turn ask the leader for one together
- * ({@link LeaderDesk}), and are done when this member has applied up to there.
+ * ({@link LeaderRequestHandler}), and are done when this member has applied up to there.
  *
  * <p>Confined to the owner's thread, but for the keyspace, which others read.
  */
@@ -78,18 +78,18 @@ final class Replica {
     private final MemberEnvironment environment;
     private final Paxos paxos;
     private final MemberStorage storage;
-    private final Shelf shelf = new Shelf(this::readShelved);
-    private final Checkpointing checkpointing;
-    private final StoreKeeper keeper;
-    private final LeaderDesk desk;
-    private final OwnBatches batches;
-    private final Proposals proposals;
-    private final Peers peers;
-    private final FormatKeeper formats;
-    private final OpenQuestions questions;
+    private final AppliedEntryReader shelf = new AppliedEntryReader(this::readShelved);
+    private final Checkpointer checkpointing;
+    private final StoreMaintenance keeper;
+    private final LeaderRequestHandler desk;
+    private final PendingBatches batches;
+    private final BatchProposer proposals;
+    private final PeerTracker peers;
+    private final FormatUpgrader formats;
+    private final PendingLeaderRequests questions;
     private final List<String> errors = new ArrayList<>();
 
-    /** As in {@link DirectoryEntry}. */
+    /** As in {@link MemberDirectoryEntry}. */
     private final long disk;
 
     private AppliedState state;
@@ -107,7 +107,7 @@ final class Replica {
     private volatile List<MemberInfo> members;
 
     /** What goes into the next step of the consensus. */
-    private List<Input> inputs = new ArrayList<>();
+    private List<PaxosInput> inputs = new ArrayList<>();
 
     /** Reads of this turn: they share one question. */
     private @Nullable CompletableFuture<Long> readers;
@@ -136,7 +136,7 @@ final class Replica {
     private long tickAskedNanos;
     private boolean tickAsked;
 
-    private final Tags tags = new Tags();
+    private final RequestTags tags = new RequestTags();
     private final MemberCounters counters = new MemberCounters();
 
     /** When the log was last durable; has a meaning while {@link #evidenceAsked}. */
@@ -148,7 +148,7 @@ final class Replica {
             MemberIdentity identity,
             ReplicaSettings settings,
             MemberEnvironment environment,
-            MemberStart.Opened opened) {
+            ReplicaLoader.Opened opened) {
         this.identity = identity;
         this.settings = settings;
         this.environment = environment;
@@ -157,10 +157,11 @@ final class Replica {
         keyspace = state.keyspace();
         members = state.members();
         errors.addAll(opened.errors());
-        peers = new Peers(identity, settings, environment, disk, this::turn, this::handle);
+        peers = new PeerTracker(identity, settings, environment, disk, this::turn, this::handle);
         long heapBytes = environment.heap().mostBytes();
-        batches = new OwnBatches(identity.memberId(), opened.incarnation(), StoreRoom.mostRequestBytes(heapBytes));
-        questions = new OpenQuestions(opened.incarnation());
+        batches = new PendingBatches(
+                identity.memberId(), opened.incarnation(), StoreCapacity.mostRequestBytes(heapBytes));
+        questions = new PendingLeaderRequests(opened.incarnation());
         storage = new MemberStorage(identity.clusterId(), opened.log(), environment, this::persisted);
         paxos = new Paxos(
                 identity.memberId(),
@@ -168,19 +169,19 @@ final class Replica {
                 opened.recovered(),
                 environment.random(),
                 environment.nanoTime());
-        proposals = new Proposals(
+        proposals = new BatchProposer(
                 identity.memberId(),
                 batches,
-                StoreRoom.mostBroughtBytes(heapBytes),
+                StoreCapacity.mostBroughtBytes(heapBytes),
                 tags,
                 environment,
                 input -> inputs.add(input),
                 peers::send);
-        desk = new LeaderDesk(tags, this::input, this::announce);
-        keeper = new StoreKeeper(identity.memberId(), settings, keyspace, batches, environment, this::want);
+        desk = new LeaderRequestHandler(tags, this::input, this::announce);
+        keeper = new StoreMaintenance(identity.memberId(), settings, keyspace, batches, environment, this::want);
         checkpointing =
-                new Checkpointing(settings, keeper.room(), opened.checkpoints(), storage, environment, this::input);
-        formats = new FormatKeeper(environment, storage, peers, batches);
+                new Checkpointer(settings, keeper.room(), opened.checkpoints(), storage, environment, this::input);
+        formats = new FormatUpgrader(environment, storage, peers, batches);
         formats.follow(state.format());
         formats.look(state.membership());
         state.directory().values().forEach(peers::reach);
@@ -194,7 +195,7 @@ final class Replica {
     // What clients ask. All futures end on the owner's thread.
 
     CompletableFuture<Reply> submit(Command command) {
-        return submit(command, Formats.since(command));
+        return submit(command, ClusterFormats.since(command));
     }
 
     /** @param since the format that the cluster has to have for it */
@@ -356,7 +357,7 @@ final class Replica {
             wrong.add(environment.shortage().complaint);
         }
         if (keeper.isFull()) {
-            wrong.add(StoreKeeper.COMPLAINT);
+            wrong.add(StoreMaintenance.COMPLAINT);
         }
         return new View(
                 consensus,
@@ -455,11 +456,11 @@ final class Replica {
     /** A message is for this member, whichever way it came. */
     private void handle(long from, PeerMessage message) {
         switch (message) {
-            case PeerMessage.Consensus(var inner) -> input(new Input.Received(from, inner));
+            case PeerMessage.Consensus(var inner) -> input(new PaxosInput.Received(from, inner));
             case PeerMessage.Forward(var name, var contents) -> proposals.forwarded(from, name, contents);
             case PeerMessage.Ask(var id, var question) ->
                 answerAsLeader(
-                        new LeaderDesk.AskName(from, id),
+                        new LeaderRequestHandler.AskName(from, id),
                         question,
                         answer -> peers.send(from, new PeerMessage.Tell(id, answer)));
             case PeerMessage.Tell(var id, var answer) -> questions.answer(id, answer, state.slot());
@@ -471,7 +472,7 @@ final class Replica {
     }
 
     private void persisted(long sequence) {
-        input(new Input.Persisted(sequence));
+        input(new PaxosInput.Persisted(sequence));
         lastPersistedNanos = environment.nanoTime();
         if (!evidenceAsked) {
             evidenceAsked = true;
@@ -494,7 +495,7 @@ final class Replica {
         }
     }
 
-    private void input(Input input) {
+    private void input(PaxosInput input) {
         inputs.add(input);
         turn();
     }
@@ -525,12 +526,12 @@ final class Replica {
         proposals.bring();
         long now = environment.nanoTime();
         if (paxos.nextTickNanos() - now <= 0) {
-            inputs.add(new Input.Tick());
+            inputs.add(new PaxosInput.Tick());
         }
         if (storage.hasAll()) {
-            inputs.add(new Input.Shelved(state.slot()));
+            inputs.add(new PaxosInput.Shelved(state.slot()));
         }
-        List<Input> step = inputs;
+        List<PaxosInput> step = inputs;
         inputs = new ArrayList<>();
         paxos.step(step, now, this::carryOut);
         proposals.stepped();
@@ -560,31 +561,31 @@ final class Replica {
 
     // What the consensus wants.
 
-    private void carryOut(Effect effect) {
+    private void carryOut(PaxosEffect effect) {
         switch (effect) {
-            case Effect.Persist persist -> storage.persist(persist);
-            case Effect.Send(var to, var message) -> send(to, message);
-            case Effect.Chosen(var entry) -> apply(entry);
-            case Effect.Proposed(var tag, var slot, var _) -> desk.proposed(tag, slot);
-            case Effect.Refused(var tag, var reason, var _) -> refused(tag, reason);
-            case Effect.ReadReady(var tag, var slot) -> desk.readReady(tag, slot, environment.nanoTime());
-            case Effect.LeadershipChanged(var now, var _) -> follow(now);
-            case Effect.TransferEnded(var to, var isDone) -> desk.transferEnded(to, isDone);
-            case Effect.ReadSnapshot read -> checkpointing.read(read, state);
-            case Effect.StorePart(var part) -> checkpointing.store(part);
-            case Effect.InstallSnapshot(var sequence, var slot, var _) -> install(sequence, slot);
+            case PaxosEffect.Persist persist -> storage.persist(persist);
+            case PaxosEffect.Send(var to, var message) -> send(to, message);
+            case PaxosEffect.Chosen(var entry) -> apply(entry);
+            case PaxosEffect.Proposed(var tag, var slot, var _) -> desk.proposed(tag, slot);
+            case PaxosEffect.Refused(var tag, var reason, var _) -> refused(tag, reason);
+            case PaxosEffect.ReadReady(var tag, var slot) -> desk.readReady(tag, slot, environment.nanoTime());
+            case PaxosEffect.LeadershipChanged(var now, var _) -> follow(now);
+            case PaxosEffect.TransferEnded(var to, var isDone) -> desk.transferEnded(to, isDone);
+            case PaxosEffect.ReadSnapshot read -> checkpointing.read(read, state);
+            case PaxosEffect.StorePart(var part) -> checkpointing.store(part);
+            case PaxosEffect.InstallSnapshot(var sequence, var slot, var _) -> install(sequence, slot);
         }
     }
 
-    private void send(long to, Message message) {
-        Message filled = shelf.fill(message);
+    private void send(long to, PaxosMessage message) {
+        PaxosMessage filled = shelf.fill(message);
         if (filled != null) {
             peers.send(to, new PeerMessage.Consensus(filled));
         }
     }
 
     /** What cannot be read is made needless by a checkpoint, which whoever is behind gets then. */
-    private @Nullable Payload readShelved(Entry entry) {
+    private @Nullable Payload readShelved(LogEntry entry) {
         Payload payload = storage.read(entry);
         if (payload == null && !storage.isTruncated(entry.slot())) {
             checkpointing.replaceUnreadable(entry.slot(), state);
@@ -592,13 +593,13 @@ final class Replica {
         return payload;
     }
 
-    private void refused(long tag, Refusal reason) {
+    private void refused(long tag, PaxosRejection reason) {
         if (!proposals.refused(tag)) {
             desk.refused(tag, reason);
         }
     }
 
-    private void apply(Entry entry) {
+    private void apply(LogEntry entry) {
         checkpointing.applied(entry.payload().size());
         switch (entry.kind()) {
             case NOOP -> state.skip(entry.slot());
@@ -623,17 +624,17 @@ final class Replica {
         leaveIfRemoved();
     }
 
-    private Batch read(Entry entry) {
+    private CommandBatch read(LogEntry entry) {
         try {
             return BatchCodec.decode(entry.payload().buffer(), batches::contents);
-        } catch (MalformedException | CodecException e) {
-            throw new TooOldException("slot " + entry.slot() + " of the log: " + e.getMessage()
+        } catch (MalformedDataException | CodecException e) {
+            throw new ReleaseTooOldException("slot " + entry.slot() + " of the log: " + e.getMessage()
                     + " (expected: the release that the other members run)");
         }
     }
 
-    private void applyBatch(Entry entry) {
-        Batch batch = read(entry);
+    private void applyBatch(LogEntry entry) {
+        CommandBatch batch = read(entry);
         AppliedState.Applied applied = state.apply(entry.slot(), batch);
         keeper.applied();
         boolean isOwn = batch.name().origin() == identity.memberId();
@@ -681,7 +682,7 @@ final class Replica {
             throw new IllegalStateException("slot " + installed.slot() + " of the checkpoint installed for " + slot);
         }
         state = installed.in(keyspace);
-        BatchName last = state.lastBatches().get(identity.memberId());
+        BatchId last = state.lastBatches().get(identity.memberId());
         if (last != null) {
             batches.installed(last);
         }
@@ -694,7 +695,7 @@ final class Replica {
     }
 
     /** Puts a member into the directory. */
-    private void announce(DirectoryEntry entry) {
+    private void announce(MemberDirectoryEntry entry) {
         var _ = put(new Content.ForDirectory(entry), DirectoryCodec.size(entry));
     }
 
@@ -731,7 +732,7 @@ final class Replica {
         return leader == identity.memberId();
     }
 
-    private void answerAsLeader(LeaderDesk.AskName name, Question question, Consumer<Answer> asker) {
+    private void answerAsLeader(LeaderRequestHandler.AskName name, Question question, Consumer<Answer> asker) {
         if (leads()) {
             desk.asked(state, name, question, asker);
             turn();
@@ -740,7 +741,7 @@ final class Replica {
 
     private void put(long id, Question question) {
         if (leads()) {
-            answerAsLeader(new LeaderDesk.AskName(identity.memberId(), id), question, answer -> {
+            answerAsLeader(new LeaderRequestHandler.AskName(identity.memberId(), id), question, answer -> {
                 questions.answer(id, answer, state.slot());
                 turn();
             });
@@ -785,9 +786,9 @@ final class Replica {
     }
 
     /** Returns this member's correct directory entry if the applied one differs. */
-    private Optional<DirectoryEntry> unpublished() {
+    private Optional<MemberDirectoryEntry> unpublished() {
         MemberInfo self = identity.self();
-        DirectoryEntry known = state.directory().get(self.id());
+        MemberDirectoryEntry known = state.directory().get(self.id());
         if (known == null) {
             return Optional.empty();
         }
@@ -796,7 +797,7 @@ final class Replica {
             return Optional.empty();
         }
         var correct = new MemberInfo(self.id(), self.name(), listed.peerUrls(), self.clientUrls(), listed.learner());
-        return Optional.of(new DirectoryEntry(correct, disk));
+        return Optional.of(new MemberDirectoryEntry(correct, disk));
     }
 
     /**
@@ -824,7 +825,7 @@ final class Replica {
         storage.maintain();
         if (leads() && storage.isFull()) {
             // Somebody may lead who can write.
-            input(new Input.StepAside());
+            input(new PaxosInput.StepAside());
         }
         counters.log(storage.diskBytes());
         checkpointing.maintain(state);

@@ -24,7 +24,7 @@ public record ReplicaSettings(
         Duration repeatAfter,
         long checkpointBytes,
         long quotaBytes,
-        Retention retention) {
+        HistoryRetention retention) {
     /** As etcd has them where it has them, such as seven seconds; but the quota goes by the heap. */
     public static final ReplicaSettings DEFAULT = new ReplicaSettings(
             PaxosSettings.DEFAULT,
@@ -33,7 +33,7 @@ public record ReplicaSettings(
             Duration.ofMillis(500),
             /* checkpointBytes= */ 64L << 20,
             /* quotaBytes= */ 0,
-            new Retention.All());
+            new HistoryRetention.All());
 
     /** With all history. */
     public ReplicaSettings(
@@ -43,17 +43,17 @@ public record ReplicaSettings(
             Duration repeatAfter,
             long checkpointBytes,
             long quotaBytes) {
-        this(consensus, log, requestTimeout, repeatAfter, checkpointBytes, quotaBytes, new Retention.All());
+        this(consensus, log, requestTimeout, repeatAfter, checkpointBytes, quotaBytes, new HistoryRetention.All());
     }
 
     /** The same with another quota and another retention. */
-    public ReplicaSettings keeping(long quotaBytes, Retention retention) {
+    public ReplicaSettings keeping(long quotaBytes, HistoryRetention retention) {
         return new ReplicaSettings(consensus, log, requestTimeout, repeatAfter, checkpointBytes, quotaBytes, retention);
     }
 
     /** The same with no more of the log in memory than such a heap has room for. */
     ReplicaSettings within(long heapBytes) {
-        long logBytes = Math.min(consensus.limits().logBytes(), StoreRoom.mostLogBytes(heapBytes));
+        long logBytes = Math.min(consensus.limits().logBytes(), StoreCapacity.mostLogBytes(heapBytes));
         return new ReplicaSettings(
                 consensus.withLogBytes(logBytes),
                 log,

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RunningMember implements Member, AutoCloseable {
     /** A key of the store: while it is there the cluster's format does not rise. Its value is for people. */
-    public static final Bytes FORMAT_HOLD = Formats.HOLD;
+    public static final Bytes FORMAT_HOLD = ClusterFormats.HOLD;
 
     private static final Logger LOG = LoggerFactory.getLogger(RunningMember.class);
 
@@ -80,7 +80,7 @@ public final class RunningMember implements Member, AutoCloseable {
      */
     public static CompletableFuture<RunningMember> start(
             EventLoop loop,
-            SocketKinds sockets,
+            NettyTransport sockets,
             Disk disk,
             MemberIdentity identity,
             ReplicaSettings settings,
@@ -98,14 +98,15 @@ public final class RunningMember implements Member, AutoCloseable {
                 if (disk instanceof FileDisk real) {
                     real.guardedBy(environment::run);
                 }
-                Greeting greeting = new Greeting(identity.clusterId(), identity.memberId(), /* disk= */ 0, /* to= */ 0);
+                PeerHandshake greeting =
+                        new PeerHandshake(identity.clusterId(), identity.memberId(), /* disk= */ 0, /* to= */ 0);
                 PeerNetwork network = new PeerNetwork(loop, sockets, greeting, tls, environment);
                 environment.network = network;
-                long heapBytes = HeapUse.now().mostBytes();
-                MemberStart.open(identity, settings.within(heapBytes), environment, replica -> {
+                long heapBytes = HeapUsage.now().mostBytes();
+                ReplicaLoader.open(identity, settings.within(heapBytes), environment, replica -> {
                     environment.replica = replica;
                     var _ = replica.removed().thenRun(() -> LOG.error("the member ends: {}", Replica.REMOVED));
-                    long quotaBytes = StoreRoom.quotaBytes(settings.quotaBytes(), heapBytes);
+                    long quotaBytes = StoreCapacity.quotaBytes(settings.quotaBytes(), heapBytes);
                     RunningMember member =
                             new RunningMember(loop, environment, network, replica, quotaBytes, identity.clusterId());
                     if (peers == null) {
@@ -131,7 +132,9 @@ public final class RunningMember implements Member, AutoCloseable {
 
     /** Why this release can be no member of a cluster that has that format; empty if it can. */
     public static Optional<String> cannotJoin(int format) {
-        return format <= Formats.NEWEST ? Optional.empty() : Optional.of(Formats.tooOld(format, Formats.NEWEST));
+        return format <= ClusterFormats.NEWEST
+                ? Optional.empty()
+                : Optional.of(ClusterFormats.tooOld(format, ClusterFormats.NEWEST));
     }
 
     /** Takes what ends a process. */
@@ -187,7 +190,7 @@ public final class RunningMember implements Member, AutoCloseable {
         Replica.View view = replica.view();
         PaxosStatus consensus = view.consensus();
         Keyspace keyspace = view.keyspace();
-        HeapUse heap = HeapUse.now();
+        HeapUsage heap = HeapUsage.now();
         return new MemberStatus(
                 clusterId,
                 consensus.self(),
@@ -203,7 +206,8 @@ public final class RunningMember implements Member, AutoCloseable {
                 heap.mostBytes(),
                 heap.liveBytes(),
                 alarms(view),
-                new FormatStatus(view.format(), Formats.NEWEST, Formats.isHeld(keyspace), view.withoutFormat()),
+                new FormatStatus(
+                        view.format(), ClusterFormats.NEWEST, ClusterFormats.isHeld(keyspace), view.withoutFormat()),
                 view.errors());
     }
 
@@ -337,13 +341,13 @@ public final class RunningMember implements Member, AutoCloseable {
         }
 
         @Override
-        public Shortage shortage() {
-            return disk instanceof FileDisk real ? real.shortage() : Shortage.ROOM;
+        public ResourceShortage shortage() {
+            return disk instanceof FileDisk real ? real.shortage() : ResourceShortage.ROOM;
         }
 
         @Override
-        public HeapUse heap() {
-            return HeapUse.now();
+        public HeapUsage heap() {
+            return HeapUsage.now();
         }
 
         @Override
@@ -372,7 +376,7 @@ public final class RunningMember implements Member, AutoCloseable {
             }
             try {
                 task.run();
-            } catch (TooOldException e) {
+            } catch (ReleaseTooOldException e) {
                 fatal(String.valueOf(e.getMessage()));
             } catch (RuntimeException e) {
                 LOG.error("the member cannot go on", e);

@@ -44,7 +44,7 @@ final class VoteCodec {
 
     static HardState decodeHardState(ByteBuffer from) {
         if (from.remaining() != HARD_STATE_BYTES || from.get() != FORMAT) {
-            throw new MalformedException("hard state of the consensus: " + from.remaining()
+            throw new MalformedDataException("hard state of the consensus: " + from.remaining()
                     + " bytes left (expected: format " + FORMAT + " of " + HARD_STATE_BYTES + " bytes)");
         }
         return new HardState(

@@ -36,8 +36,8 @@
  *       it so over that member's own connection, and the member ends.
  *   <li><b>A disk has a number</b>, drawn when the disk is empty and told to all. A member that comes back with another
  *       number has lost what it promised, and nobody listens to it.
- *   <li><b>Messages take a detour by a third member</b> where the link between two is cut ({@code Routes}). A leader
- *       that a majority hears leads on, and a member that cannot hear it could neither follow nor be elected.
+ *   <li><b>Messages take a detour by a third member</b> where the link between two is cut ({@code PeerRoutes}). A
+ *       leader that a majority hears leads on, and a member that cannot hear it could neither follow nor be elected.
  *   <li><b>A member without room refuses writes itself</b>, and tells the others that its disk is full. The leader
  *       might propose a forwarded write at any later time, so that a refusal by the leader would not be definite.
  *   <li><b>A keep-alive is answered after a quorum has confirmed the leader.</b> A leader that was deposed without

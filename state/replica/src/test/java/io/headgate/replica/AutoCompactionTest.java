@@ -35,37 +35,38 @@ final class AutoCompactionTest {
         return asked;
     }
 
-    private static AutoCompaction keeping(Retention retention) {
+    private static AutoCompaction keeping(HistoryRetention retention) {
         return new AutoCompaction(retention, /* nowNanos= */ 0);
     }
 
     @Test
     void allHistoryStaysUnlessAskedFor() {
-        assertThat(run(keeping(new Retention.All()), 0, 20_000, true, true)).isEmpty();
+        assertThat(run(keeping(new HistoryRetention.All()), 0, 20_000, true, true))
+                .isEmpty();
     }
 
     @Test
     void whatIsYoungerThanTheAgeStaysAndWhatIsOlderGoesOnceInThatTime() {
-        List<Asked> asked = run(keeping(new Retention.Age(Duration.ofMinutes(10))), 0, 1_800, true, true);
+        List<Asked> asked = run(keeping(new HistoryRetention.Age(Duration.ofMinutes(10))), 0, 1_800, true, true);
         assertThat(asked).containsExactly(new Asked(1_200, 6_000), new Asked(1_800, 12_000));
     }
 
     @Test
     void aLongAgeIsLookedAtEveryHour() {
-        List<Asked> asked = run(keeping(new Retention.Age(Duration.ofHours(3))), 0, 5 * 3_600, true, true);
+        List<Asked> asked = run(keeping(new HistoryRetention.Age(Duration.ofHours(3))), 0, 5 * 3_600, true, true);
         assertThat(asked).extracting(Asked::atSeconds).containsExactly(4 * 3_600L, 5 * 3_600L);
         assertThat(asked).allSatisfy(one -> assertThat(one.revision()).isEqualTo((one.atSeconds() - 3 * 3_600) * RATE));
     }
 
     @Test
     void aNumberOfRevisionsStaysAndTheRestGoesEveryFiveMinutes() {
-        List<Asked> asked = run(keeping(new Retention.Revisions(1_000)), 0, 900, true, true);
+        List<Asked> asked = run(keeping(new HistoryRetention.Revisions(1_000)), 0, 900, true, true);
         assertThat(asked).containsExactly(new Asked(300, 2_000), new Asked(600, 5_000), new Asked(900, 8_000));
     }
 
     @Test
     void whoeverBeginsToLeadKnowsWhatIsOld() {
-        AutoCompaction compaction = keeping(new Retention.Age(Duration.ofMinutes(10)));
+        AutoCompaction compaction = keeping(new HistoryRetention.Age(Duration.ofMinutes(10)));
         assertThat(run(compaction, 0, 899, /* leads= */ false, true)).isEmpty();
         assertThat(run(compaction, 900, 900, /* leads= */ true, true)).containsExactly(new Asked(900, 3_000));
     }
@@ -75,7 +76,7 @@ final class AutoCompactionTest {
         var cluster = new ManualCluster(3);
         List<Member> members = List.of(cluster.member(1), cluster.member(2), cluster.member(3));
         for (Member member : members) {
-            member.settings = ManualCluster.SETTINGS.keeping(0, new Retention.Age(Duration.ofSeconds(2)));
+            member.settings = ManualCluster.SETTINGS.keeping(0, new HistoryRetention.Age(Duration.ofSeconds(2)));
             member.start();
         }
         Member[] all = members.toArray(Member[]::new);
@@ -106,7 +107,7 @@ final class AutoCompactionTest {
 
     @Test
     void oneThatFailedIsTriedAgainSoon() {
-        List<Asked> asked = run(keeping(new Retention.Revisions(1_000)), 0, 360, true, /* succeeds= */ false);
+        List<Asked> asked = run(keeping(new HistoryRetention.Revisions(1_000)), 0, 360, true, /* succeeds= */ false);
         assertThat(asked).extracting(Asked::atSeconds).containsExactly(300L, 330L, 360L);
     }
 }

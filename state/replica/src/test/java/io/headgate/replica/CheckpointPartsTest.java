@@ -7,8 +7,8 @@ import io.headgate.consensus.QuorumSystem;
 import io.headgate.consensus.SnapshotPart;
 import io.headgate.log.Checkpoint;
 import io.headgate.log.CheckpointHeader;
+import io.headgate.log.CheckpointStore;
 import io.headgate.log.CheckpointWriter;
-import io.headgate.log.Checkpoints;
 import io.headgate.simulation.FragileDisk;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -22,12 +22,12 @@ final class CheckpointPartsTest {
     private final FragileDisk disk = new FragileDisk();
 
     private Checkpoint checkpoint(int chunks) {
-        List<Checkpoints> opened = new ArrayList<>();
-        Checkpoints.open(
+        List<CheckpointStore> opened = new ArrayList<>();
+        CheckpointStore.open(
                 disk,
                 /* clusterId= */ 1,
                 opening -> {
-                    if (opening instanceof Checkpoints.Opening.Ready(var checkpoints)) {
+                    if (opening instanceof CheckpointStore.Opening.Ready(var checkpoints)) {
                         opened.add(checkpoints);
                     }
                 });

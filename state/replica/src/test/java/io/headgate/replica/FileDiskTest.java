@@ -8,11 +8,11 @@ import io.headgate.disk.DiskException;
 import io.headgate.disk.DiskException.Reason;
 import io.headgate.disk.DiskFile;
 import io.headgate.disk.SyncOutcome;
-import io.headgate.log.Admission;
+import io.headgate.log.AppendResult;
 import io.headgate.log.DurableLog;
 import io.headgate.log.LogIdentity;
+import io.headgate.log.LogOpenResult;
 import io.headgate.log.LogSettings;
-import io.headgate.log.Opening;
 import io.headgate.log.SlotContent;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -166,7 +166,7 @@ final class FileDiskTest {
     void aLogOnItIsThereAfterTheNextStart() throws InterruptedException {
         DurableLog log = openLog(disk);
         for (int slot = 1; slot <= 1000; slot++) {
-            assertThat(log.append(slot, 1, (byte) 0, bytes("entry " + slot))).isEqualTo(Admission.TAKEN);
+            assertThat(log.append(slot, 1, (byte) 0, bytes("entry " + slot))).isEqualTo(AppendResult.TAKEN);
         }
         List<SyncOutcome> outcomes = new ArrayList<>();
         log.sync(outcomes::add);
@@ -185,13 +185,13 @@ final class FileDiskTest {
     }
 
     private DurableLog openLog(Disk on) throws InterruptedException {
-        List<Opening> openings = new ArrayList<>();
+        List<LogOpenResult> openings = new ArrayList<>();
         DurableLog.open(on, new LogIdentity(1, 2), new LogSettings(1 << 20), openings::add);
         while (openings.isEmpty()) {
             tasks.take().run();
         }
-        assertThat(openings.getFirst()).isInstanceOf(Opening.Ready.class);
-        return ((Opening.Ready) openings.getFirst()).log();
+        assertThat(openings.getFirst()).isInstanceOf(LogOpenResult.Ready.class);
+        return ((LogOpenResult.Ready) openings.getFirst()).log();
     }
 
     private static Consumer<Throwable> has(Reason reason) {

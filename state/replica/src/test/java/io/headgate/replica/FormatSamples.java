@@ -1,16 +1,16 @@
 package io.headgate.replica;
 
 import io.headgate.consensus.Ballot;
-import io.headgate.consensus.Entry;
 import io.headgate.consensus.EntryKind;
-import io.headgate.consensus.Faulty;
+import io.headgate.consensus.FaultyVote;
 import io.headgate.consensus.HardState;
+import io.headgate.consensus.LogEntry;
 import io.headgate.consensus.Membership;
-import io.headgate.consensus.Message;
+import io.headgate.consensus.PaxosMessage;
 import io.headgate.consensus.Payload;
 import io.headgate.consensus.QuorumSystem;
 import io.headgate.consensus.SnapshotPart;
-import io.headgate.replica.Batch.Content;
+import io.headgate.replica.CommandBatch.Content;
 import io.headgate.replica.PeerMessage.Answer;
 import io.headgate.replica.PeerMessage.Question;
 import io.headgate.store.Alarm;
@@ -47,32 +47,32 @@ import java.util.stream.Stream;
 final class FormatSamples {
     private static final Ballot BALLOT = new Ballot(7, 2);
     private static final Payload BYTES = Payload.of(new byte[] {1, 2, 3});
-    private static final Entry ENTRY = new Entry(5, BALLOT, EntryKind.COMMANDS, BYTES);
-    private static final Entry NOOP = new Entry(6, BALLOT, EntryKind.NOOP, Payload.EMPTY);
+    private static final LogEntry ENTRY = new LogEntry(5, BALLOT, EntryKind.COMMANDS, BYTES);
+    private static final LogEntry NOOP = new LogEntry(6, BALLOT, EntryKind.NOOP, Payload.EMPTY);
     private static final Membership MEMBERS = Membership.of(Set.of(1L, 2L, 3L), QuorumSystem.majority());
-    private static final Entry CHANGE = new Entry(7, BALLOT, EntryKind.MEMBERSHIP, MEMBERS.toPayload());
+    private static final LogEntry CHANGE = new LogEntry(7, BALLOT, EntryKind.MEMBERSHIP, MEMBERS.toPayload());
     private static final SnapshotPart PART = new SnapshotPart(9, MEMBERS, 4, BYTES, true);
-    private static final BatchName NAME = new BatchName(1, 2, 3);
+    private static final BatchId NAME = new BatchId(1, 2, 3);
     private static final MemberInfo MEMBER =
             new MemberInfo(2, "n2", List.of("http://a:1"), List.of("http://b:2", "http://c:3"), true);
-    private static final DirectoryEntry ADDRESS = new DirectoryEntry(MEMBER, 20);
+    private static final MemberDirectoryEntry ADDRESS = new MemberDirectoryEntry(MEMBER, 20);
     private static final Bytes KEY = Bytes.of("key");
 
     static final List<PeerMessage> MESSAGES = List.of(
-            consensus(new Message.PreVote(BALLOT, 3)),
-            consensus(new Message.PreVoteAnswer(BALLOT, true, new Ballot(8, 1), 11)),
-            consensus(new Message.Prepare(BALLOT, 3, new Ballot(6, 1))),
-            consensus(new Message.Promise(
-                    BALLOT, 3, 6, 9, new Ballot(4, 3), 2, 1, List.of(ENTRY, new Faulty(6, new Ballot(5, 1))))),
-            consensus(new Message.Reject(BALLOT, new Ballot(9, 3))),
-            consensus(new Message.Accept(BALLOT, 2, 4, 17, 5, List.of(ENTRY, NOOP, CHANGE))),
-            consensus(new Message.Voted(BALLOT, 5, 3, 17, true)),
-            consensus(new Message.StandNow(BALLOT)),
-            consensus(new Message.Install(BALLOT, 2, PART)),
-            consensus(new Message.Stored(BALLOT, 9, 7)),
-            consensus(new Message.Fetch(BALLOT, 4, 9, 2)),
-            consensus(new Message.Learn(BALLOT, List.of(ENTRY), 8)),
-            consensus(new Message.Part(BALLOT, PART)),
+            consensus(new PaxosMessage.PreVote(BALLOT, 3)),
+            consensus(new PaxosMessage.PreVoteAnswer(BALLOT, true, new Ballot(8, 1), 11)),
+            consensus(new PaxosMessage.Prepare(BALLOT, 3, new Ballot(6, 1))),
+            consensus(new PaxosMessage.Promise(
+                    BALLOT, 3, 6, 9, new Ballot(4, 3), 2, 1, List.of(ENTRY, new FaultyVote(6, new Ballot(5, 1))))),
+            consensus(new PaxosMessage.Reject(BALLOT, new Ballot(9, 3))),
+            consensus(new PaxosMessage.Accept(BALLOT, 2, 4, 17, 5, List.of(ENTRY, NOOP, CHANGE))),
+            consensus(new PaxosMessage.Voted(BALLOT, 5, 3, 17, true)),
+            consensus(new PaxosMessage.StandNow(BALLOT)),
+            consensus(new PaxosMessage.Install(BALLOT, 2, PART)),
+            consensus(new PaxosMessage.Stored(BALLOT, 9, 7)),
+            consensus(new PaxosMessage.Fetch(BALLOT, 4, 9, 2)),
+            consensus(new PaxosMessage.Learn(BALLOT, List.of(ENTRY), 8)),
+            consensus(new PaxosMessage.Part(BALLOT, PART)),
             new PeerMessage.Forward(NAME, BYTES),
             new PeerMessage.Ask(4, new Question.ReadIndex()),
             new PeerMessage.Ask(4, new Question.KeepAlive(-5)),
@@ -89,7 +89,7 @@ final class FormatSamples {
             new PeerMessage.Hears(Set.of(1L, 3L), Set.of(3L)),
             new PeerMessage.Removed(),
             new PeerMessage.Full(),
-            new PeerMessage.Detour(1, 3, consensus(new Message.StandNow(BALLOT))));
+            new PeerMessage.Detour(1, 3, consensus(new PaxosMessage.StandNow(BALLOT))));
 
     static final List<Content> CONTENTS = List.of(
             new Content.ForStore(new Command.Execute(Operation.Put.of(KEY, Bytes.of("value")))),
@@ -108,7 +108,7 @@ final class FormatSamples {
 
     /** What a kind of message or content may consist of, each of some kind. */
     private static final Set<Class<?>> FAMILIES =
-            Set.of(Message.class, Question.class, Answer.class, MembershipChange.class, Command.class);
+            Set.of(PaxosMessage.class, Question.class, Answer.class, MembershipChange.class, Command.class);
 
     private FormatSamples() {}
 
@@ -139,7 +139,7 @@ final class FormatSamples {
                 .toList();
     }
 
-    private static PeerMessage consensus(Message message) {
+    private static PeerMessage consensus(PaxosMessage message) {
         return new PeerMessage.Consensus(message);
     }
 
@@ -153,7 +153,7 @@ final class FormatSamples {
     static Map<String, byte[]> bytes() {
         Map<String, byte[]> all = new LinkedHashMap<>();
         ByteBuf greeting = Unpooled.buffer();
-        PeerCodec.encode(new Greeting(7, 2, 20, 3), greeting);
+        PeerCodec.encode(new PeerHandshake(7, 2, 20, 3), greeting);
         all.put("greeting", read(greeting));
         MESSAGES.forEach(message -> all.put(kind(message), bytes(message)));
         // A member that nobody looks for: so a later release says which format it knows.
@@ -189,7 +189,7 @@ final class FormatSamples {
         keyspace.apply(6, 1_001, new Command.Execute(Operation.Put.of(KEY, Bytes.of("value"))));
         var state = new AppliedState(6, keyspace, MEMBERS, Map.of(2L, ADDRESS), Map.of(1L, NAME));
         var all = new ByteArrayOutputStream();
-        try (StateStream stream = StateStream.of(state)) {
+        try (AppliedStateCodec stream = AppliedStateCodec.of(state)) {
             while (stream.writeNext(chunk -> all.writeBytes(array(chunk)))) {
                 // The store's chunks follow.
             }

@@ -2,7 +2,7 @@ package io.headgate.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.replica.Batch.Content;
+import io.headgate.replica.CommandBatch.Content;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -65,11 +65,11 @@ final class FormatSamplesTest {
         assertThat(PeerCodec.decode(frame)).isEqualTo(new PeerMessage.Hears(Set.of(1L, 3L), Set.of(3L), 1));
     }
 
-    /** Who adds a kind adds it here, and so sees what {@link Formats} says of it. */
+    /** Who adds a kind adds it here, and so sees what {@link ClusterFormats} says of it. */
     @Test
     void everyKindHasASampleOfTheFormatThatItCameWith() {
-        assertKinds(Content.class, FormatSamples.CONTENTS, LATER_CONTENTS, Formats::since);
-        assertKinds(PeerMessage.class, FormatSamples.MESSAGES, LATER_MESSAGES, Formats::since);
+        assertKinds(Content.class, FormatSamples.CONTENTS, LATER_CONTENTS, ClusterFormats::since);
+        assertKinds(PeerMessage.class, FormatSamples.MESSAGES, LATER_MESSAGES, ClusterFormats::since);
     }
 
     @Test
@@ -77,17 +77,17 @@ final class FormatSamplesTest {
         int useful = Stream.concat(
                         LATER_CONTENTS.stream()
                                 .filter(content -> !(content instanceof Content.ForFormat))
-                                .map(Formats::since),
-                        LATER_MESSAGES.stream().map(Formats::since))
+                                .map(ClusterFormats::since),
+                        LATER_MESSAGES.stream().map(ClusterFormats::since))
                 .max(Integer::compare)
                 .orElse(0);
 
-        assertThat(Formats.USEFUL).isEqualTo(useful);
+        assertThat(ClusterFormats.USEFUL).isEqualTo(useful);
     }
 
     private static <K> void assertKinds(Class<K> family, List<K> first, List<K> later, Function<K, Integer> since) {
         assertThat(first).allMatch(kind -> since.apply(kind) == 0);
-        assertThat(later).allMatch(kind -> since.apply(kind) > 0 && since.apply(kind) <= Formats.NEWEST);
+        assertThat(later).allMatch(kind -> since.apply(kind) > 0 && since.apply(kind) <= ClusterFormats.NEWEST);
         assertThat(Stream.concat(first.stream(), later.stream()).map(FormatSamples::kind))
                 .containsExactlyInAnyOrderElementsOf(FormatSamples.kinds(family));
     }
@@ -96,10 +96,10 @@ final class FormatSamplesTest {
     void everyContentComesBackAsItWasWritten() {
         List<Content> contents = Stream.concat(FormatSamples.CONTENTS.stream(), LATER_CONTENTS.stream())
                 .toList();
-        BatchName name = new BatchName(1, 2, 3);
+        BatchId name = new BatchId(1, 2, 3);
 
         byte[] bytes = BatchCodec.join(name, /* timeMillis= */ 4, BatchCodec.encodeContents(contents));
 
-        assertThat(BatchCodec.decode(ByteBuffer.wrap(bytes), _ -> null)).isEqualTo(new Batch(name, 4, contents));
+        assertThat(BatchCodec.decode(ByteBuffer.wrap(bytes), _ -> null)).isEqualTo(new CommandBatch(name, 4, contents));
     }
 }

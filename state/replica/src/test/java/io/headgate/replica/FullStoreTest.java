@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Three members, of which the third has a small heap and is asked nothing. */
 final class FullStoreTest {
-    private static final HeapUse SMALL = new HeapUse(8 << 20, 0);
+    private static final HeapUsage SMALL = new HeapUsage(8 << 20, 0);
 
     /** Of 5 KB each: more than the least that a store may take. */
     private static final int MOST_PUTS = 400;
@@ -61,7 +61,7 @@ final class FullStoreTest {
     void theFirstMemberWithoutRoomStopsWritesForAllAndNothingElse() {
         assertThat(isRefused(put(two))).isTrue();
         assertThat(one.replica().keyspace().alarms()).containsExactly(new Alarm(3, Alarm.Kind.NO_SPACE));
-        assertThat(three.replica().view().errors()).contains(StoreKeeper.COMPLAINT);
+        assertThat(three.replica().view().errors()).contains(StoreMaintenance.COMPLAINT);
         CompletableFuture<Long> read = two.replica().readIndex();
         cluster.pass(10, one, two, three);
         assertThat(read).isCompleted();
@@ -82,7 +82,7 @@ final class FullStoreTest {
 
     @Test
     void aMemberThatComesBackWithALargerHeapEndsTheAlarm() {
-        three.heap = HeapUse.ENDLESS;
+        three.heap = HeapUsage.ENDLESS;
         three.failPower();
         cluster.pass(5_000, one, two, three);
         assertThat(one.replica().keyspace().alarms()).isEmpty();

@@ -31,7 +31,7 @@ import java.util.List;
  * The etcd API's operations, transactions among them, through any member: all answers together, revisions and versions
  * included, are those of one store that is asked one thing after another.
  */
-public final class KvScenario extends ClusterScenario<Operation, SlowStore.Answer> {
+public final class KvScenario extends ClusterScenario<Operation, ReferenceStore.Answer> {
     private static final KeyRange ALL = KeyRange.prefix(Bytes.of("k"));
 
     /** For campaigns. */
@@ -61,12 +61,13 @@ public final class KvScenario extends ClusterScenario<Operation, SlowStore.Answe
     }
 
     @Override
-    public Client<ClusterMessage, Operation> client(ClientEnvironment<ClusterMessage, SlowStore.Answer> environment) {
+    public Client<ClusterMessage, Operation> client(
+            ClientEnvironment<ClusterMessage, ReferenceStore.Answer> environment) {
         return new KvClient(environment);
     }
 
-    private static final class KvClient extends ClusterClient<Operation, SlowStore.Answer> {
-        KvClient(ClientEnvironment<ClusterMessage, SlowStore.Answer> environment) {
+    private static final class KvClient extends ClusterClient<Operation, ReferenceStore.Answer> {
+        KvClient(ClientEnvironment<ClusterMessage, ReferenceStore.Answer> environment) {
             super(environment);
         }
 
@@ -78,7 +79,7 @@ public final class KvScenario extends ClusterScenario<Operation, SlowStore.Answe
             askAny(ask, result -> {
                 switch (result) {
                     case Result.Got(var revision, var response) ->
-                        environment.returned(new SlowStore.Answer(revision, response));
+                        environment.returned(new ReferenceStore.Answer(revision, response));
                     case Result.Failed failed -> fail(failed);
                     default -> throw new IllegalStateException(result.toString());
                 }
@@ -87,18 +88,18 @@ public final class KvScenario extends ClusterScenario<Operation, SlowStore.Answe
     }
 
     @Override
-    public void judge(List<Call<Operation, SlowStore.Answer>> history, Probes probes) {
-        LinearizabilityVerdict<Operation, SlowStore.Answer> verdict = Linearizability.of(new SlowStore())
+    public void judge(List<Call<Operation, ReferenceStore.Answer>> history, Probes probes) {
+        LinearizabilityVerdict<Operation, ReferenceStore.Answer> verdict = Linearizability.of(new ReferenceStore())
                 .check(history.stream().map(KvScenario::operation).toList());
         probes.always(verdict.isLinearizable(), "linearizable with all revisions", verdict::toString);
     }
 
-    private static io.headgate.history.Operation<Operation, SlowStore.Answer> operation(
-            Call<Operation, SlowStore.Answer> call) {
-        Response<SlowStore.Answer> response = switch (call.outcome()) {
+    private static io.headgate.history.Operation<Operation, ReferenceStore.Answer> operation(
+            Call<Operation, ReferenceStore.Answer> call) {
+        Response<ReferenceStore.Answer> response = switch (call.outcome()) {
             case Outcome.Returned(var answer) -> new Response.Returned<>(answer, call.endedOrder());
-            case Outcome.Failed<SlowStore.Answer> _ -> new Response.Failed<>();
-            case Outcome.Unknown<SlowStore.Answer> _ -> new Response.Unknown<>();
+            case Outcome.Failed<ReferenceStore.Answer> _ -> new Response.Failed<>();
+            case Outcome.Unknown<ReferenceStore.Answer> _ -> new Response.Unknown<>();
         };
         return new io.headgate.history.Operation<>(call.client(), call.operation(), call.invokedOrder(), response);
     }

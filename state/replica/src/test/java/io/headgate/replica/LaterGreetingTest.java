@@ -29,7 +29,7 @@ final class LaterGreetingTest {
 
     @Test
     void whoIsGreetedInAFormatThatItDoesNotKnowSaysSoAndEnds(@TempDir Path folder) throws Exception {
-        SocketKinds sockets = SocketKinds.best();
+        NettyTransport sockets = NettyTransport.best();
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(/* nThreads= */ 1, sockets.handler());
         EventLoop loop = group.next();
         int port = FreePorts.next();
@@ -49,11 +49,11 @@ final class LaterGreetingTest {
                         .join();
                 Socket other = new Socket(address.getAddress(), port)) {
             ByteBuf greeting = Unpooled.buffer();
-            PeerCodec.encode(new Greeting(CLUSTER, /* from= */ 2, /* disk= */ 5, /* to= */ 1, 9), greeting);
+            PeerCodec.encode(new PeerHandshake(CLUSTER, /* from= */ 2, /* disk= */ 5, /* to= */ 1, 9), greeting);
             greeting.readBytes(other.getOutputStream(), greeting.readableBytes());
 
             assertThat(end.get(1, TimeUnit.MINUTES))
-                    .isEqualTo("the cluster has format 9, this release knows up to " + Formats.NEWEST
+                    .isEqualTo("the cluster has format 9, this release knows up to " + ClusterFormats.NEWEST
                             + " (expected: a newer release of headgate)");
         } finally {
             loop.submit(disk::close).sync();

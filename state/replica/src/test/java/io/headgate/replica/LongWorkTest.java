@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * again within a round would keep clients and peers waiting.
  */
 final class LongWorkTest {
-    private final SocketKinds sockets = SocketKinds.best();
+    private final NettyTransport sockets = NettyTransport.best();
     private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(/* nThreads= */ 1, sockets.handler());
     private final EventLoop loop = group.next();
     private File unfinished;
@@ -88,7 +88,7 @@ final class LongWorkTest {
     @Test
     void aCheckpointGrowsByAChunkInARound() {
         int chunks = 40;
-        put(chunks, StateStream.CHUNK_BYTES);
+        put(chunks, AppliedStateCodec.CHUNK_BYTES);
         var done = new CompletableFuture<Void>();
         var sizes = inEachRound(unfinished::length, done::isDone);
 

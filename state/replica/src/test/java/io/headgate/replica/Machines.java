@@ -86,7 +86,7 @@ public final class Machines {
     }
 
     int installed(int node) {
-        return installed.getOrDefault(node, Formats.NEWEST);
+        return installed.getOrDefault(node, ClusterFormats.NEWEST);
     }
 
     /** A node starts. Returns the newest format that its release knows. */

@@ -100,8 +100,8 @@ final class ManualCluster {
     }
 
     /** What the consensus of a member has sent to another and is still under way. */
-    List<io.headgate.consensus.Message> underWay(Member from, Member to) {
-        List<io.headgate.consensus.Message> messages = new ArrayList<>();
+    List<io.headgate.consensus.PaxosMessage> underWay(Member from, Member to) {
+        List<io.headgate.consensus.PaxosMessage> messages = new ArrayList<>();
         for (Parcel parcel : network) {
             if (parcel.from == from.id
                     && parcel.to == to.id
@@ -149,13 +149,13 @@ final class ManualCluster {
         /** As of the next start. */
         ReplicaSettings settings = SETTINGS;
 
-        HeapUse heap = HeapUse.ENDLESS;
+        HeapUsage heap = HeapUsage.ENDLESS;
 
         /** As of the next start. */
         List<String> clientUrls = List.of();
 
         /** Of its release, as of the next start. */
-        int newestFormat = Formats.NEWEST;
+        int newestFormat = ClusterFormats.NEWEST;
 
         private final PriorityQueue<Task> tasks =
                 new PriorityQueue<>(Comparator.comparingLong(Task::atNanos).thenComparingLong(Task::number));
@@ -184,7 +184,7 @@ final class ManualCluster {
                     .filter(member -> member != this && member.id <= founders)
                     .map(Member::info)
                     .toList();
-            MemberStart.open(
+            ReplicaLoader.open(
                     new MemberIdentity(1, info(), others, /* isJoining= */ id > founders),
                     settings,
                     this,
@@ -219,7 +219,7 @@ final class ManualCluster {
         }
 
         /** A message of the consensus comes from a peer. */
-        void receive(Member from, io.headgate.consensus.Message message) {
+        void receive(Member from, io.headgate.consensus.PaxosMessage message) {
             replica().receive(from.id, new PeerMessage.Consensus(message));
         }
 
@@ -245,7 +245,7 @@ final class ManualCluster {
         }
 
         @Override
-        public HeapUse heap() {
+        public HeapUsage heap() {
             return heap;
         }
 
@@ -279,7 +279,7 @@ final class ManualCluster {
         @Override
         public void send(long to, PeerMessage message) {
             network.add(new Parcel(id, ownDisk, to, message));
-            if (message instanceof PeerMessage.Consensus(io.headgate.consensus.Message.Install _)) {
+            if (message instanceof PeerMessage.Consensus(io.headgate.consensus.PaxosMessage.Install _)) {
                 checkpointParts++;
             }
         }

@@ -33,10 +33,10 @@ final class PeerCodecTest {
                 ByteBuf cut = whole.slice(whole.readerIndex(), length);
                 assertThatThrownBy(() -> PeerCodec.decode(cut))
                         .as("%s cut to %d", message, length)
-                        .isInstanceOf(MalformedException.class);
+                        .isInstanceOf(MalformedDataException.class);
             }
             ByteBuf grown = Unpooled.wrappedBuffer(whole.slice(), Unpooled.wrappedBuffer(new byte[1]));
-            assertThatThrownBy(() -> PeerCodec.decode(grown)).isInstanceOf(MalformedException.class);
+            assertThatThrownBy(() -> PeerCodec.decode(grown)).isInstanceOf(MalformedDataException.class);
         }
     }
 
@@ -50,21 +50,21 @@ final class PeerCodecTest {
         try {
             PeerMessage decoded = PeerCodec.decode(frame.duplicate());
             assertThat(PeerCodec.decode(encoded(decoded))).isEqualTo(decoded);
-        } catch (MalformedException _) {
+        } catch (MalformedDataException _) {
             // Said so.
         }
     }
 
     @HegelTest
     void aGreetingIsHeardByWhoIsMeantAndKnowsTheDisk(TestCase tc) {
-        Greeting own = new Greeting(7, 2, 20, 0);
-        Greeting other =
-                new Greeting(tc.draw(longs(6, 7)), tc.draw(longs(0, 3)), tc.draw(longs(9, 10)), tc.draw(longs(1, 2)));
+        PeerHandshake own = new PeerHandshake(7, 2, 20, 0);
+        PeerHandshake other = new PeerHandshake(
+                tc.draw(longs(6, 7)), tc.draw(longs(0, 3)), tc.draw(longs(9, 10)), tc.draw(longs(1, 2)));
         long knownDisk = tc.draw(longs(0, 1)) * 10;
         ByteBuf frame = Unpooled.buffer();
         PeerCodec.encode(other, frame);
         frame.skipBytes(Integer.BYTES);
-        Greeting heard = PeerCodec.decodeGreeting(frame);
+        PeerHandshake heard = PeerCodec.decodeGreeting(frame);
         assertThat(heard).isEqualTo(other);
         boolean isWelcome = other.cluster() == 7
                 && other.to() == 2
@@ -77,9 +77,9 @@ final class PeerCodecTest {
     /** A later format may have more to say in a greeting; from whom it is, and to whom, stands where it always did. */
     @Test
     void aGreetingMayBeLongerInAFormatThatIsNotKnownYet() {
-        int later = Formats.NEWEST + 1;
-        for (int format : List.of(0, Formats.NEWEST, later)) {
-            Greeting greeting = new Greeting(7, 2, 20, 3, format);
+        int later = ClusterFormats.NEWEST + 1;
+        for (int format : List.of(0, ClusterFormats.NEWEST, later)) {
+            PeerHandshake greeting = new PeerHandshake(7, 2, 20, 3, format);
             ByteBuf frame = Unpooled.buffer();
             PeerCodec.encode(greeting, frame);
             frame.skipBytes(Integer.BYTES);
@@ -89,7 +89,7 @@ final class PeerCodecTest {
             if (format == later) {
                 assertThat(PeerCodec.decodeGreeting(longer)).isEqualTo(greeting);
             } else {
-                assertThatThrownBy(() -> PeerCodec.decodeGreeting(longer)).isInstanceOf(MalformedException.class);
+                assertThatThrownBy(() -> PeerCodec.decodeGreeting(longer)).isInstanceOf(MalformedDataException.class);
             }
         }
     }

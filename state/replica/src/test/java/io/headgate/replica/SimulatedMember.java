@@ -147,9 +147,9 @@ public final class SimulatedMember implements Node<ClusterMessage> {
         environment
                 .probes()
                 .always(
-                        FormatWitness.canOpen(world.disk, newestFormat),
+                        FormatZeroChecker.canOpen(world.disk, newestFormat),
                         "who goes back to an older release finds a folder that it can open");
-        MemberStart.open(meant, settings, world, ready -> {
+        ReplicaLoader.open(meant, settings, world, ready -> {
             if (meant.equals(identity)) {
                 run(ready);
             } else {
@@ -217,7 +217,7 @@ public final class SimulatedMember implements Node<ClusterMessage> {
                     environment
                             .probes()
                             .always(
-                                    newestFormat > 0 || FormatWitness.isOfFormatZero(inner),
+                                    newestFormat > 0 || FormatZeroChecker.isOfFormatZero(inner),
                                     "an older release is told what it understands",
                                     inner::toString);
                     adapter.heard(sender, from);
@@ -372,7 +372,7 @@ public final class SimulatedMember implements Node<ClusterMessage> {
         private final Map<Long, Integer> heard = new HashMap<>();
 
         /** To whom the newest batch that was forwarded went. */
-        private @Nullable BatchName forwarded;
+        private @Nullable BatchId forwarded;
 
         private long forwardedTo;
 

@@ -155,14 +155,14 @@ public final class UpgradeScenario extends ClusterScenario<UpgradeScenario.Step,
                 return;
             }
             environment.probes().sometimes(isOld && machines.installed(node) != OLD, WENT_BACK);
-            machines.install(node, isOld ? OLD : Formats.NEWEST);
+            machines.install(node, isOld ? OLD : ClusterFormats.NEWEST);
             environment.send(node, new ClusterMessage.Restart());
             environment.returned(0L);
         }
 
         /** As {@code headgate store format hold} does it: whoever has written the key looks at the format there. */
         private void hold() {
-            askAny(submit(Operation.Put.of(Formats.HOLD, Bytes.of("me"))), written -> {
+            askAny(submit(Operation.Put.of(ClusterFormats.HOLD, Bytes.of("me"))), written -> {
                 if (!(written instanceof Result.Got)) {
                     environment.failed(written.toString());
                     return;
@@ -181,17 +181,19 @@ public final class UpgradeScenario extends ClusterScenario<UpgradeScenario.Step,
 
         private void finish() {
             for (int node = 0; node < environment.nodes(); node++) {
-                machines.install(node, Formats.NEWEST);
+                machines.install(node, ClusterFormats.NEWEST);
                 environment.send(node, new ClusterMessage.Restart());
             }
             isFinishing = true;
-            askAny(submit(new Operation.DeleteRange(KeyRange.of(Formats.HOLD), /* previous= */ false)), result -> {
-                if (result instanceof Result.Got) {
-                    environment.returned(0L);
-                } else {
-                    environment.failed(result.toString());
-                }
-            });
+            askAny(
+                    submit(new Operation.DeleteRange(KeyRange.of(ClusterFormats.HOLD), /* previous= */ false)),
+                    result -> {
+                        if (result instanceof Result.Got) {
+                            environment.returned(0L);
+                        } else {
+                            environment.failed(result.toString());
+                        }
+                    });
         }
 
         private static Ask submit(Operation operation) {
@@ -214,7 +216,7 @@ public final class UpgradeScenario extends ClusterScenario<UpgradeScenario.Step,
                 () -> members(cluster).stream()
                         .allMatch(node -> node instanceof SimulatedMember member
                                 && member.seenView() != null
-                                && member.seenView().format() == Formats.NEWEST));
+                                && member.seenView().format() == ClusterFormats.NEWEST));
     }
 
     @Override

@@ -97,7 +97,7 @@ public final class CommandCodec {
     }
 
     private static long count(Command command) {
-        var counter = new Sink.Counter();
+        var counter = new CodecOutput.Counter();
         write(command, counter);
         return counter.size();
     }
@@ -113,7 +113,7 @@ public final class CommandCodec {
         if (refusal.isPresent()) {
             throw new IllegalArgumentException("command: " + refusal.get());
         }
-        write(command, new Sink.Filler(into));
+        write(command, new CodecOutput.Filler(into));
     }
 
     /**
@@ -126,13 +126,13 @@ public final class CommandCodec {
             throw new CodecException(
                     "command of " + from.remaining() + " bytes (expected: at most " + Limits.MAX_COMMAND_BYTES + ")");
         }
-        var reader = new Reader(Source.of(from));
+        var reader = new Reader(CodecInput.of(from));
         Command command = reader.command();
         reader.source.end();
         return command;
     }
 
-    private static void write(Command command, Sink sink) {
+    private static void write(Command command, CodecOutput sink) {
         sink.octet(VERSION);
         switch (command) {
             case Command.Execute(var operation) -> {
@@ -165,7 +165,7 @@ public final class CommandCodec {
         }
     }
 
-    private static void write(Command.Commit commit, Sink sink) {
+    private static void write(Command.Commit commit, CodecOutput sink) {
         sink.signed(commit.id().high());
         sink.signed(commit.id().low());
         sink.octet(LEVELS.indexOf(commit.level()));
@@ -178,7 +178,7 @@ public final class CommandCodec {
         commit.writes().forEach(write -> write(write, sink));
     }
 
-    private static void write(Write write, Sink sink) {
+    private static void write(Write write, CodecOutput sink) {
         switch (write) {
             case Write.Put(var key, var value, var lease) -> {
                 sink.octet(1);
@@ -198,7 +198,7 @@ public final class CommandCodec {
         }
     }
 
-    private static void write(Operation operation, Sink sink) {
+    private static void write(Operation operation, CodecOutput sink) {
         switch (operation) {
             case Operation.Range range -> {
                 sink.octet(1);
@@ -230,7 +230,7 @@ public final class CommandCodec {
         }
     }
 
-    private static void write(Operation.Range range, Sink sink) {
+    private static void write(Operation.Range range, CodecOutput sink) {
         write(range.range(), sink);
         sink.signed(range.revision());
         sink.signed(range.limit());
@@ -244,7 +244,7 @@ public final class CommandCodec {
         sink.signed(range.maxCreateRevision());
     }
 
-    private static void write(Compare compare, Sink sink) {
+    private static void write(Compare compare, CodecOutput sink) {
         write(compare.range(), sink);
         sink.octet(RELATIONS.indexOf(compare.relation()));
         switch (compare.subject()) {
@@ -271,7 +271,7 @@ public final class CommandCodec {
         }
     }
 
-    private static void write(KeyRange range, Sink sink) {
+    private static void write(KeyRange range, CodecOutput sink) {
         Bytes to = range.to();
         if (range.isPoint()) {
             sink.octet(0);
@@ -288,10 +288,10 @@ public final class CommandCodec {
 
     /** Reads one command. */
     private static final class Reader {
-        private final Source source;
+        private final CodecInput source;
         private int operations;
 
-        Reader(Source source) {
+        Reader(CodecInput source) {
             this.source = source;
         }
 

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Committer {
     private final Keyspace keyspace;
-    private final OutcomeTable outcomes;
-    private final Execution execution;
+    private final CommitOutcomeTable outcomes;
+    private final CommandExecution execution;
     private final long logTimeMillis;
 
-    Committer(Keyspace keyspace, OutcomeTable outcomes, Execution execution, long logTimeMillis) {
+    Committer(Keyspace keyspace, CommitOutcomeTable outcomes, CommandExecution execution, long logTimeMillis) {
         this.keyspace = keyspace;
         this.outcomes = outcomes;
         this.execution = execution;
@@ -29,7 +29,7 @@ final class Committer {
 
     Response commit(Command.Commit commit) {
         outcomes.expire(logTimeMillis);
-        OutcomeTable.Outcome earlier = outcomes.find(commit.id());
+        CommitOutcomeTable.Outcome earlier = outcomes.find(commit.id());
         if (earlier != null) {
             return ended(new CommitOutcome.Committed(earlier.revision()));
         }
@@ -50,7 +50,7 @@ final class Committer {
         }
         commit.writes().forEach(this::write);
         execution.claimRevision();
-        outcomes.add(new OutcomeTable.Outcome(commit.id(), execution.revision(), logTimeMillis));
+        outcomes.add(new CommitOutcomeTable.Outcome(commit.id(), execution.revision(), logTimeMillis));
         return ended(new CommitOutcome.Committed(execution.revision()));
     }
 

@@ -26,14 +26,14 @@ final class ConflictCheck {
     /** What a descent of the tree costs, counted in entries or changes that are walked. */
     private static final int DESCENT = 8;
 
-    private final EntryTree tree;
+    private final KeyTree tree;
     private final ChangeLog changes;
     private final long startedAt;
     private final long now;
     private @Nullable KeyValue found;
     private long budget;
 
-    ConflictCheck(EntryTree tree, ChangeLog changes, long startedAt, long now) {
+    ConflictCheck(KeyTree tree, ChangeLog changes, long startedAt, long now) {
         this.tree = tree;
         this.changes = changes;
         this.startedAt = startedAt;
@@ -96,7 +96,7 @@ final class ConflictCheck {
                 return false;
             }
             if (range.isPoint()) {
-                Entry entry = tree.find(range.from());
+                KeyVersions entry = tree.find(range.from());
                 if (entry != null && isModified(entry)) {
                     return true;
                 }
@@ -107,7 +107,7 @@ final class ConflictCheck {
         return true;
     }
 
-    private boolean isModified(Entry entry) {
+    private boolean isModified(KeyVersions entry) {
         KeyValue newest = entry.newest();
         if (newest.modRevision() <= startedAt) {
             return false;

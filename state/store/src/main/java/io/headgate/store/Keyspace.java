@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>What it costs</h2>
  *
- * <p>A put finds its entry in the {@link EntryTree}, adds a version and a slot of the {@link ChangeLog}. Compaction
+ * <p>A put finds its entry in the {@link KeyTree}, adds a version and a slot of the {@link ChangeLog}. Compaction
  * frees a little with each later command and in {@link #tidy}, so that no command waits for all of it.
  */
 public final class Keyspace {
@@ -40,7 +40,7 @@ public final class Keyspace {
     // Written by the applying thread when the whole state is replaced.
     private volatile ChangeLog changeLog;
     private volatile LeaseTable leaseTable = new LeaseTable();
-    private volatile OutcomeTable outcomes = new OutcomeTable();
+    private volatile CommitOutcomeTable outcomes = new CommitOutcomeTable();
     private volatile ConcurrentSkipListSet<Alarm> alarms =
             new ConcurrentSkipListSet<>(Comparator.comparingLong(Alarm::member).thenComparing(Alarm::kind));
     private final WatchIndex watches = new WatchIndex();
@@ -50,7 +50,7 @@ public final class Keyspace {
     private final AtomicInteger pins = new AtomicInteger();
 
     /** All entries, also those of a command that is being applied. Written by the applying thread. */
-    private volatile EntryTree tree = EntryTree.EMPTY;
+    private volatile KeyTree tree = KeyTree.EMPTY;
 
     /** Written by the applying thread after all versions of the revision have been installed; rises. */
     private volatile long revision;
@@ -106,7 +106,7 @@ public final class Keyspace {
                     "slot: " + slot + " (expected: " + this.slot + ", applied last, or above)");
         }
         logTimeMillis = Math.max(logTimeMillis, timeMillis);
-        var execution = new Execution(this, revision);
+        var execution = new CommandExecution(this, revision);
         Response response = answer(command, execution);
         if (execution.takesRevision()) {
             publish(execution);
@@ -116,7 +116,7 @@ public final class Keyspace {
         return new Reply(slot, revision, response);
     }
 
-    private void publish(Execution execution) {
+    private void publish(CommandExecution execution) {
         long next = execution.revision();
         changeLog.append(next, execution.changes());
         revision = next;
@@ -124,7 +124,7 @@ public final class Keyspace {
         signalledRevision = next;
     }
 
-    private Response answer(Command command, Execution execution) {
+    private Response answer(Command command, CommandExecution execution) {
         if (isRaised(Alarm.Kind.CORRUPT) && !(command instanceof Command.SetAlarm)) {
             return new Response.Refused(new Refusal.Corrupt());
         }
@@ -142,14 +142,14 @@ public final class Keyspace {
         return !alarms.isEmpty() && alarms.stream().anyMatch(alarm -> alarm.kind() == kind);
     }
 
-    private Response execute(Operation operation, Execution execution) {
+    private Response execute(Operation operation, CommandExecution execution) {
         if (isRaised(Alarm.Kind.NO_SPACE) && needsSpace(operation)) {
             return new Response.Refused(new Refusal.NoSpace());
         }
         return carryOut(operation, execution);
     }
 
-    private Response carryOut(Operation operation, Execution execution) {
+    private Response carryOut(Operation operation, CommandExecution execution) {
         Optional<Refusal> refusal = operation instanceof Operation.Txn txn ? TxnRules.check(txn) : Optional.empty();
         if (refusal.isPresent()) {
             return new Response.Refused(refusal.get());
@@ -210,7 +210,7 @@ public final class Keyspace {
         return new Response.LeaseGranted(id, terms.ttlSeconds(), terms.fencingToken());
     }
 
-    private Response revoke(long id, Execution execution) {
+    private Response revoke(long id, CommandExecution execution) {
         if (!leaseTable.contains(id)) {
             return new Response.Refused(new Refusal.LeaseNotFound(id));
         }
@@ -315,7 +315,7 @@ public final class Keyspace {
 
     /** Frees what of a key was compacted. */
     void trim(Bytes key) {
-        Entry entry = tree.find(key);
+        KeyVersions entry = tree.find(key);
         if (entry != null) {
             add(storeBytes, -entry.trim(compactedRevision));
             if (entry.isForgotten()) {
@@ -325,7 +325,7 @@ public final class Keyspace {
     }
 
     private void remove(Bytes key) {
-        add(storeBytes, -Footprint.of(key));
+        add(storeBytes, -HeapFootprint.of(key));
         tree = tree.without(key);
     }
 
@@ -335,28 +335,28 @@ public final class Keyspace {
     }
 
     /** Adds a version to an entry, or a new entry. Confined to the applying thread. */
-    Entry install(@Nullable Entry entry, @Nullable KeyValue before, KeyValue after) {
+    KeyVersions install(@Nullable KeyVersions entry, @Nullable KeyValue before, KeyValue after) {
         count(before, after);
         if (entry != null) {
             entry.add(after);
             return entry;
         }
-        var fresh = new Entry(after);
-        add(storeBytes, Footprint.of(after.key()));
+        var fresh = new KeyVersions(after);
+        add(storeBytes, HeapFootprint.of(after.key()));
         tree = tree.with(fresh);
         return fresh;
     }
 
     private void count(@Nullable KeyValue before, KeyValue after) {
-        add(storeBytes, Footprint.of(after));
+        add(storeBytes, HeapFootprint.of(after));
         add(liveBytes, live(after) - (before == null ? 0 : live(before)));
     }
 
     private static long live(KeyValue newest) {
-        return Entry.isTombstone(newest) ? 0 : Footprint.of(newest.key()) + Footprint.of(newest);
+        return KeyVersions.isTombstone(newest) ? 0 : HeapFootprint.of(newest.key()) + HeapFootprint.of(newest);
     }
 
-    EntryTree tree() {
+    KeyTree tree() {
         return tree;
     }
 
@@ -402,19 +402,19 @@ public final class Keyspace {
         alarms.add(alarm);
     }
 
-    void restore(OutcomeTable.Outcome outcome) {
+    void restore(CommitOutcomeTable.Outcome outcome) {
         outcomes.add(outcome);
     }
 
     /** Adds a version to what is being restored. Returns false if it does not fit to the key's versions before. */
-    boolean restore(KeyValue version, EntryTreeBuilder entries) {
-        Entry entry = entries.find(version.key());
+    boolean restore(KeyValue version, KeyTreeBuilder entries) {
+        KeyVersions entry = entries.find(version.key());
         if (entry == null) {
-            if (Entry.isTombstone(version)) {
+            if (KeyVersions.isTombstone(version)) {
                 return false;
             }
-            var fresh = new Entry(version);
-            add(storeBytes, Footprint.of(version.key()));
+            var fresh = new KeyVersions(version);
+            add(storeBytes, HeapFootprint.of(version.key()));
             entries.add(fresh);
             count(null, version);
             leaseTable.reattach(fresh, 0, version.lease());
@@ -424,9 +424,9 @@ public final class Keyspace {
         if (newest.modRevision() > version.modRevision()) {
             return false;
         }
-        @Nullable KeyValue before = Entry.isTombstone(newest) ? null : newest;
+        @Nullable KeyValue before = KeyVersions.isTombstone(newest) ? null : newest;
         if (version.modRevision() <= compactedRevision) {
-            add(storeBytes, -Footprint.of(newest));
+            add(storeBytes, -HeapFootprint.of(newest));
             entry.replaceAll(version);
         } else {
             entry.add(version);
@@ -437,7 +437,7 @@ public final class Keyspace {
     }
 
     /** All versions are there. */
-    void restored(EntryTreeBuilder entries) {
+    void restored(KeyTreeBuilder entries) {
         tree = entries.build();
     }
 
@@ -505,7 +505,7 @@ public final class Keyspace {
         while (true) {
             long current = revision;
             long compacted = compactedRevision;
-            Response response = carryOut(operation, new Execution(this, current));
+            Response response = carryOut(operation, new CommandExecution(this, current));
             if (current >= compacted && compactedRevision == compacted) {
                 return new Reply(slot, current, response);
             }
@@ -550,7 +550,7 @@ public final class Keyspace {
     @Nullable
     KeyValue before(KeyValue change) {
         long read = change.modRevision() - 1;
-        Entry entry = tree.find(change.key());
+        KeyVersions entry = tree.find(change.key());
         KeyValue before = entry == null ? null : entry.at(read);
         return read < compactedRevision ? null : before;
     }
@@ -620,7 +620,7 @@ public final class Keyspace {
      * gives large arrays whole regions.
      */
     public static long footprint(int bytes) {
-        return Footprint.ofValue(bytes);
+        return HeapFootprint.ofValue(bytes);
     }
 
     /** What keys and versions take in this process' memory, in bytes. */

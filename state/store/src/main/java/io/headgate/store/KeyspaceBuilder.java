@@ -70,13 +70,13 @@ public final class KeyspaceBuilder {
      * @throws CodecException if it does not fit to those before
      */
     public void delete(Bytes key, long revision) {
-        add(Entry.tombstone(key, revision));
+        add(KeyVersions.tombstone(key, revision));
     }
 
     private void add(KeyValue version) {
         StateReader.Rebuilding store = state;
         if (store == null) {
-            neededBytes += Footprint.of(version) + (version.version() == 1 ? Footprint.of(version.key()) : 0);
+            neededBytes += HeapFootprint.of(version) + (version.version() == 1 ? HeapFootprint.of(version.key()) : 0);
             return;
         }
         if (version.modRevision() > compactedRevision) {
@@ -91,7 +91,7 @@ public final class KeyspaceBuilder {
     }
 
     private void addCompacted(StateReader.Rebuilding store, KeyValue version) {
-        boolean isTombstone = Entry.isTombstone(version);
+        boolean isTombstone = KeyVersions.isTombstone(version);
         if (!isTombstone || store.has(version.key())) {
             store.add(new StateRecord.Base(version));
             if (isTombstone) {

@@ -13,7 +13,7 @@ final class LeaseTable {
 
     private static final class Held {
         private final Terms terms;
-        private volatile EntryTree attached = EntryTree.EMPTY;
+        private volatile KeyTree attached = KeyTree.EMPTY;
 
         Held(Terms terms) {
             this.terms = terms;
@@ -59,7 +59,7 @@ final class LeaseTable {
     }
 
     /** Moves a key from one lease to another, 0 for none. */
-    void reattach(Entry entry, long from, long to) {
+    void reattach(KeyVersions entry, long from, long to) {
         if (from == to) {
             return;
         }
@@ -74,9 +74,9 @@ final class LeaseTable {
     }
 
     /** The keys attached to a lease, in order. */
-    EntryTree attached(long id) {
+    KeyTree attached(long id) {
         @Nullable Held held = leases.get(id);
-        return held == null ? EntryTree.EMPTY : held.attached;
+        return held == null ? KeyTree.EMPTY : held.attached;
     }
 
     Optional<Lease> lease(long id) {

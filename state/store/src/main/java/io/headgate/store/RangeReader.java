@@ -20,7 +20,7 @@ final class RangeReader {
      * @param current the newest revision that may be read
      * @param compacted the oldest
      */
-    static Response read(Operation.Range range, EntryTree tree, long current, long compacted) {
+    static Response read(Operation.Range range, KeyTree tree, long current, long compacted) {
         long revision = range.revision() <= 0 ? current : range.revision();
         if (revision > current) {
             return new Response.Refused(new Refusal.FutureRevision(revision, current));
@@ -41,11 +41,11 @@ final class RangeReader {
      *
      * @param limit most keys to give, 0 for all
      */
-    static List<KeyValue> first(KeyRange range, EntryTree tree, long revision, long limit) {
+    static List<KeyValue> first(KeyRange range, KeyTree tree, long revision, long limit) {
         var found = new ArrayList<KeyValue>();
-        EntryTree.Visitor taker = taker(found, revision, limit);
+        KeyTree.Visitor taker = taker(found, revision, limit);
         if (range.isPoint()) {
-            Entry entry = tree.find(range.from());
+            KeyVersions entry = tree.find(range.from());
             if (entry != null) {
                 taker.visit(entry);
             }
@@ -56,13 +56,13 @@ final class RangeReader {
     }
 
     /** As {@link #first}, from the last key down. */
-    static List<KeyValue> last(KeyRange range, EntryTree tree, long revision, long limit) {
+    static List<KeyValue> last(KeyRange range, KeyTree tree, long revision, long limit) {
         var found = new ArrayList<KeyValue>();
         tree.visitBackwards(range, taker(found, revision, limit));
         return found;
     }
 
-    private static EntryTree.Visitor taker(List<KeyValue> found, long revision, long limit) {
+    private static KeyTree.Visitor taker(List<KeyValue> found, long revision, long limit) {
         return entry -> {
             KeyValue kv = entry.at(revision);
             if (kv != null) {
@@ -79,10 +79,10 @@ final class RangeReader {
         return keepsAll || range.limit() <= 0 || range.limit() == Long.MAX_VALUE ? Long.MAX_VALUE : range.limit() + 1;
     }
 
-    private static void collect(Operation.Range range, EntryTree tree, Collector collector) {
+    private static void collect(Operation.Range range, KeyTree tree, Collector collector) {
         KeyRange keys = range.range();
         if (keys.isPoint()) {
-            Entry entry = tree.find(keys.from());
+            KeyVersions entry = tree.find(keys.from());
             if (entry != null) {
                 collector.visit(entry);
             }
@@ -138,7 +138,7 @@ final class RangeReader {
     }
 
     /** Counts the keys that are there at a revision, and takes the first of them that are not left out. */
-    private static final class Collector implements EntryTree.Visitor {
+    private static final class Collector implements KeyTree.Visitor {
         private final Operation.Range range;
         private final boolean isFiltered;
         private final long revision;
@@ -154,7 +154,7 @@ final class RangeReader {
         }
 
         @Override
-        public boolean visit(Entry entry) {
+        public boolean visit(KeyVersions entry) {
             KeyValue kv = entry.at(revision);
             if (kv != null) {
                 count++;

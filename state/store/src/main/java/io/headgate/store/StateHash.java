@@ -12,7 +12,7 @@ final class StateHash {
     private StateHash() {}
 
     /** Hashes all versions that can be read from one revision to another. */
-    static long of(EntryTree tree, long from, long to) {
+    static long of(KeyTree tree, long from, long to) {
         var state = new StateHash();
         tree.visit(KeyRange.ALL, entry -> {
             entry.visit(from, to, state::add);

@@ -73,7 +73,7 @@ public final class StateReader {
     }
 
     private void readRecord(int size) {
-        var source = new Source(held, begin, begin + size);
+        var source = new CodecInput(held, begin, begin + size);
         begin += size;
         source.unsigned();
         StateRecord record = StateRecord.read(source);
@@ -124,7 +124,7 @@ public final class StateReader {
     static final class Rebuilding {
         private final StateRecord.Header header;
         private final Keyspace keyspace;
-        private final EntryTreeBuilder entries = new EntryTreeBuilder();
+        private final KeyTreeBuilder entries = new KeyTreeBuilder();
         private final List<KeyValue> pending = new ArrayList<>();
 
         /** The revision whose changes are being gathered. */

@@ -32,7 +32,7 @@ sealed interface StateRecord {
 
     record Granted(LeaseTable.Terms terms) implements StateRecord {}
 
-    record Remembered(OutcomeTable.Outcome outcome) implements StateRecord {}
+    record Remembered(CommitOutcomeTable.Outcome outcome) implements StateRecord {}
 
     record Base(KeyValue version) implements StateRecord {}
 
@@ -45,7 +45,7 @@ sealed interface StateRecord {
     record End(long records) implements StateRecord {}
 
     /** Puts a record into a sink. */
-    static void write(StateRecord record, Sink sink) {
+    static void write(StateRecord record, CodecOutput sink) {
         switch (record) {
             case Header header -> {
                 sink.octet(1);
@@ -89,7 +89,7 @@ sealed interface StateRecord {
         }
     }
 
-    private static void write(int kind, KeyValue version, Sink sink) {
+    private static void write(int kind, KeyValue version, CodecOutput sink) {
         sink.octet(kind);
         sink.bytes(version.key());
         sink.bytes(version.value());
@@ -100,20 +100,20 @@ sealed interface StateRecord {
     }
 
     /** Reads a record that fills the rest of a source. */
-    static StateRecord read(Source source) {
+    static StateRecord read(CodecInput source) {
         StateRecord record = content(source);
         source.end();
         return record;
     }
 
-    private static StateRecord content(Source source) {
+    private static StateRecord content(CodecInput source) {
         int kind = source.octet();
         return switch (kind) {
             case 1 -> header(source);
             case 2 -> new Raised(new Alarm(source.signed(), source.oneOf(CommandCodec.ALARMS, "alarm")));
             case 3 -> new Granted(new LeaseTable.Terms(source.signed(), source.signed(), source.signed()));
             case 4 ->
-                new Remembered(new OutcomeTable.Outcome(
+                new Remembered(new CommitOutcomeTable.Outcome(
                         new TransactionId(source.signed(), source.signed()), source.signed(), source.signed()));
             case 5 -> new Base(version(source));
             case 6 -> new Trace(version(source));
@@ -124,7 +124,7 @@ sealed interface StateRecord {
         };
     }
 
-    private static Header header(Source source) {
+    private static Header header(CodecInput source) {
         int version = source.octet();
         if (version != VERSION) {
             throw source.wrong("version " + version, "at most " + VERSION);
@@ -133,7 +133,7 @@ sealed interface StateRecord {
                 source.signed(), source.signed(), source.signed(), source.signed(), source.signed(), source.signed());
     }
 
-    private static KeyValue version(Source source) {
+    private static KeyValue version(CodecInput source) {
         return new KeyValue(
                 source.bytes(), source.bytes(), source.signed(), source.signed(), source.signed(), source.signed());
     }

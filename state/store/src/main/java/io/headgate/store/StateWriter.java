@@ -21,7 +21,7 @@ public final class StateWriter implements AutoCloseable {
 
     private final Keyspace keyspace;
     private final StateRecord.Header header;
-    private final EntryTree tree;
+    private final KeyTree tree;
     private final ChangeLog changeLog;
     private final ArrayDeque<Iterator<? extends StateRecord>> sections = new ArrayDeque<>();
 
@@ -33,7 +33,7 @@ public final class StateWriter implements AutoCloseable {
     private boolean isClosed;
 
     /** Called by the applying thread. */
-    StateWriter(Keyspace keyspace, StateRecord.Header header, List<OutcomeTable.Outcome> outcomes) {
+    StateWriter(Keyspace keyspace, StateRecord.Header header, List<CommitOutcomeTable.Outcome> outcomes) {
         this.keyspace = keyspace;
         this.header = header;
         this.tree = keyspace.tree();
@@ -86,7 +86,7 @@ public final class StateWriter implements AutoCloseable {
     }
 
     private void put(StateRecord record, ByteBuffer chunk) {
-        var counter = new Sink.Counter();
+        var counter = new CodecOutput.Counter();
         StateRecord.write(record, counter);
         long content = counter.size();
         counter.unsigned(content);
@@ -101,7 +101,7 @@ public final class StateWriter implements AutoCloseable {
     }
 
     private static void put(StateRecord record, long content, ByteBuffer into) {
-        var filler = new Sink.Filler(into);
+        var filler = new CodecOutput.Filler(into);
         filler.unsigned(content);
         StateRecord.write(record, filler);
     }
@@ -137,12 +137,12 @@ public final class StateWriter implements AutoCloseable {
         }
 
         private void take() {
-            var entries = new ArrayList<Entry>(TAKEN_AT_ONCE);
+            var entries = new ArrayList<KeyVersions>(TAKEN_AT_ONCE);
             isThrough = tree.visit(ahead, entry -> {
                 entries.add(entry);
                 return entries.size() < TAKEN_AT_ONCE;
             });
-            for (Entry entry : entries) {
+            for (KeyVersions entry : entries) {
                 KeyValue version = entry.at(header.compactedRevision());
                 if (version != null) {
                     taken.add(new StateRecord.Base(version));

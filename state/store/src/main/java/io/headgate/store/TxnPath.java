@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * before it.
  */
 final class TxnPath {
-    private final EntryTree tree;
+    private final KeyTree tree;
     private final LeaseTable leases;
     private final long revision;
     private final long compacted;
@@ -21,7 +21,7 @@ final class TxnPath {
     private int taken;
 
     /** @param revision what the compares look at */
-    TxnPath(EntryTree tree, LeaseTable leases, long revision, long compacted) {
+    TxnPath(KeyTree tree, LeaseTable leases, long revision, long compacted) {
         this.tree = tree;
         this.leases = leases;
         this.revision = revision;
@@ -102,7 +102,7 @@ final class TxnPath {
     }
 
     private @Nullable KeyValue at(Bytes key) {
-        Entry entry = tree.find(key);
+        KeyVersions entry = tree.find(key);
         return entry == null ? null : entry.at(revision);
     }
 
@@ -115,7 +115,7 @@ final class TxnPath {
     }
 
     /** Goes on as long as the keys that are there have the condition. */
-    private final class Each implements EntryTree.Visitor {
+    private final class Each implements KeyTree.Visitor {
         private final Compare compare;
         private boolean sawKey;
 
@@ -124,7 +124,7 @@ final class TxnPath {
         }
 
         @Override
-        public boolean visit(Entry entry) {
+        public boolean visit(KeyVersions entry) {
             KeyValue kv = entry.at(revision);
             if (kv == null) {
                 return true;

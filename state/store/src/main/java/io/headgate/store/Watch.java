@@ -156,7 +156,7 @@ public final class Watch implements AutoCloseable {
     }
 
     private boolean isWanted(KeyValue change) {
-        return Entry.isTombstone(change) ? request.deletes() : request.puts();
+        return KeyVersions.isTombstone(change) ? request.deletes() : request.puts();
     }
 
     private List<KeyValue> matching(long revision) {
@@ -173,7 +173,7 @@ public final class Watch implements AutoCloseable {
 
     private Event event(KeyValue change) {
         KeyValue previous = request.previous() ? keyspace.before(change) : null;
-        return Entry.isTombstone(change) ? new Event.Delete(change, previous) : new Event.Put(change, previous);
+        return KeyVersions.isTombstone(change) ? new Event.Delete(change, previous) : new Event.Put(change, previous);
     }
 
     /** Ends it; {@code ready} is not called any more, but for a call that is under way. */

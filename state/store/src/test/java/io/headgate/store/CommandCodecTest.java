@@ -22,14 +22,14 @@ class CommandCodecTest {
 
     @HegelTest(testCases = 2_000)
     void whatIsDecodedIsWhatWasEncodedInAsManyBytesAsSaid(TestCase tc) {
-        Command command = tc.draw(Draws.commands(), "command");
+        Command command = tc.draw(CommandGenerators.commands(), "command");
         byte[] encoded = encoded(command);
         assertThat(CommandCodec.decode(ByteBuffer.wrap(encoded))).isEqualTo(command);
     }
 
     @HegelTest(testCases = 1_000)
     void aCommandThatWasCutOrChangedIsRefusedOrAnother(TestCase tc) {
-        Command command = tc.draw(Draws.commands(), "command");
+        Command command = tc.draw(CommandGenerators.commands(), "command");
         byte[] encoded = encoded(command);
         int cut = tc.draw(integers(0, encoded.length - 1), "cut");
         assertThatThrownBy(() -> CommandCodec.decode(ByteBuffer.wrap(encoded, 0, cut)))

@@ -21,7 +21,7 @@ class KeyspaceBuilderTest {
     void aStoreThatIsMadeOfAnothersChangesGoesOnLikeIt(TestCase tc) {
         var original = new Keyspace();
         List<KeyValue> changes = new ArrayList<>();
-        for (Command command : tc.draw(Draws.logs(25), "commands")) {
+        for (Command command : tc.draw(CommandGenerators.logs(25), "commands")) {
             long before = original.revision();
             // Others can leave a revision without a change, which etcd's stores do not have.
             if (command instanceof Command.Execute
@@ -49,7 +49,7 @@ class KeyspaceBuilderTest {
             if (change.modRevision() <= swept && !isLeft(change, original)) {
                 continue;
             }
-            if (Entry.isTombstone(change)) {
+            if (KeyVersions.isTombstone(change)) {
                 builder.delete(change.key(), change.modRevision());
             } else {
                 builder.put(change);
@@ -64,7 +64,7 @@ class KeyspaceBuilderTest {
         var request = new WatchRequest(KeyRange.ALL, Math.max(1, compacted), true, true, true);
         assertThat(built.watch(request, () -> {}).poll(1_000, 1_000_000))
                 .isEqualTo(original.watch(request, () -> {}).poll(1_000, 1_000_000));
-        for (Operation operation : tc.draw(lists(Draws.operations()).maxSize(10), "more")) {
+        for (Operation operation : tc.draw(lists(CommandGenerators.operations()).maxSize(10), "more")) {
             var command = new Command.Execute(operation);
             assertThat(built.apply(original.slot() + 1, 0, command))
                     .isEqualTo(original.apply(original.slot() + 1, 0, command));
@@ -76,7 +76,7 @@ class KeyspaceBuilderTest {
 
     /** Whether a compaction has kept it. */
     private static boolean isLeft(KeyValue change, Keyspace store) {
-        Entry entry = store.tree().find(change.key());
+        KeyVersions entry = store.tree().find(change.key());
         return entry != null && change.equals(entry.at(store.compactedRevision()));
     }
 

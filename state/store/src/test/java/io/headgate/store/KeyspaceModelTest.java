@@ -23,13 +23,13 @@ class KeyspaceModelTest {
     void everyAnswerIsTheModels(TestCase tc) {
         var store = new Keyspace();
         var model = new StoreModel();
-        for (Command command : tc.draw(Draws.logs(STEPS), "commands")) {
+        for (Command command : tc.draw(CommandGenerators.logs(STEPS), "commands")) {
             Reply reply = store.apply(store.slot() + 1, 0, command);
             assertThat(reply.response()).as("%s", command).isEqualTo(model.apply(command));
             assertThat(reply.revision()).as("%s", command).isEqualTo(model.revision());
             assertReadsAreTheModels(store, model);
         }
-        var read = tc.draw(Draws.reads(), "read");
+        var read = tc.draw(CommandGenerators.reads(), "read");
         assertThat(store.range(read)).isEqualTo(model.range(read));
     }
 
@@ -69,15 +69,15 @@ class KeyspaceModelTest {
     @HegelTest(testCases = 500)
     void transactionsWithoutWritesAreReadWithoutTheLogAsWithIt(TestCase tc) {
         var store = new Keyspace();
-        for (Command command : tc.draw(Draws.logs(STEPS), "commands")) {
+        for (Command command : tc.draw(CommandGenerators.logs(STEPS), "commands")) {
             store.apply(store.slot() + 1, 0, command);
         }
         store.apply(store.slot() + 1, 0, new Command.SetAlarm(new Alarm(1, Alarm.Kind.CORRUPT), false));
         store.apply(store.slot() + 1, 0, new Command.SetAlarm(new Alarm(2, Alarm.Kind.CORRUPT), false));
         var txn = new Operation.Txn(
-                tc.draw(lists(Draws.compares()).maxSize(2), "compares"),
-                List.copyOf(tc.draw(lists(Draws.reads()).maxSize(2), "success")),
-                List.copyOf(tc.draw(lists(Draws.reads()).maxSize(2), "failure")));
+                tc.draw(lists(CommandGenerators.compares()).maxSize(2), "compares"),
+                List.copyOf(tc.draw(lists(CommandGenerators.reads()).maxSize(2), "success")),
+                List.copyOf(tc.draw(lists(CommandGenerators.reads()).maxSize(2), "failure")));
         Reply read = store.read(txn);
         assertThat(read.revision()).isEqualTo(store.revision());
         assertThat(store.apply(store.slot() + 1, 0, new Command.Execute(txn)).response())
@@ -87,7 +87,7 @@ class KeyspaceModelTest {
     @HegelTest(testCases = 500)
     void whatWasWrittenOutAndReadInGoesOnLikeTheOriginal(TestCase tc) {
         var original = new Keyspace();
-        for (Command command : tc.draw(Draws.logs(STEPS), "commands")) {
+        for (Command command : tc.draw(CommandGenerators.logs(STEPS), "commands")) {
             original.apply(original.slot() + 1, 0, command);
         }
         int chunkBytes = tc.draw(oneOf(integers(1, 40), sampledFrom(100, 4096)), "chunkBytes");
@@ -98,14 +98,14 @@ class KeyspaceModelTest {
         Keyspace restored;
         try (StateWriter writer = original.snapshot()) {
             // What is applied meanwhile is not part of it.
-            var later = tc.draw(Draws.logs(5), "later");
+            var later = tc.draw(CommandGenerators.logs(5), "later");
             byte[] before = States.written(original);
             later.forEach(command -> original.apply(original.slot() + 1, 0, command));
             restored = States.read(writer, chunkBytes);
             assertThat(States.written(restored)).isEqualTo(before);
             later.forEach(command -> restored.apply(restored.slot() + 1, 0, command));
         }
-        for (Command command : tc.draw(Draws.logs(STEPS), "more")) {
+        for (Command command : tc.draw(CommandGenerators.logs(STEPS), "more")) {
             assertThat(restored.apply(restored.slot() + 1, 0, command))
                     .isEqualTo(original.apply(original.slot() + 1, 0, command));
         }
@@ -125,7 +125,7 @@ class KeyspaceModelTest {
     @HegelTest(testCases = 300)
     void aStoreThatSkipsRevisionsHasItsNewestKeysAndNoHistory(TestCase tc) {
         var store = new Keyspace();
-        for (Command command : tc.draw(Draws.logs(STEPS), "commands")) {
+        for (Command command : tc.draw(CommandGenerators.logs(STEPS), "commands")) {
             store.apply(store.slot() + 1, 0, command);
         }
         Response keys = store.range(Operation.Range.of(KeyRange.ALL));
@@ -142,7 +142,7 @@ class KeyspaceModelTest {
         assertThat(store.storeBytes()).isEqualTo(store.liveBytes());
         store.tree().checkInvariants();
         Keyspace restored = States.read(States.written(store));
-        for (Command command : tc.draw(Draws.logs(5), "more")) {
+        for (Command command : tc.draw(CommandGenerators.logs(5), "more")) {
             assertThat(restored.apply(restored.slot() + 1, 0, command))
                     .isEqualTo(store.apply(store.slot() + 1, 0, command));
         }
@@ -154,11 +154,11 @@ class KeyspaceModelTest {
         var quiet = new Keyspace();
         var busy = new Keyspace();
         var watches = new ArrayList<Watch>();
-        for (Command command : tc.draw(Draws.logs(STEPS), "commands")) {
+        for (Command command : tc.draw(CommandGenerators.logs(STEPS), "commands")) {
             long slot = quiet.slot() + tc.draw(integers(1, 3));
             Reply reply = quiet.apply(slot, slot, command);
-            busy.range(tc.draw(Draws.reads()));
-            watches.add(busy.watch(WatchRequest.of(tc.draw(Draws.ranges()), 0), () -> {}));
+            busy.range(tc.draw(CommandGenerators.reads()));
+            watches.add(busy.watch(WatchRequest.of(tc.draw(CommandGenerators.ranges()), 0), () -> {}));
             watches.forEach(watch -> watch.poll(1, 10));
             assertThat(busy.apply(slot, slot, command)).isEqualTo(reply);
             busy.tidy(tc.draw(integers(0, 3)));

@@ -25,13 +25,16 @@ class RangeReaderTest {
     void whatIsGivenIsTheBeginningOfEverythingSortedAndTheCountIsOfAll(TestCase tc) {
         var random = new Random(tc.draw(longs(0, 1_000), "seed"));
         int keys = tc.draw(sampledFrom(3, 64, 200, 1_000), "keys");
-        EntryTree tree = EntryTree.EMPTY;
-        var model = new ArrayList<Entry>();
+        KeyTree tree = KeyTree.EMPTY;
+        var model = new ArrayList<KeyVersions>();
         for (int i = 0; i < keys; i++) {
-            var entry = new Entry(version(i, random.nextInt(1, 20), random));
+            var entry = new KeyVersions(version(i, random.nextInt(1, 20), random));
             for (int more = random.nextInt(3); more > 0; more--) {
                 long revision = entry.newest().modRevision() + random.nextInt(1, 10);
-                entry.add(random.nextInt(3) == 0 ? Entry.tombstone(entry.key, revision) : version(i, revision, random));
+                entry.add(
+                        random.nextInt(3) == 0
+                                ? KeyVersions.tombstone(entry.key, revision)
+                                : version(i, revision, random));
             }
             tree = tree.with(entry);
             model.add(entry);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a store does, slow and obvious: a whole map for every revision, every event that ever was, and ranges as the
- * keys of {@link Draws#KEYS} that are in them.
+ * keys of {@link CommandGenerators#KEYS} that are in them.
  */
 final class StoreModel {
     private final List<Map<Bytes, KeyValue>> states = new ArrayList<>(List.of(new TreeMap<>(), new TreeMap<>()));
@@ -177,7 +177,7 @@ final class StoreModel {
         var keys = new Keys(new HashSet<>(), new HashSet<>());
         for (Operation operation : side) {
             if (operation instanceof Operation.DeleteRange(var range, var _) && range.to() != null) {
-                Draws.KEYS.stream().filter(range::contains).forEach(keys.deletes::add);
+                CommandGenerators.KEYS.stream().filter(range::contains).forEach(keys.deletes::add);
             }
         }
         for (Operation operation : side) {

@@ -56,7 +56,7 @@ class TransactionTest {
     @HegelTest(testCases = 500)
     void readsSeeOwnWritesAndWhatWasSeenWasRead(TestCase tc) {
         var fixed = new FixedBackend();
-        for (Bytes key : Draws.KEYS) {
+        for (Bytes key : CommandGenerators.KEYS) {
             if (tc.draw(booleans(), "isHeld")) {
                 fixed.held.put(key, new KeyValue(key, Bytes.of("5"), 2, 2, 1, 0));
             }
@@ -67,7 +67,7 @@ class TransactionTest {
         var touched = new ArrayList<Bytes>();
         int steps = tc.draw(integers(0, 12), "steps");
         for (int i = 0; i < steps; i++) {
-            Bytes key = tc.draw(Draws.keys(), "key");
+            Bytes key = tc.draw(CommandGenerators.keys(), "key");
             switch (tc.draw(integers(0, 4), "step")) {
                 case 0 -> {
                     Bytes value = tc.draw(sampledFrom(Bytes.of("1"), Bytes.of("-2")), "value");
@@ -91,7 +91,7 @@ class TransactionTest {
                     touched.add(key);
                 }
                 default -> {
-                    KeyRange range = tc.draw(Draws.ranges(), "range");
+                    KeyRange range = tc.draw(CommandGenerators.ranges(), "range");
                     int limit = tc.draw(integers(0, 3), "limit");
                     boolean isDown = tc.draw(booleans(), "isDown");
                     List<KeyValue> seen = isDown ? transaction.last(range, limit) : transaction.range(range, limit);
@@ -102,7 +102,7 @@ class TransactionTest {
                     assertThat(seen).extracting(KeyValue::key).isEqualTo(expected);
                     assertThat(seen).allMatch(kv -> kv.value().equals(model.getOrDefault(kv.key(), KEY)));
                     Bytes last = isCut ? expected.getLast() : null;
-                    Draws.KEYS.stream()
+                    CommandGenerators.KEYS.stream()
                             .filter(range::contains)
                             .filter(each -> last == null || (isDown ? last : each).compareTo(isDown ? each : last) <= 0)
                             .forEach(touched::add);
@@ -113,7 +113,7 @@ class TransactionTest {
         fixed.answers.add(() -> new CommitOutcome.Committed(3));
         transaction.commit();
         Command.Commit commit = fixed.commits.getFirst();
-        for (Bytes key : Draws.KEYS) {
+        for (Bytes key : CommandGenerators.KEYS) {
             boolean wasOwn =
                     commit.writes().stream().anyMatch(write -> write.key().equals(key));
             boolean isRead = commit.reads().stream().anyMatch(range -> range.contains(key));

@@ -43,7 +43,7 @@ class WatchModelTest {
 
         @Rule
         void apply(TestCase tc) {
-            Command command = tc.draw(Draws.commands());
+            Command command = tc.draw(CommandGenerators.commands());
             store.apply(store.slot() + 1, 0, command);
             model.apply(command);
             watchers.forEach(this::assertIsTold);
@@ -59,7 +59,7 @@ class WatchModelTest {
         @Rule
         void aLaterStateTakesThePlace(TestCase tc) {
             Keyspace later = States.read(States.written(store));
-            for (Command command : tc.draw(lists(Draws.commands()).maxSize(4))) {
+            for (Command command : tc.draw(lists(CommandGenerators.commands()).maxSize(4))) {
                 later.apply(later.slot() + 1, 0, command);
                 model.apply(command);
             }
@@ -74,7 +74,7 @@ class WatchModelTest {
         void watch(TestCase tc) {
             long from = tc.draw(longs(0, 6));
             var request = new WatchRequest(
-                    tc.draw(Draws.ranges()),
+                    tc.draw(CommandGenerators.ranges()),
                     from == 0 ? 0 : Math.max(1, store.revision() + 4 - from),
                     tc.draw(booleans()),
                     !tc.draw(booleans(0.2)),

@@ -10,21 +10,22 @@ import java.util.List;
  *
  * <h2>Who is usable</h2>
  *
- * <p>Endpoints that take new work (weight above 0, not draining) have a {@link Rank}. Usually the <i>available</i> ones
- * are usable: healthy and not ejected. If they are fewer than {@link BalancerConfig#panicPercent} of the <i>known</i>
- * ones, the few would only be overrun: this is <i>panic</i>, and the next rank is usable as well, and the last if that
- * is not enough. With none available {@link WhenAllDown} decides whether the same holds or nobody is usable.
+ * <p>Endpoints that take new work (weight above 0, not draining) have an {@link AvailabilityRank}. Usually the
+ * <i>available</i> ones are usable: healthy and not ejected. If they are fewer than {@link BalancerConfig#panicPercent}
+ * of the <i>known</i> ones, the few would only be overrun: this is <i>panic</i>, and the next rank is usable as well,
+ * and the last if that is not enough. With none available {@link AllDownPolicy} decides whether the same holds or
+ * nobody is usable.
  *
  * <p>Known are those with a verdict. One that joins a pool later becomes known when it first passes: until then it is
  * not missed and, as long as others are available, not usable. So adding ten endpoints that are still starting to a
  * pool of two does not start a panic, and a node that starts while most checks fail wrongly spreads its requests all
  * the same.
  *
- * <p>Endpoints that take new work {@link NewWork#IN_NEED} only are <i>spared</i>, as if they were not there, as long as
- * the others are available in such numbers that there would be no panic among them.
+ * <p>Endpoints that take new work {@link NewWorkPolicy#IN_NEED} only are <i>spared</i>, as if they were not there, as
+ * long as the others are available in such numbers that there would be no panic among them.
  *
  * <p>A request that every usable endpoint has failed goes to whoever is left, by rank, unless {@link
- * WhenAllDown#REFUSE} says otherwise. That the others are full is no reason: their limits would mean nothing if the
+ * AllDownPolicy#REFUSE} says otherwise. That the others are full is no reason: their limits would mean nothing if the
  * load went on to endpoints that are worse.
  *
  * <h2>Whose site</h2>
@@ -38,8 +39,8 @@ import java.util.List;
  * <h2>Cost</h2>
  *
  * <p>The usable endpoints lie in arrays that change only when health, ejection or slow start do: {@code O(n)} then, and
- * per pick what the {@link Policy} says. Picks cost {@code O(n)} only while nearly all usable endpoints are at their
- * limit, or have failed the request. Slow start moves weights in {@value #SLOW_START_STEPS} steps.
+ * per pick what the {@link BalancingPolicy} says. Picks cost {@code O(n)} only while nearly all usable endpoints are at
+ * their limit, or have failed the request. Slow start moves weights in {@value #SLOW_START_STEPS} steps.
  */
 public final class Balancer {
     /** From {@link #pick}: no endpoint is usable. */
@@ -63,14 +64,14 @@ public final class Balancer {
 
     private final BalancerPlan plan;
     private final EndpointState[] endpoints;
-    private final Tier own;
-    private final Tier others;
+    private final EndpointTier own;
+    private final EndpointTier others;
     private final boolean byKey;
     private final double halfLivesPerNano;
     private final ArrayDeque<BalanceEvent> events;
 
     /** Stays empty. */
-    private final Tried nothing = new Tried();
+    private final TriedEndpoints nothing = new TriedEndpoints();
 
     /** Whether a successor has taken over; then this only ends requests. */
     private boolean retired;
@@ -81,7 +82,7 @@ public final class Balancer {
     private int ejected;
 
     /** The worst rank in use. */
-    private Rank reach = Rank.AVAILABLE;
+    private AvailabilityRank reach = AvailabilityRank.AVAILABLE;
 
     private boolean panic;
     private boolean spares;
@@ -95,7 +96,7 @@ public final class Balancer {
     /** The first balancer of a pool on a loop. */
     public Balancer(BalancerPlan plan, long nowNanos) {
         this(plan, new ArrayDeque<>(), nowNanos);
-        var initial = plan.config().healthChecked() ? Health.PENDING : Health.HEALTHY;
+        var initial = plan.config().healthChecked() ? EndpointHealth.PENDING : EndpointHealth.HEALTHY;
         for (int i = 0; i < endpoints.length; i++) {
             var spec = plan.endpoints().get(i);
             endpoints[i] = new EndpointState(spec, initial, nowNanos);
@@ -110,7 +111,7 @@ public final class Balancer {
         this.endpoints = new EndpointState[plan.endpoints().size()];
         this.own = plan.newOwnTier(nowNanos);
         this.others = plan.newOthersTier(nowNanos);
-        this.byKey = plan.config().policy() instanceof Policy.Maglev;
+        this.byKey = plan.config().policy() instanceof BalancingPolicy.Maglev;
         this.halfLivesPerNano = plan.halfLivesPerNano();
         this.events = events;
     }
@@ -130,9 +131,9 @@ public final class Balancer {
             int before = plan.indexOf(spec.id());
             var state = before >= 0
                     ? endpoints[before]
-                    : new EndpointState(spec, checked ? Health.PENDING : Health.HEALTHY, nowNanos);
+                    : new EndpointState(spec, checked ? EndpointHealth.PENDING : EndpointHealth.HEALTHY, nowNanos);
             if (!checked) {
-                state.health(Health.HEALTHY, nowNanos);
+                state.health(EndpointHealth.HEALTHY, nowNanos);
             }
             state.adopt(next, i, spec, nowNanos);
             next.endpoints[i] = state;
@@ -163,13 +164,13 @@ public final class Balancer {
     /**
      * Chooses an endpoint for new work. Allocates nothing. Nothing is counted before {@link #begin}.
      *
-     * @param hash of the request's key; used by {@link Policy.Maglev} only
+     * @param hash of the request's key; used by {@link BalancingPolicy.Maglev} only
      * @param randomBits 64 uniformly random bits; used by the random policies only, and for sharing between sites
      * @param tried endpoints that have failed the request, to avoid if there are others, usable or not; with none left
      *     one of them is chosen again
      * @return an index, {@link #NONE} or {@link #FULL}
      */
-    public int pick(long hash, long randomBits, Tried tried, long nowNanos) {
+    public int pick(long hash, long randomBits, TriedEndpoints tried, long nowNanos) {
         checkNotRetired();
         advance(nowNanos);
         boolean ownFirst = others.size() == 0 || goesToOwnSite(byKey ? hash : randomBits);
@@ -192,7 +193,8 @@ public final class Balancer {
         return ownShare == WHOLE || KeyHash.mix(bits ^ TIER_SALT) >>> 32 < ownShare;
     }
 
-    private static int choose(Tier first, Tier second, long hash, long randomBits, Tried tried, long nowNanos) {
+    private static int choose(
+            EndpointTier first, EndpointTier second, long hash, long randomBits, TriedEndpoints tried, long nowNanos) {
         int index = first.choose(hash, randomBits, tried, nowNanos);
         return index >= 0 ? index : second.choose(hash, randomBits, tried, nowNanos);
     }
@@ -201,9 +203,9 @@ public final class Balancer {
      * The best of all that take new work, or -1: by rank, then by site, then the first from a place that the bits
      * decide.
      */
-    private int whoeverIsLeft(long bits, Tried tried) {
+    private int whoeverIsLeft(long bits, TriedEndpoints tried) {
         int left = -1;
-        if (plan.config().whenAllDown() == WhenAllDown.REFUSE) {
+        if (plan.config().whenAllDown() == AllDownPolicy.REFUSE) {
             return left;
         }
         int index = (int) Math.unsignedMultiplyHigh(KeyHash.mix(bits), endpoints.length);
@@ -260,10 +262,10 @@ public final class Balancer {
      * @param latencyNanos from begin to the head of the response, or to the failure; not used if cancelled
      * @throws IllegalStateException if the endpoint has no request in flight
      */
-    public void end(EndpointState state, Outcome outcome, long latencyNanos, long nowNanos) {
+    public void end(EndpointState state, EndpointOutcome outcome, long latencyNanos, long nowNanos) {
         state.end(outcome, latencyNanos, nowNanos, halfLivesPerNano);
         var owner = state.owner();
-        if (owner != null && (outcome == Outcome.FAILURE || outcome == Outcome.CONNECT_FAILURE)) {
+        if (owner != null && (outcome == EndpointOutcome.FAILURE || outcome == EndpointOutcome.CONNECT_FAILURE)) {
             owner.ejectIfFailing(state, nowNanos);
         }
     }
@@ -282,7 +284,7 @@ public final class Balancer {
     }
 
     /** What an active check says. Ignored if the pool has no health checks: a last result may come late. */
-    public void health(int index, Health health, long nowNanos) {
+    public void health(int index, EndpointHealth health, long nowNanos) {
         checkNotRetired();
         if (plan.config().healthChecked() && endpoints[index].health() != health) {
             endpoints[index].health(health, nowNanos);
@@ -359,7 +361,7 @@ public final class Balancer {
         for (var state : endpoints) {
             views.add(new EndpointView(
                     state.spec(),
-                    state.settled() ? state.health() : Health.PENDING,
+                    state.settled() ? state.health() : EndpointHealth.PENDING,
                     state.ejected(),
                     state.available(),
                     state.inFlight(),
@@ -461,7 +463,7 @@ public final class Balancer {
         int others = 0;
         int availableOthers = 0;
         for (var state : endpoints) {
-            if (state.spec().newWork() != NewWork.IN_NEED) {
+            if (state.spec().newWork() != NewWorkPolicy.IN_NEED) {
                 others += state.known() ? 1 : 0;
                 availableOthers += state.available() ? 1 : 0;
             }
@@ -471,13 +473,13 @@ public final class Balancer {
     }
 
     private boolean isSpared(EndpointState state) {
-        return spares && state.spec().newWork() == NewWork.IN_NEED;
+        return spares && state.spec().newWork() == NewWorkPolicy.IN_NEED;
     }
 
     private void updateReach() {
         boolean was = panic;
         reach = reach();
-        panic = reach != Rank.AVAILABLE && known > 0;
+        panic = reach != AvailabilityRank.AVAILABLE && known > 0;
         if (panic && !was) {
             tell(new BalanceEvent.PanicEntered(available, known));
         } else if (was && !panic) {
@@ -485,15 +487,15 @@ public final class Balancer {
         }
     }
 
-    private Rank reach() {
-        if (spares || (available == 0 && plan.config().whenAllDown() == WhenAllDown.REFUSE)) {
-            return Rank.AVAILABLE;
+    private AvailabilityRank reach() {
+        if (spares || (available == 0 && plan.config().whenAllDown() == AllDownPolicy.REFUSE)) {
+            return AvailabilityRank.AVAILABLE;
         }
         int inDoubt = 0;
         for (var state : endpoints) {
-            inDoubt += state.rank() == Rank.IN_DOUBT && mayHelpOut(state) ? 1 : 0;
+            inDoubt += state.rank() == AvailabilityRank.IN_DOUBT && mayHelpOut(state) ? 1 : 0;
         }
-        return Rank.reach(available, inDoubt, known, plan.config().panicPercent());
+        return AvailabilityRank.reach(available, inDoubt, known, plan.config().panicPercent());
     }
 
     /** Whether new work may go there although it is not available, if its rank is used. */
@@ -522,7 +524,7 @@ public final class Balancer {
         return share >= 1 ? WHOLE : (long) (share * WHOLE);
     }
 
-    private void fill(Tier tier, long nowNanos) {
+    private void fill(EndpointTier tier, long nowNanos) {
         tier.clear();
         for (int index : tier.configured()) {
             var state = endpoints[index];

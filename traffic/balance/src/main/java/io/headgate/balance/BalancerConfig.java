@@ -18,23 +18,23 @@ import org.jspecify.annotations.Nullable;
  * @param spillOverPercent {@code 100..1000}; the own site carries all new work as long as its available weight, times
  *     this percentage, covers its known weight, and proportionally less below; usually 140, so that 5 of 7 still carry
  *     all
- * @param healthChecked whether {@link Balancer#health} will be called: if so, endpoints are {@link Health#PENDING}
- *     until their first verdict; if not, they are healthy from the start
+ * @param healthChecked whether {@link Balancer#health} will be called: if so, endpoints are {@link
+ *     EndpointHealth#PENDING} until their first verdict; if not, they are healthy from the start
  */
 public record BalancerConfig(
-        Policy policy,
+        BalancingPolicy policy,
         String ownSite,
         int panicPercent,
-        WhenAllDown whenAllDown,
-        @Nullable Ejection ejection,
+        AllDownPolicy whenAllDown,
+        @Nullable EjectionPolicy ejection,
         Duration slowStart,
         EndpointLimits limits,
         int spillOverPercent,
         boolean healthChecked) {
 
-    private static final Range PANIC_PERCENT = new Range(0, 100);
-    private static final DurationRange SLOW_STARTS = new DurationRange(Duration.ofMillis(100), Duration.ofHours(1));
-    private static final Range SPILL_OVER_PERCENT = new Range(100, 1000);
+    private static final ValidRange PANIC_PERCENT = new ValidRange(0, 100);
+    private static final ValidDurations SLOW_STARTS = new ValidDurations(Duration.ofMillis(100), Duration.ofHours(1));
+    private static final ValidRange SPILL_OVER_PERCENT = new ValidRange(100, 1000);
 
     public BalancerConfig {
         PANIC_PERCENT.check("panicPercent", panicPercent);
@@ -48,12 +48,12 @@ public record BalancerConfig(
      * The usual values: no own site, panic below 50%, all used when all are down, no ejection, no slow start, no
      * limits, no health checks.
      */
-    public static BalancerConfig of(Policy policy) {
+    public static BalancerConfig of(BalancingPolicy policy) {
         return new BalancerConfig(
                 policy,
                 /* ownSite= */ "",
                 /* panicPercent= */ 50,
-                WhenAllDown.USE_ALL,
+                AllDownPolicy.USE_ALL,
                 /* ejection= */ null,
                 Duration.ZERO,
                 EndpointLimits.UNLIMITED,

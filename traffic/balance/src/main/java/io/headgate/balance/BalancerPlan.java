@@ -57,7 +57,9 @@ public final class BalancerPlan {
                         + "])");
             }
         }
-        int most = config.policy() instanceof Policy.Maglev(var size) ? Math.min(size, MAX_ENDPOINTS) : MAX_ENDPOINTS;
+        int most = config.policy() instanceof BalancingPolicy.Maglev(var size)
+                ? Math.min(size, MAX_ENDPOINTS)
+                : MAX_ENDPOINTS;
         if (endpoints.size() > most) {
             problems.add("endpoints: " + endpoints.size() + " (expected: at most " + most + ")");
         }
@@ -80,7 +82,7 @@ public final class BalancerPlan {
 
     /** Draining endpoints keep their slots: only their own keys move, now and if they are taken back. */
     private @Nullable MaglevTable table(int[] indexes) {
-        if (!(config.policy() instanceof Policy.Maglev(var tableSize))) {
+        if (!(config.policy() instanceof BalancingPolicy.Maglev(var tableSize))) {
             return null;
         }
         var backends = new ArrayList<MaglevTable.Backend>();
@@ -110,22 +112,23 @@ public final class BalancerPlan {
         return config.ownSite().isEmpty() || endpoints.get(index).site().equals(config.ownSite());
     }
 
-    Tier newOwnTier(long seed) {
-        return new Tier(own, endpoints.size(), config.limits().requests(), chooser(own, ownTable, seed));
+    EndpointTier newOwnTier(long seed) {
+        return new EndpointTier(own, endpoints.size(), config.limits().requests(), chooser(own, ownTable, seed));
     }
 
-    Tier newOthersTier(long seed) {
-        return new Tier(others, endpoints.size(), config.limits().requests(), chooser(others, othersTable, seed));
+    EndpointTier newOthersTier(long seed) {
+        return new EndpointTier(
+                others, endpoints.size(), config.limits().requests(), chooser(others, othersTable, seed));
     }
 
-    private Chooser chooser(int[] indexes, @Nullable MaglevTable table, long seed) {
+    private EndpointChooser chooser(int[] indexes, @Nullable MaglevTable table, long seed) {
         int capacity = indexes.length;
         return switch (config.policy()) {
-            case Policy.RoundRobin() -> new TurnChooser(capacity, endpoints.size(), seed);
-            case Policy.Random() -> new RandomChooser(capacity);
-            case Policy.LeastRequest(var choices) -> new LeastRequestChooser(capacity, choices);
-            case Policy.PeakEwma _ -> new PeakEwmaChooser(capacity, halfLivesPerNano());
-            case Policy.Maglev _ -> new MaglevChooser(Objects.requireNonNull(table), weighted(indexes));
+            case BalancingPolicy.RoundRobin() -> new RoundRobinChooser(capacity, endpoints.size(), seed);
+            case BalancingPolicy.Random() -> new RandomChooser(capacity);
+            case BalancingPolicy.LeastRequest(var choices) -> new LeastRequestChooser(capacity, choices);
+            case BalancingPolicy.PeakEwma _ -> new PeakEwmaChooser(capacity, halfLivesPerNano());
+            case BalancingPolicy.Maglev _ -> new MaglevChooser(Objects.requireNonNull(table), weighted(indexes));
         };
     }
 
@@ -138,6 +141,6 @@ public final class BalancerPlan {
 
     /** Latency is estimated under every policy, for people to read; where none is configured, with 10 s. */
     double halfLivesPerNano() {
-        return config.policy() instanceof Policy.PeakEwma(var halfLife) ? 1.0 / halfLife.toNanos() : 1e-10;
+        return config.policy() instanceof BalancingPolicy.PeakEwma(var halfLife) ? 1.0 / halfLife.toNanos() : 1e-10;
     }
 }

@@ -8,8 +8,8 @@ package io.headgate.balance;
  * @param requests requests in flight, at least 1; an endpoint that has as many is passed over by {@link Balancer#pick}
  */
 public record EndpointLimits(int connections, int pending, int requests) {
-    private static final Range AT_LEAST_ONE = new Range(1, Integer.MAX_VALUE);
-    private static final Range AT_LEAST_ZERO = new Range(0, Integer.MAX_VALUE);
+    private static final ValidRange AT_LEAST_ONE = new ValidRange(1, Integer.MAX_VALUE);
+    private static final ValidRange AT_LEAST_ZERO = new ValidRange(0, Integer.MAX_VALUE);
 
     /** As good as no limits. */
     public static final EndpointLimits UNLIMITED =

@@ -6,11 +6,12 @@ package io.headgate.balance;
  * @param id stable identity within the pool, for example {@code east/10.0.1.10:9000}; live state follows it from one
  *     configuration to the next
  * @param site where the endpoint is; empty if the pool knows no sites
- * @param weight its share of new work relative to the others, {@code 0..1000}; 0 is the same as {@link NewWork#NEVER}
+ * @param weight its share of new work relative to the others, {@code 0..1000}; 0 is the same as {@link
+ *     NewWorkPolicy#NEVER}
  * @param newWork when it takes any
  */
-public record EndpointSpec(String id, String site, int weight, NewWork newWork) {
-    private static final Range WEIGHTS = new Range(0, 1000);
+public record EndpointSpec(String id, String site, int weight, NewWorkPolicy newWork) {
+    private static final ValidRange WEIGHTS = new ValidRange(0, 1000);
 
     public EndpointSpec {
         if (id.isEmpty()) {
@@ -21,7 +22,7 @@ public record EndpointSpec(String id, String site, int weight, NewWork newWork) 
 
     /** Whether it takes persisted traffic only. */
     public boolean draining() {
-        return newWork == NewWork.NEVER;
+        return newWork == NewWorkPolicy.NEVER;
     }
 
     /** Whether new work may go here at all, health aside. */

@@ -22,7 +22,7 @@ public final class EndpointState {
     private int index = -1;
 
     private int inFlight;
-    private Health health;
+    private EndpointHealth health;
 
     /**
      * Whether it counts as missing while it is down: it was there when the pool began, or has passed since. Never gets
@@ -49,10 +49,10 @@ public final class EndpointState {
     /** When the endpoint last came into use; has meaning while {@link #available}. */
     private long availableSinceNanos;
 
-    EndpointState(EndpointSpec spec, Health health, long nowNanos) {
+    EndpointState(EndpointSpec spec, EndpointHealth health, long nowNanos) {
         this.spec = spec;
         this.health = health;
-        this.settled = health == Health.HEALTHY;
+        this.settled = health == EndpointHealth.HEALTHY;
         this.availableSinceNanos = nowNanos;
     }
 
@@ -72,7 +72,7 @@ public final class EndpointState {
     }
 
     /** What active checks last said. */
-    public Health health() {
+    public EndpointHealth health() {
         return health;
     }
 
@@ -115,14 +115,14 @@ public final class EndpointState {
 
     /** Takes new work, is settled and has a verdict: counts in panic. */
     boolean known() {
-        return spec.takesNewWork() && settled && health != Health.PENDING;
+        return spec.takesNewWork() && settled && health != EndpointHealth.PENDING;
     }
 
-    Rank rank() {
+    AvailabilityRank rank() {
         return switch (health) {
-            case HEALTHY -> ejected ? Rank.IN_DOUBT : Rank.AVAILABLE;
-            case PENDING -> Rank.IN_DOUBT;
-            case UNHEALTHY -> Rank.DOWN;
+            case HEALTHY -> ejected ? AvailabilityRank.IN_DOUBT : AvailabilityRank.AVAILABLE;
+            case PENDING -> AvailabilityRank.IN_DOUBT;
+            case UNHEALTHY -> AvailabilityRank.DOWN;
         };
     }
 
@@ -133,22 +133,22 @@ public final class EndpointState {
 
     /** Healthy and not ejected, whether or not it takes new work. */
     boolean serving() {
-        return rank() == Rank.AVAILABLE;
+        return rank() == AvailabilityRank.AVAILABLE;
     }
 
-    void health(Health verdict, long nowNanos) {
-        if (verdict == Health.HEALTHY && health != Health.HEALTHY) {
+    void health(EndpointHealth verdict, long nowNanos) {
+        if (verdict == EndpointHealth.HEALTHY && health != EndpointHealth.HEALTHY) {
             availableSinceNanos = nowNanos;
         }
         health = verdict;
-        settled |= verdict == Health.HEALTHY;
+        settled |= verdict == EndpointHealth.HEALTHY;
     }
 
     void begin() {
         inFlight++;
     }
 
-    void end(Outcome outcome, long latencyNanos, long nowNanos, double halfLivesPerNano) {
+    void end(EndpointOutcome outcome, long latencyNanos, long nowNanos, double halfLivesPerNano) {
         if (inFlight == 0) {
             throw new IllegalStateException(id() + ": end without begin (expected: as many as begun)");
         }
@@ -175,12 +175,12 @@ public final class EndpointState {
     }
 
     /** Takes it out of use, and says for how long. */
-    Duration eject(Ejection ejection, long nowNanos) {
+    Duration eject(EjectionPolicy ejection, long nowNanos) {
         if (ejections > 0) {
             long forgiven = (nowNanos - returnedNanos) / ejection.base().toNanos();
             ejections = (int) Math.max(0, ejections - forgiven);
         }
-        ejections = Math.min(ejections + 1, Ejection.MAX_MULTIPLE);
+        ejections = Math.min(ejections + 1, EjectionPolicy.MAX_MULTIPLE);
         var duration = ejection.base().multipliedBy(ejections);
         ejected = true;
         ejectedSinceNanos = nowNanos;

@@ -9,7 +9,7 @@ package io.headgate.balance;
  */
 public record EndpointView(
         EndpointSpec spec,
-        Health health,
+        EndpointHealth health,
         boolean ejected,
         boolean available,
         int inFlight,

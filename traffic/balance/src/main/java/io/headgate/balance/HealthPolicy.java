@@ -14,10 +14,10 @@ import java.time.Duration;
  *     not ask in step
  */
 public record HealthPolicy(Duration interval, Duration timeout, int healthy, int unhealthy, int jitterPercent) {
-    private static final DurationRange INTERVALS = new DurationRange(Duration.ofMillis(100), Duration.ofHours(1));
-    private static final DurationRange TIMEOUTS = new DurationRange(Duration.ofMillis(1), Duration.ofMinutes(10));
-    private static final Range RUNS = new Range(1, 100);
-    private static final Range JITTER_PERCENT = new Range(0, 50);
+    private static final ValidDurations INTERVALS = new ValidDurations(Duration.ofMillis(100), Duration.ofHours(1));
+    private static final ValidDurations TIMEOUTS = new ValidDurations(Duration.ofMillis(1), Duration.ofMinutes(10));
+    private static final ValidRange RUNS = new ValidRange(1, 100);
+    private static final ValidRange JITTER_PERCENT = new ValidRange(0, 50);
 
     public HealthPolicy {
         INTERVALS.check("interval", interval);

@@ -1,25 +1,25 @@
 package io.headgate.balance;
 
 /**
- * {@link Policy.LeastRequest}. Drawing already honours the weights, so an idle pool is used by weight exactly;
+ * {@link BalancingPolicy.LeastRequest}. Drawing already honours the weights, so an idle pool is used by weight exactly;
  * comparing requests in flight per weight, where the first drawn wins a tie, does so under load.
  */
-final class LeastRequestChooser implements Chooser {
-    private final WeightedDraw draw;
+final class LeastRequestChooser implements EndpointChooser {
+    private final WeightedSampler draw;
     private final int choices;
 
     LeastRequestChooser(int capacity, int choices) {
-        this.draw = new WeightedDraw(capacity);
+        this.draw = new WeightedSampler(capacity);
         this.choices = choices;
     }
 
     @Override
-    public void rebuild(Tier tier) {
+    public void rebuild(EndpointTier tier) {
         draw.rebuild(tier);
     }
 
     @Override
-    public int choose(Tier tier, long hash, long randomBits, Tried tried, long nowNanos) {
+    public int choose(EndpointTier tier, long hash, long randomBits, TriedEndpoints tried, long nowNanos) {
         int drawn = draw.at(randomBits);
         int best = tier.blocked(drawn, tried) ? -1 : drawn;
         long bits = randomBits >>> 32;
@@ -33,7 +33,7 @@ final class LeastRequestChooser implements Chooser {
         return best < 0 ? tier.scan(drawn, tried) : best;
     }
 
-    private static boolean lessLoaded(Tier tier, int slot, int than) {
+    private static boolean lessLoaded(EndpointTier tier, int slot, int than) {
         return (long) tier.state(slot).inFlight() * tier.weight(than)
                 < (long) tier.state(than).inFlight() * tier.weight(slot);
     }

@@ -36,7 +36,7 @@ public final class MaglevTable {
 
     private static final int MAX_SIZE = 16_777_213;
     private static final char FREE = 65_535;
-    private static final Range WEIGHTS = new Range(1, 1000);
+    private static final ValidRange WEIGHTS = new ValidRange(1, 1000);
 
     /** Seeds of the two hashes of a name. Changing either moves every key of every user. */
     private static final long OFFSET_SEED = 1;
@@ -72,7 +72,8 @@ public final class MaglevTable {
      */
     public static MaglevTable build(List<Backend> backends, int tableSize) {
         checkSize(tableSize);
-        new Range(0, Math.min(tableSize, MAX_BACKENDS)).check("backends of a table of " + tableSize, backends.size());
+        new ValidRange(0, Math.min(tableSize, MAX_BACKENDS))
+                .check("backends of a table of " + tableSize, backends.size());
         var names = new HashSet<String>();
         for (var backend : backends) {
             if (!names.add(backend.name())) {

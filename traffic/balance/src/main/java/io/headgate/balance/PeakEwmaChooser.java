@@ -1,28 +1,29 @@
 package io.headgate.balance;
 
 /**
- * {@link Policy.PeakEwma}. The cost of an endpoint is its {@link PeakLatency} times one more than its requests in
- * flight, the latter divided by its weight over the mean weight. (Dividing the whole product by the weight would count
- * weights twice, since they already decide what is drawn: in an idle pool the heavier of two would get everything.)
+ * {@link BalancingPolicy.PeakEwma}. The cost of an endpoint is its {@link PeakLatency} times one more than its requests
+ * in flight, the latter divided by its weight over the mean weight. (Dividing the whole product by the weight would
+ * count weights twice, since they already decide what is drawn: in an idle pool the heavier of two would get
+ * everything.)
  *
  * <p>An endpoint without a known latency costs nothing while idle and more than any other while it is busy: it gets one
  * request at a time until the first answer.
  */
-final class PeakEwmaChooser implements Chooser {
+final class PeakEwmaChooser implements EndpointChooser {
     /** Beyond a century of nanoseconds times any load. */
     private static final double UNKNOWN_AND_BUSY = 1e30;
 
-    private final WeightedDraw draw;
+    private final WeightedSampler draw;
     private final double halfLivesPerNano;
     private double meanWeight;
 
     PeakEwmaChooser(int capacity, double halfLivesPerNano) {
-        this.draw = new WeightedDraw(capacity);
+        this.draw = new WeightedSampler(capacity);
         this.halfLivesPerNano = halfLivesPerNano;
     }
 
     @Override
-    public void rebuild(Tier tier) {
+    public void rebuild(EndpointTier tier) {
         draw.rebuild(tier);
         long total = 0;
         for (int slot = 0; slot < tier.size(); slot++) {
@@ -32,7 +33,7 @@ final class PeakEwmaChooser implements Chooser {
     }
 
     @Override
-    public int choose(Tier tier, long hash, long randomBits, Tried tried, long nowNanos) {
+    public int choose(EndpointTier tier, long hash, long randomBits, TriedEndpoints tried, long nowNanos) {
         int first = draw.at(randomBits);
         int second = draw.otherThan(first, randomBits >>> 32);
         boolean firstBlocked = tier.blocked(first, tried);
@@ -46,7 +47,7 @@ final class PeakEwmaChooser implements Chooser {
         return cost(tier, second, nowNanos) < cost(tier, first, nowNanos) ? second : first;
     }
 
-    private double cost(Tier tier, int slot, long nowNanos) {
+    private double cost(EndpointTier tier, int slot, long nowNanos) {
         var state = tier.state(slot);
         double latencyNanos = state.latencyNanos(nowNanos, halfLivesPerNano);
         double load = state.inFlight() * meanWeight / tier.weight(slot);

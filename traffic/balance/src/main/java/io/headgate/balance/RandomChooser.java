@@ -1,23 +1,23 @@
 package io.headgate.balance;
 
-/** {@link Policy.Random}. */
-final class RandomChooser implements Chooser {
+/** {@link BalancingPolicy.Random}. */
+final class RandomChooser implements EndpointChooser {
     /** Draws before looking at one after the other; with half the endpoints blocked, 1 in 16 picks gets that far. */
     private static final int DRAWS = 4;
 
-    private final WeightedDraw draw;
+    private final WeightedSampler draw;
 
     RandomChooser(int capacity) {
-        draw = new WeightedDraw(capacity);
+        draw = new WeightedSampler(capacity);
     }
 
     @Override
-    public void rebuild(Tier tier) {
+    public void rebuild(EndpointTier tier) {
         draw.rebuild(tier);
     }
 
     @Override
-    public int choose(Tier tier, long hash, long randomBits, Tried tried, long nowNanos) {
+    public int choose(EndpointTier tier, long hash, long randomBits, TriedEndpoints tried, long nowNanos) {
         long bits = randomBits;
         int slot = draw.at(bits);
         for (int i = 1; tier.blocked(slot, tried); i++) {

@@ -16,8 +16,8 @@ package io.headgate.balance;
 public final class RetryBudget {
     private static final int SECONDS = 10;
     private static final long NANOS_PER_SECOND = 1_000_000_000;
-    private static final Range PERCENT = new Range(0, 1000);
-    private static final Range PER_SECOND = new Range(0, 1_000_000);
+    private static final ValidRange PERCENT = new ValidRange(0, 1000);
+    private static final ValidRange PER_SECOND = new ValidRange(0, 1_000_000);
 
     private final int percent;
     private final int minPerSecond;

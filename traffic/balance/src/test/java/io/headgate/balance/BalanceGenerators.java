@@ -27,14 +27,14 @@ final class BalanceGenerators {
     private BalanceGenerators() {}
 
     /** Every kind of policy; the Maglev tables are far too small, so that endpoints fight for slots. */
-    static Generator<Policy> policies() {
+    static Generator<BalancingPolicy> policies() {
         return sampledFrom(
-                new Policy.RoundRobin(),
-                new Policy.Random(),
-                new Policy.LeastRequest(2),
-                new Policy.LeastRequest(4),
-                new Policy.PeakEwma(Duration.ofSeconds(1)),
-                new Policy.Maglev(13));
+                new BalancingPolicy.RoundRobin(),
+                new BalancingPolicy.Random(),
+                new BalancingPolicy.LeastRequest(2),
+                new BalancingPolicy.LeastRequest(4),
+                new BalancingPolicy.PeakEwma(Duration.ofSeconds(1)),
+                new BalancingPolicy.Maglev(13));
     }
 
     /** Weights that take new work: mostly small ones, and the highest there is. */
@@ -50,7 +50,9 @@ final class BalanceGenerators {
                 tc.draw(ids),
                 tc.draw(sampledFrom("a", "b")),
                 tc.draw(booleans(0.125)) ? 0 : tc.draw(weights()),
-                tc.draw(booleans(0.75)) ? NewWork.ALWAYS : tc.draw(sampledFrom(NewWork.IN_NEED, NewWork.NEVER))));
+                tc.draw(booleans(0.75))
+                        ? NewWorkPolicy.ALWAYS
+                        : tc.draw(sampledFrom(NewWorkPolicy.IN_NEED, NewWorkPolicy.NEVER))));
         return lists(endpoints).maxSize(2 * maxSize).map(drawn -> {
             Set<String> seen = new HashSet<>();
             return drawn.stream().filter(endpoint -> seen.add(endpoint.id())).toList();
@@ -60,7 +62,7 @@ final class BalanceGenerators {
     /** Configurations of a pool of the sites {@code a} and {@code b}, with thresholds that few endpoints reach. */
     static Generator<BalancerConfig> configs() {
         return composite(tc -> {
-            var ejection = new Ejection(
+            var ejection = new EjectionPolicy(
                     tc.draw(integers(1, 3)),
                     Duration.ofSeconds(1),
                     tc.draw(integers(0, 100).shrinkTowards(100)));
@@ -68,7 +70,7 @@ final class BalanceGenerators {
                     tc.draw(policies()),
                     tc.draw(sampledFrom("", "a", "a", "elsewhere")),
                     /* panicPercent= */ tc.draw(oneOf(just(0), just(50), integers(0, 100))),
-                    tc.draw(sampledFrom(WhenAllDown.values())),
+                    tc.draw(sampledFrom(AllDownPolicy.values())),
                     tc.draw(booleans(0.8)) ? ejection : null,
                     tc.draw(sampledFrom(Duration.ZERO, Duration.ofSeconds(2))),
                     new EndpointLimits(1, 0, tc.draw(integers(1, 4))),

@@ -81,7 +81,7 @@ class BalancerModelTest {
         final Set<Reached> reached = EnumSet.noneOf(Reached.class);
         final Bundle<Flight> flights = new Bundle<>("flight");
         final List<Balancer> lineage = new ArrayList<>();
-        final Tried tried = new Tried();
+        final TriedEndpoints tried = new TriedEndpoints();
         final ModelPool model;
         Balancer balancer;
         long nowNanos = ORIGIN_NANOS;
@@ -128,7 +128,9 @@ class BalancerModelTest {
         void check(TestCase tc) {
             health(
                     tc.draw(endpoints()),
-                    tc.draw(booleans(0.1)) ? Health.PENDING : tc.draw(sampledFrom(Health.HEALTHY, Health.UNHEALTHY)));
+                    tc.draw(booleans(0.1))
+                            ? EndpointHealth.PENDING
+                            : tc.draw(sampledFrom(EndpointHealth.HEALTHY, EndpointHealth.UNHEALTHY)));
         }
 
         /** One check of an endpoint has passed; that changes no verdict yet. */
@@ -149,11 +151,11 @@ class BalancerModelTest {
         @Rule
         void allPass() {
             for (int index = 0; index < balancer.size(); index++) {
-                health(index, Health.HEALTHY);
+                health(index, EndpointHealth.HEALTHY);
             }
         }
 
-        private void health(int index, Health health) {
+        private void health(int index, EndpointHealth health) {
             balancer.health(index, health, nowNanos);
             model.health(balancer.endpoint(index).id(), health, now());
             readEvents();
@@ -188,7 +190,7 @@ class BalancerModelTest {
                 assertThat(left).contains(picked);
                 note(true, Reached.WENT_TO_WHOEVER_WAS_LEFT);
             }
-            if (model.config.policy() instanceof Policy.Maglev) {
+            if (model.config.policy() instanceof BalancingPolicy.Maglev) {
                 assertThat(balancer.pick(hash, tc.draw(longs()), tried, nowNanos))
                         .as("picked for the same key")
                         .isEqualTo(index);
@@ -214,7 +216,7 @@ class BalancerModelTest {
             var flight = tc.draw(flights);
             flights.remove(flight);
             note(flight.state().index() < 0, Reached.ENDED_AFTER_REMOVAL);
-            end(flight, tc.draw(sampledFrom(Outcome.values())), tc.draw(integers(0, lineage.size() - 1)));
+            end(flight, tc.draw(sampledFrom(EndpointOutcome.values())), tc.draw(integers(0, lineage.size() - 1)));
         }
 
         /** Failures in a row without the luck to be picked. */
@@ -226,11 +228,11 @@ class BalancerModelTest {
             for (int times = tc.draw(integers(1, 3)); times > 0; times--) {
                 var flight = new Flight(balancer.begin(index), picked);
                 picked.inFlight++;
-                end(flight, Outcome.FAILURE, lineage.size() - 1);
+                end(flight, EndpointOutcome.FAILURE, lineage.size() - 1);
             }
         }
 
-        private void end(Flight flight, Outcome outcome, int balancerOfLineage) {
+        private void end(Flight flight, EndpointOutcome outcome, int balancerOfLineage) {
             int before = model.ejected().size();
             lineage.get(balancerOfLineage).end(flight.state(), outcome, /* latencyNanos= */ 1, nowNanos);
             model.end(flight.model(), outcome, now());
@@ -292,7 +294,7 @@ class BalancerModelTest {
             var used = model.usable();
             assertThat(used.isEmpty())
                     .isEqualTo(model.takers().isEmpty()
-                            || (model.available().isEmpty() && model.config.whenAllDown() == WhenAllDown.REFUSE));
+                            || (model.available().isEmpty() && model.config.whenAllDown() == AllDownPolicy.REFUSE));
         }
 
         @Invariant

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 
 class BalancerTest {
     private static final long SEED = 0x5EED_0006;
-    private static final Policy RANDOM = new Policy.Random();
-    private final Tried tried = new Tried();
+    private static final BalancingPolicy RANDOM = new BalancingPolicy.Random();
+    private final TriedEndpoints tried = new TriedEndpoints();
 
     /** Each as a node finds it that has just started, with requests that come before the checks are done. */
     @HegelTest
@@ -26,17 +26,17 @@ class BalancerTest {
         var balancer = Pools.balancer(Pools.healthChecked(RANDOM), Pools.equal(3));
         assertThat(pick(balancer, tc)).isNotNegative();
         assertThat(balancer.inPanic()).as("before any verdict").isFalse();
-        balancer.health(0, Health.UNHEALTHY, 0);
+        balancer.health(0, EndpointHealth.UNHEALTHY, 0);
         assertThat(pick(balancer, tc)).as("of two without a verdict").isIn(1, 2);
-        balancer.health(1, Health.UNHEALTHY, 0);
-        balancer.health(2, Health.UNHEALTHY, 0);
+        balancer.health(1, EndpointHealth.UNHEALTHY, 0);
+        balancer.health(2, EndpointHealth.UNHEALTHY, 0);
         assertThat(pick(balancer, tc)).isNotNegative();
         assertThat(balancer.takeEvents())
                 .startsWith(new BalanceEvent.PanicEntered(0, 1))
                 .hasSize(1);
-        balancer.health(1, Health.HEALTHY, 0);
+        balancer.health(1, EndpointHealth.HEALTHY, 0);
         assertThat(balancer.inPanic()).as("with one of three").isTrue();
-        balancer.health(2, Health.HEALTHY, 0);
+        balancer.health(2, EndpointHealth.HEALTHY, 0);
         assertThat(pick(balancer, tc)).isIn(1, 2);
     }
 
@@ -48,12 +48,12 @@ class BalancerTest {
         Pools.allHealthy(before, 0);
         var balancer = before.successor(BalancerPlan.compile(config, Pools.equal(12)), 0);
         for (int index = 2; index < 12; index++) {
-            balancer.health(index, Health.UNHEALTHY, 0);
+            balancer.health(index, EndpointHealth.UNHEALTHY, 0);
         }
         assertThat(pick(balancer, tc)).isIn(0, 1);
         assertThat(balancer.inPanic()).isFalse();
-        assertThat(balancer.views(0).get(5).health()).isEqualTo(Health.PENDING);
-        balancer.health(7, Health.HEALTHY, 0);
+        assertThat(balancer.views(0).get(5).health()).isEqualTo(EndpointHealth.PENDING);
+        balancer.health(7, EndpointHealth.HEALTHY, 0);
         assertThat(pick(balancer, tc)).isIn(0, 1, 7);
     }
 
@@ -65,8 +65,8 @@ class BalancerTest {
         Pools.allHealthy(before, 0);
         var balancer =
                 before.successor(BalancerPlan.compile(config, Pools.equal(4).subList(2, 4)), 0);
-        balancer.health(0, Health.UNHEALTHY, 0);
-        balancer.health(1, Health.UNHEALTHY, 0);
+        balancer.health(0, EndpointHealth.UNHEALTHY, 0);
+        balancer.health(1, EndpointHealth.UNHEALTHY, 0);
         assertThat(balancer.takeEvents()).containsExactly(new BalanceEvent.PanicEntered(0, 1));
         assertThat(balancer.pick(0, 0, tried, 0)).isNotNegative();
     }
@@ -80,16 +80,16 @@ class BalancerTest {
                 policy,
                 "",
                 /* panicPercent= */ 0,
-                WhenAllDown.USE_ALL,
-                new Ejection(1, Duration.ofSeconds(10), 100),
+                AllDownPolicy.USE_ALL,
+                new EjectionPolicy(1, Duration.ofSeconds(10), 100),
                 Duration.ZERO,
                 usual.limits(),
                 140,
                 /* healthChecked= */ true);
         var balancer = Pools.balancer(config, Pools.equal(3));
         Pools.allHealthy(balancer, 0);
-        balancer.health(0, Health.UNHEALTHY, 0);
-        balancer.end(balancer.begin(1), Outcome.FAILURE, 1, 0);
+        balancer.health(0, EndpointHealth.UNHEALTHY, 0);
+        balancer.end(balancer.begin(1), EndpointOutcome.FAILURE, 1, 0);
         tried.clear();
         for (int expected : new int[] {2, 1, 0, 2}) {
             assertThat(pick(balancer, tc)).isEqualTo(expected);
@@ -101,11 +101,19 @@ class BalancerTest {
     void whereAllDownAreRefusedARequestStaysWithTheHealthy() {
         var usual = BalancerConfig.of(RANDOM);
         var config = new BalancerConfig(
-                RANDOM, "", 0, WhenAllDown.REFUSE, null, Duration.ZERO, usual.limits(), 140, /* healthChecked= */ true);
+                RANDOM,
+                "",
+                0,
+                AllDownPolicy.REFUSE,
+                null,
+                Duration.ZERO,
+                usual.limits(),
+                140,
+                /* healthChecked= */ true);
         var balancer = Pools.balancer(config, Pools.equal(2));
         assertThat(balancer.pick(0, 0, tried, 0)).isEqualTo(Balancer.NONE);
-        balancer.health(0, Health.HEALTHY, 0);
-        balancer.health(1, Health.UNHEALTHY, 0);
+        balancer.health(0, EndpointHealth.HEALTHY, 0);
+        balancer.health(1, EndpointHealth.UNHEALTHY, 0);
         tried.add(balancer.endpoint(0));
         assertThat(balancer.pick(0, 0, tried, 0)).isZero();
     }
@@ -113,8 +121,8 @@ class BalancerTest {
     /** An endpoint is restarted: its check passes again, and nothing speaks against it any more. */
     @Test
     void aCheckThatBeganLaterAndPassesEndsTheFirstEjectionInARowAndNoOther() {
-        var balancer =
-                Pools.balancer(Pools.ejecting(RANDOM, new Ejection(2, Duration.ofSeconds(10), 50)), Pools.equal(2));
+        var balancer = Pools.balancer(
+                Pools.ejecting(RANDOM, new EjectionPolicy(2, Duration.ofSeconds(10), 50)), Pools.equal(2));
         failTwice(balancer, 1);
         balancer.checkPassed(0, /* begunNanos= */ Pools.SECOND, 2 * Pools.SECOND);
         assertThat(balancer.endpoint(0).ejected())
@@ -137,10 +145,10 @@ class BalancerTest {
     void panicIsToldWhenItBeginsAndEnds() {
         var balancer = Pools.balancer(Pools.healthChecked(RANDOM), Pools.equal(3));
         Pools.allHealthy(balancer, 0);
-        balancer.health(0, Health.UNHEALTHY, 0);
+        balancer.health(0, EndpointHealth.UNHEALTHY, 0);
         assertThat(balancer.takeEvents()).isEmpty();
-        balancer.health(1, Health.UNHEALTHY, 0);
-        balancer.health(0, Health.HEALTHY, 0);
+        balancer.health(1, EndpointHealth.UNHEALTHY, 0);
+        balancer.health(0, EndpointHealth.HEALTHY, 0);
         assertThat(balancer.takeEvents())
                 .containsExactly(new BalanceEvent.PanicEntered(1, 3), new BalanceEvent.PanicLeft(2, 3));
         assertThat(balancer.takeEvents()).isEmpty();
@@ -149,9 +157,9 @@ class BalancerTest {
     @HegelTest
     void drainingEndpointsKeepTheirSessionsAndGetNoNewWork(TestCase tc) {
         var endpoints = List.of(
-                new EndpointSpec("draining", "", 1, NewWork.NEVER),
-                new EndpointSpec("weightless", "", 0, NewWork.ALWAYS),
-                new EndpointSpec("used", "", 1, NewWork.ALWAYS));
+                new EndpointSpec("draining", "", 1, NewWorkPolicy.NEVER),
+                new EndpointSpec("weightless", "", 0, NewWorkPolicy.ALWAYS),
+                new EndpointSpec("used", "", 1, NewWorkPolicy.ALWAYS));
         var balancer = Pools.balancer(BalancerConfig.of(RANDOM), endpoints);
         for (int index = 0; index < 2; index++) {
             assertThat(balancer.accepts(index, /* persisted= */ true)).isTrue();
@@ -163,8 +171,8 @@ class BalancerTest {
 
     @Test
     void ejectionsGetLongerInARowAndAreForgivenInTime() {
-        var balancer =
-                Pools.balancer(Pools.ejecting(RANDOM, new Ejection(2, Duration.ofSeconds(10), 50)), Pools.equal(2));
+        var balancer = Pools.balancer(
+                Pools.ejecting(RANDOM, new EjectionPolicy(2, Duration.ofSeconds(10), 50)), Pools.equal(2));
         failTwice(balancer, 0);
         assertThat(balancer.takeEvents()).containsExactly(new BalanceEvent.Ejected("e0", 2, Duration.ofSeconds(10)));
         assertThat(balancer.pick(0, 0, tried, 9 * Pools.SECOND)).isEqualTo(1);
@@ -182,8 +190,8 @@ class BalancerTest {
 
     @Test
     void noEjectionIsLongerThanTenTimesTheBase() {
-        var balancer =
-                Pools.balancer(Pools.ejecting(RANDOM, new Ejection(2, Duration.ofSeconds(10), 50)), Pools.equal(2));
+        var balancer = Pools.balancer(
+                Pools.ejecting(RANDOM, new EjectionPolicy(2, Duration.ofSeconds(10), 50)), Pools.equal(2));
         long nowSeconds = 0;
         for (int row = 1; row <= 15; row++) {
             failTwice(balancer, nowSeconds);
@@ -197,20 +205,20 @@ class BalancerTest {
 
     @Test
     void aSuccessOrAClientThatLeavesDoesNotAddToARunOfFailures() {
-        var balancer =
-                Pools.balancer(Pools.ejecting(RANDOM, new Ejection(2, Duration.ofSeconds(10), 50)), Pools.equal(2));
+        var balancer = Pools.balancer(
+                Pools.ejecting(RANDOM, new EjectionPolicy(2, Duration.ofSeconds(10), 50)), Pools.equal(2));
         for (int i = 0; i < 20; i++) {
-            balancer.end(balancer.begin(0), Outcome.FAILURE, 1, 0);
-            balancer.end(balancer.begin(0), Outcome.CANCELLED, 1, 0);
-            balancer.end(balancer.begin(0), Outcome.SUCCESS, 1, 0);
+            balancer.end(balancer.begin(0), EndpointOutcome.FAILURE, 1, 0);
+            balancer.end(balancer.begin(0), EndpointOutcome.CANCELLED, 1, 0);
+            balancer.end(balancer.begin(0), EndpointOutcome.SUCCESS, 1, 0);
         }
         assertThat(balancer.ejectedCount()).isZero();
     }
 
     @Test
     void theOnlyEndpointIsNeverEjected() {
-        var balancer =
-                Pools.balancer(Pools.ejecting(RANDOM, new Ejection(1, Duration.ofSeconds(10), 50)), Pools.equal(1));
+        var balancer = Pools.balancer(
+                Pools.ejecting(RANDOM, new EjectionPolicy(1, Duration.ofSeconds(10), 50)), Pools.equal(1));
         failTwice(balancer, 0);
         assertThat(balancer.endpoint(0).ejected()).isFalse();
     }
@@ -228,11 +236,11 @@ class BalancerTest {
         assertThat(kept.index()).isEqualTo(1);
         assertThat(removed.index()).isEqualTo(-1);
         assertThat(after.endpoint(1).inFlight()).isEqualTo(1);
-        before.end(kept, Outcome.SUCCESS, 1, 0);
-        before.end(removed, Outcome.FAILURE, 1, 0);
+        before.end(kept, EndpointOutcome.SUCCESS, 1, 0);
+        before.end(removed, EndpointOutcome.FAILURE, 1, 0);
         assertThat(after.endpoint(1).inFlight()).isZero();
         assertThatThrownBy(() -> before.pick(0, 0, tried, 0)).isInstanceOf(IllegalStateException.class);
-        assertThatThrownBy(() -> after.end(kept, Outcome.SUCCESS, 1, 0))
+        assertThatThrownBy(() -> after.end(kept, EndpointOutcome.SUCCESS, 1, 0))
                 .hasMessage("e2: end without begin (expected: as many as begun)");
     }
 
@@ -242,7 +250,7 @@ class BalancerTest {
         var after = before.successor(BalancerPlan.compile(Pools.healthChecked(RANDOM), Pools.equal(3)), 0);
         assertThat(after.views(0))
                 .extracting(EndpointView::health)
-                .containsExactly(Health.HEALTHY, Health.HEALTHY, Health.PENDING);
+                .containsExactly(EndpointHealth.HEALTHY, EndpointHealth.HEALTHY, EndpointHealth.PENDING);
     }
 
     /** The share of a sample: with a seed, as are the two below. */
@@ -272,7 +280,7 @@ class BalancerTest {
     void aFullSiteOverflowsIntoTheOther(TestCase tc) {
         var usual = Pools.limited(RANDOM, 1);
         var config = new BalancerConfig(
-                RANDOM, "east", 50, WhenAllDown.USE_ALL, null, Duration.ZERO, usual.limits(), 140, false);
+                RANDOM, "east", 50, AllDownPolicy.USE_ALL, null, Duration.ZERO, usual.limits(), 140, false);
         var balancer = Pools.balancer(config, twoSites(2, 1));
         var sites = new ArrayList<String>();
         for (int i = 0; i < 3; i++) {
@@ -288,7 +296,7 @@ class BalancerTest {
     void aNewEndpointBeginsWithATenthOfItsWeightAndGrowsToAll() {
         var usual = BalancerConfig.of(RANDOM);
         var config = new BalancerConfig(
-                RANDOM, "", 50, WhenAllDown.USE_ALL, null, Duration.ofSeconds(32), usual.limits(), 140, false);
+                RANDOM, "", 50, AllDownPolicy.USE_ALL, null, Duration.ofSeconds(32), usual.limits(), 140, false);
         var before = Pools.balancer(config, Pools.equal(1));
         long joined = 100 * Pools.SECOND;
         var balancer = before.successor(BalancerPlan.compile(config, Pools.equal(2)), joined);
@@ -300,7 +308,7 @@ class BalancerTest {
     @HegelTest(testCases = 200)
     void aRetryAvoidsWhatWasTriedAsLongAsThereIsAnother(TestCase tc) {
         var config = BalancerConfig.of(tc.draw(policies(), "policy"));
-        var weights = tc.draw(lists(weights()).minSize(1).maxSize(Tried.CAPACITY), "weights");
+        var weights = tc.draw(lists(weights()).minSize(1).maxSize(TriedEndpoints.CAPACITY), "weights");
         var balancer = Pools.balancer(
                 config, Pools.weighted(weights.stream().mapToInt(w -> w).toArray()));
         tried.clear();
@@ -320,8 +328,8 @@ class BalancerTest {
     void eventsThatNobodyTakesAreBounded() {
         var balancer = Pools.balancer(Pools.healthChecked(RANDOM), Pools.equal(1));
         for (int i = 0; i < Balancer.MAX_EVENTS; i++) {
-            balancer.health(0, Health.HEALTHY, 0);
-            balancer.health(0, Health.UNHEALTHY, 0);
+            balancer.health(0, EndpointHealth.HEALTHY, 0);
+            balancer.health(0, EndpointHealth.UNHEALTHY, 0);
         }
         assertThat(balancer.takeEvents()).hasSize(Balancer.MAX_EVENTS).endsWith(new BalanceEvent.PanicEntered(0, 1));
     }
@@ -332,21 +340,21 @@ class BalancerTest {
 
     private static void failTwice(Balancer balancer, long nowSeconds) {
         for (int i = 0; i < 2; i++) {
-            balancer.end(balancer.begin(0), Outcome.FAILURE, 1, nowSeconds * Pools.SECOND);
+            balancer.end(balancer.begin(0), EndpointOutcome.FAILURE, 1, nowSeconds * Pools.SECOND);
         }
     }
 
     private static List<EndpointSpec> twoSites(int east, int west) {
         var endpoints = new ArrayList<EndpointSpec>();
         for (int i = 0; i < east + west; i++) {
-            endpoints.add(new EndpointSpec("e" + i, i < east ? "east" : "west", 1, NewWork.ALWAYS));
+            endpoints.add(new EndpointSpec("e" + i, i < east ? "east" : "west", 1, NewWorkPolicy.ALWAYS));
         }
         return endpoints;
     }
 
     private static void down(Balancer balancer, int from, int to) {
         for (int index = from; index < to; index++) {
-            balancer.health(index, Health.UNHEALTHY, 0);
+            balancer.health(index, EndpointHealth.UNHEALTHY, 0);
         }
     }
 

@@ -24,20 +24,20 @@ class DistributionTest {
     private static final long SEED = 0x5EED_0001;
     private static final int PICKS = 100_000;
 
-    private static List<Policy> usualPolicies() {
+    private static List<BalancingPolicy> usualPolicies() {
         return List.of(
-                new Policy.RoundRobin(),
-                new Policy.Random(),
-                new Policy.LeastRequest(2),
-                new Policy.LeastRequest(5),
-                new Policy.PeakEwma(Duration.ofSeconds(10)),
-                new Policy.Maglev(65_537));
+                new BalancingPolicy.RoundRobin(),
+                new BalancingPolicy.Random(),
+                new BalancingPolicy.LeastRequest(2),
+                new BalancingPolicy.LeastRequest(5),
+                new BalancingPolicy.PeakEwma(Duration.ofSeconds(10)),
+                new BalancingPolicy.Maglev(65_537));
     }
 
     /** Chi-square, which chance alone takes above any limit now and then: with seeds. */
     @ParameterizedTest
     @MethodSource("usualPolicies")
-    void anIdlePoolIsSharedByWeight(Policy policy) {
+    void anIdlePoolIsSharedByWeight(BalancingPolicy policy) {
         for (int run = 0; run < 10; run++) {
             long seed = SEED + run;
             var random = new SplittableRandom(seed);
@@ -54,7 +54,7 @@ class DistributionTest {
         var weights = tc.draw(lists(oneOf(just(0), weights())).minSize(1).maxSize(6), "weights");
         var config = BalancerConfig.of(tc.draw(policies(), "policy"));
         var balancer = Pools.balancer(config, Pools.weighted(array(weights)));
-        var tried = new Tried();
+        var tried = new TriedEndpoints();
         for (int picks = tc.draw(integers(1, 20), "picks"); picks > 0; picks--) {
             int index = balancer.pick(tc.draw(longs(), "hash"), tc.draw(longs(), "randomBits"), tried, 0);
             if (weights.stream().allMatch(weight -> weight == 0)) {
@@ -70,10 +70,10 @@ class DistributionTest {
     void aSmoothCycleGivesExactlyTheWeights(TestCase tc) {
         var weights = array(tc.draw(
                 lists(oneOf(weights(), integers(1, 50))).minSize(1).maxSize(12), "weights"));
-        var plan = BalancerPlan.compile(BalancerConfig.of(new Policy.RoundRobin()), Pools.weighted(weights));
+        var plan = BalancerPlan.compile(BalancerConfig.of(new BalancingPolicy.RoundRobin()), Pools.weighted(weights));
         long nowNanos = tc.draw(longs(), "nowNanos");
         var balancer = new Balancer(plan, nowNanos);
-        var tried = new Tried();
+        var tried = new TriedEndpoints();
         int cycle = Arrays.stream(weights).sum();
         for (int cycles = 0; cycles < 3; cycles++) {
             int[] counts = new int[weights.length];
@@ -88,10 +88,10 @@ class DistributionTest {
     void endpointsOfOneWeightTakeTurns(TestCase tc) {
         int[] weights = new int[tc.draw(integers(2, 6), "size")];
         Arrays.fill(weights, tc.draw(weights(), "weight"));
-        var plan = BalancerPlan.compile(BalancerConfig.of(new Policy.RoundRobin()), Pools.weighted(weights));
+        var plan = BalancerPlan.compile(BalancerConfig.of(new BalancingPolicy.RoundRobin()), Pools.weighted(weights));
         long nowNanos = tc.draw(longs(), "nowNanos");
         var balancer = new Balancer(plan, nowNanos);
-        var tried = new Tried();
+        var tried = new TriedEndpoints();
         int before = balancer.pick(0, 0, tried, nowNanos);
         for (int i = 0; i < 100; i++) {
             int index = balancer.pick(0, 0, tried, nowNanos);
@@ -102,10 +102,10 @@ class DistributionTest {
 
     @HegelTest
     void lightEndpointsComeInTheMiddleOfTheCycle(TestCase tc) {
-        var plan = BalancerPlan.compile(BalancerConfig.of(new Policy.RoundRobin()), Pools.weighted(5, 1, 1));
+        var plan = BalancerPlan.compile(BalancerConfig.of(new BalancingPolicy.RoundRobin()), Pools.weighted(5, 1, 1));
         long nowNanos = tc.draw(longs(), "nowNanos");
         var balancer = new Balancer(plan, nowNanos);
-        var tried = new Tried();
+        var tried = new TriedEndpoints();
         var order = new ArrayList<Integer>();
         for (int i = 0; i < 7; i++) {
             order.add(balancer.pick(0, 0, tried, nowNanos));
@@ -121,7 +121,7 @@ class DistributionTest {
 
     private static int[] counts(Balancer balancer, SplittableRandom random) {
         int[] counts = new int[balancer.size()];
-        var tried = new Tried();
+        var tried = new TriedEndpoints();
         for (int i = 0; i < PICKS; i++) {
             counts[balancer.pick(random.nextLong(), random.nextLong(), tried, 0)]++;
         }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 class MaglevBalancingTest {
     private static final int KEYS = 500;
-    private static final Policy POLICY = new Policy.Maglev(251);
+    private static final BalancingPolicy POLICY = new BalancingPolicy.Maglev(251);
 
     @HegelTest
     void anEndpointThatGoesDownMovesItsOwnKeysOnlyAndTheyComeBackWithIt(TestCase tc) {
@@ -45,7 +45,7 @@ class MaglevBalancingTest {
                     POLICY,
                     /* ownSite= */ "",
                     /* panicPercent= */ 0,
-                    WhenAllDown.REFUSE,
+                    AllDownPolicy.REFUSE,
                     /* ejection= */ null,
                     Duration.ZERO,
                     EndpointLimits.UNLIMITED,
@@ -62,7 +62,7 @@ class MaglevBalancingTest {
         void goDown(TestCase tc) {
             int index = tc.draw(integers(0, balancer.size() - 1));
             tc.assume(down.size() < balancer.size() - 1 && down.add(index));
-            balancer.health(index, Health.UNHEALTHY, 0);
+            balancer.health(index, EndpointHealth.UNHEALTHY, 0);
             int[] before = assignment;
             assignment = assignment(balancer);
             for (int key = 0; key < KEYS; key++) {
@@ -79,7 +79,7 @@ class MaglevBalancingTest {
         void comeBack(TestCase tc) {
             int index = tc.draw(sampledFrom(down.stream().sorted().toList()));
             down.remove(index);
-            balancer.health(index, Health.HEALTHY, 0);
+            balancer.health(index, EndpointHealth.HEALTHY, 0);
             int[] before = assignment;
             assignment = assignment(balancer);
             for (int key = 0; key < KEYS; key++) {
@@ -103,7 +103,7 @@ class MaglevBalancingTest {
         int drained = tc.draw(integers(0, endpoints.size() - 1), "drained");
         var balancer = Pools.balancer(BalancerConfig.of(POLICY), endpoints);
         int[] before = assignment(balancer);
-        endpoints.set(drained, new EndpointSpec("e" + drained, "here", 1, NewWork.NEVER));
+        endpoints.set(drained, new EndpointSpec("e" + drained, "here", 1, NewWorkPolicy.NEVER));
         int[] after = assignment(balancer.successor(BalancerPlan.compile(BalancerConfig.of(POLICY), endpoints), 0));
         for (int key = 0; key < KEYS; key++) {
             if (before[key] == drained) {
@@ -119,16 +119,16 @@ class MaglevBalancingTest {
     void aFailingShareOfTheOwnSiteMovesAwayAndBackByKey() {
         var endpoints = new ArrayList<EndpointSpec>();
         for (int i = 0; i < 10; i++) {
-            endpoints.add(new EndpointSpec("e" + i, i < 5 ? "east" : "west", 1, NewWork.ALWAYS));
+            endpoints.add(new EndpointSpec("e" + i, i < 5 ? "east" : "west", 1, NewWorkPolicy.ALWAYS));
         }
-        var balancer = Pools.balancer(Pools.ofSite(new Policy.Maglev(4099), "east"), endpoints);
+        var balancer = Pools.balancer(Pools.ofSite(new BalancingPolicy.Maglev(4099), "east"), endpoints);
         Pools.allHealthy(balancer, 0);
         int[] before = assignment(balancer);
         assertThat(Arrays.stream(before)).allMatch(index -> index < 5);
-        balancer.health(0, Health.UNHEALTHY, 0);
+        balancer.health(0, EndpointHealth.UNHEALTHY, 0);
         int[] four = assignment(balancer);
         assertThat(Arrays.stream(four)).allMatch(index -> index < 5 && index > 0);
-        balancer.health(1, Health.UNHEALTHY, 0);
+        balancer.health(1, EndpointHealth.UNHEALTHY, 0);
         int[] three = assignment(balancer);
         long spilled = 0;
         for (int key = 0; key < KEYS; key++) {
@@ -146,7 +146,7 @@ class MaglevBalancingTest {
     void balancersOfTheSamePoolAgreeWhateverTheRandomBitsAndTheClock(TestCase tc) {
         var plan = BalancerPlan.compile(BalancerConfig.of(POLICY), tc.draw(pools(6), "endpoints"));
         long hash = tc.draw(longs(), "hash");
-        var tried = new Tried();
+        var tried = new TriedEndpoints();
         long hereNanos = tc.draw(longs(), "hereNanos");
         long thereNanos = tc.draw(longs(), "thereNanos");
         assertThat(new Balancer(plan, hereNanos).pick(hash, tc.draw(longs(), "bitsHere"), tried, hereNanos))
@@ -155,7 +155,7 @@ class MaglevBalancingTest {
 
     /** The endpoint of each of the keys {@code 0..KEYS - 1}, which hashing spreads. */
     private static int[] assignment(Balancer balancer) {
-        var tried = new Tried();
+        var tried = new TriedEndpoints();
         int[] assignment = new int[KEYS];
         for (int key = 0; key < KEYS; key++) {
             assignment[key] = balancer.pick(/* hash= */ key, /* randomBits= */ 0, tried, 0);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class ModelPool {
     static final class Endpoint {
         EndpointSpec spec;
-        Health health;
+        EndpointHealth health;
         boolean settled;
         int inFlight;
         int failures;
@@ -27,10 +27,10 @@ final class ModelPool {
         int ejections;
         Duration returned = Duration.ZERO;
 
-        Endpoint(EndpointSpec spec, Health health) {
+        Endpoint(EndpointSpec spec, EndpointHealth health) {
             this.spec = spec;
             this.health = health;
-            this.settled = health == Health.HEALTHY;
+            this.settled = health == EndpointHealth.HEALTHY;
         }
 
         boolean takesNewWork() {
@@ -38,16 +38,16 @@ final class ModelPool {
         }
 
         boolean known() {
-            return takesNewWork() && settled && health != Health.PENDING;
+            return takesNewWork() && settled && health != EndpointHealth.PENDING;
         }
 
         /** 0 for the best. */
         int rank() {
-            return serving() ? 0 : health == Health.UNHEALTHY ? 2 : 1;
+            return serving() ? 0 : health == EndpointHealth.UNHEALTHY ? 2 : 1;
         }
 
         boolean serving() {
-            return health == Health.HEALTHY && ejectedUntil == null;
+            return health == EndpointHealth.HEALTHY && ejectedUntil == null;
         }
 
         boolean available() {
@@ -69,10 +69,11 @@ final class ModelPool {
         endpoints.clear();
         for (var spec : specs) {
             var endpoint = before.computeIfAbsent(
-                    spec.id(), _ -> new Endpoint(spec, config.healthChecked() ? Health.PENDING : Health.HEALTHY));
+                    spec.id(),
+                    _ -> new Endpoint(spec, config.healthChecked() ? EndpointHealth.PENDING : EndpointHealth.HEALTHY));
             endpoint.spec = spec;
             if (!config.healthChecked()) {
-                endpoint.health = Health.HEALTHY;
+                endpoint.health = EndpointHealth.HEALTHY;
                 endpoint.settled = true;
             }
             endpoints.put(spec.id(), endpoint);
@@ -83,11 +84,11 @@ final class ModelPool {
         settle(now);
     }
 
-    void health(String id, Health health, Duration now) {
+    void health(String id, EndpointHealth health, Duration now) {
         if (config.healthChecked()) {
             var endpoint = Objects.requireNonNull(endpoints.get(id));
             endpoint.health = health;
-            endpoint.settled |= health == Health.HEALTHY;
+            endpoint.settled |= health == EndpointHealth.HEALTHY;
             settle(now);
         }
     }
@@ -99,7 +100,7 @@ final class ModelPool {
         }
     }
 
-    void end(Endpoint endpoint, Outcome outcome, Duration now) {
+    void end(Endpoint endpoint, EndpointOutcome outcome, Duration now) {
         endpoint.inFlight--;
         switch (outcome) {
             case SUCCESS -> endpoint.failures = 0;
@@ -165,7 +166,7 @@ final class ModelPool {
 
     /** Whether there are enough of those that take new work always. */
     boolean spares() {
-        Predicate<Endpoint> always = endpoint -> endpoint.spec.newWork() != NewWork.IN_NEED;
+        Predicate<Endpoint> always = endpoint -> endpoint.spec.newWork() != NewWorkPolicy.IN_NEED;
         long available = available().stream().filter(always).count();
         long known = known().stream().filter(always).count();
         return available > 0 && available >= known * config.panicPercent() / 100.0;
@@ -173,7 +174,7 @@ final class ModelPool {
 
     private List<Endpoint> unspared(List<Endpoint> of) {
         return of.stream()
-                .filter(endpoint -> !spares() || endpoint.spec.newWork() != NewWork.IN_NEED)
+                .filter(endpoint -> !spares() || endpoint.spec.newWork() != NewWorkPolicy.IN_NEED)
                 .toList();
     }
 
@@ -183,7 +184,7 @@ final class ModelPool {
 
     /** The best ones, and as many worse ranks as it takes to have enough. */
     List<Endpoint> usable() {
-        if (spares() || (available().isEmpty() && config.whenAllDown() == WhenAllDown.REFUSE)) {
+        if (spares() || (available().isEmpty() && config.whenAllDown() == AllDownPolicy.REFUSE)) {
             return unspared(available());
         }
         var candidates = available().isEmpty() ? takers() : known();
@@ -203,7 +204,7 @@ final class ModelPool {
 
     /** Those that are left for a request that the usable ones have failed: the best rank, and there the own site. */
     List<Endpoint> left(Predicate<Endpoint> tried) {
-        if (config.whenAllDown() == WhenAllDown.REFUSE) {
+        if (config.whenAllDown() == AllDownPolicy.REFUSE) {
             return List.of();
         }
         Comparator<Endpoint> order = Comparator.comparingInt(Endpoint::rank).thenComparing(e -> !isOwn(e));

@@ -15,7 +15,7 @@ final class Pools {
     static List<EndpointSpec> weighted(int... weights) {
         var endpoints = new ArrayList<EndpointSpec>();
         for (int weight : weights) {
-            endpoints.add(new EndpointSpec("e" + endpoints.size(), "here", weight, NewWork.ALWAYS));
+            endpoints.add(new EndpointSpec("e" + endpoints.size(), "here", weight, NewWorkPolicy.ALWAYS));
         }
         return endpoints;
     }
@@ -30,7 +30,7 @@ final class Pools {
         return new Balancer(BalancerPlan.compile(config, endpoints), /* nowNanos= */ 0);
     }
 
-    static BalancerConfig healthChecked(Policy policy) {
+    static BalancerConfig healthChecked(BalancingPolicy policy) {
         var usual = BalancerConfig.of(policy);
         return new BalancerConfig(
                 policy,
@@ -44,7 +44,7 @@ final class Pools {
                 /* healthChecked= */ true);
     }
 
-    static BalancerConfig ejecting(Policy policy, @Nullable Ejection ejection) {
+    static BalancerConfig ejecting(BalancingPolicy policy, @Nullable EjectionPolicy ejection) {
         var usual = BalancerConfig.of(policy);
         return new BalancerConfig(
                 policy,
@@ -58,7 +58,7 @@ final class Pools {
                 usual.healthChecked());
     }
 
-    static BalancerConfig limited(Policy policy, int requests) {
+    static BalancerConfig limited(BalancingPolicy policy, int requests) {
         var usual = BalancerConfig.of(policy);
         return new BalancerConfig(
                 policy,
@@ -72,7 +72,7 @@ final class Pools {
                 usual.healthChecked());
     }
 
-    static BalancerConfig ofSite(Policy policy, String ownSite) {
+    static BalancerConfig ofSite(BalancingPolicy policy, String ownSite) {
         var usual = BalancerConfig.of(policy);
         return new BalancerConfig(
                 policy,
@@ -88,7 +88,7 @@ final class Pools {
 
     static void allHealthy(Balancer balancer, long nowNanos) {
         for (int i = 0; i < balancer.size(); i++) {
-            balancer.health(i, Health.HEALTHY, nowNanos);
+            balancer.health(i, EndpointHealth.HEALTHY, nowNanos);
         }
     }
 }

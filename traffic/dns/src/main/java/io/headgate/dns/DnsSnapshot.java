@@ -1,7 +1,7 @@
 package io.headgate.dns;
 
-import io.headgate.dns.steering.SiteHost;
 import io.headgate.dns.steering.SiteStates;
+import io.headgate.dns.steering.SteeredHost;
 import io.headgate.dns.zone.Zone;
 import io.headgate.dns.zone.ZoneSet;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class DnsSnapshot {
         return hosts;
     }
 
-    private static RenderedHost[] render(List<SiteHost> hosts, SiteStates states) {
+    private static RenderedHost[] render(List<SteeredHost> hosts, SiteStates states) {
         return hosts.stream().map(host -> RenderedHost.of(host, states)).toArray(RenderedHost[]::new);
     }
 

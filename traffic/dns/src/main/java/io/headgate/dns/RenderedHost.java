@@ -1,8 +1,8 @@
 package io.headgate.dns;
 
-import io.headgate.dns.steering.SiteHost;
 import io.headgate.dns.steering.SiteStates;
-import io.headgate.dns.wire.RecordType;
+import io.headgate.dns.steering.SteeredHost;
+import io.headgate.dns.wire.DnsRecordType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,19 +19,19 @@ final class RenderedHost {
         this.aaaa = aaaa;
     }
 
-    static RenderedHost of(SiteHost host, SiteStates states) {
+    static RenderedHost of(SteeredHost host, SiteStates states) {
         return new RenderedHost(
-                SiteAnswers.of(host, states, RecordType.A), SiteAnswers.of(host, states, RecordType.AAAA));
+                SiteAnswers.of(host, states, DnsRecordType.A), SiteAnswers.of(host, states, DnsRecordType.AAAA));
     }
 
     /** The answers for a type of address; null if none of the host's sites, be it up or down, has one of it. */
     @Nullable
     SiteAnswers answers(int type) {
-        return type == RecordType.A.code() ? a : aaaa;
+        return type == DnsRecordType.A.code() ? a : aaaa;
     }
 
     /** The type to answer with if any will do. */
     int anyType() {
-        return (a == null ? RecordType.AAAA : RecordType.A).code();
+        return (a == null ? DnsRecordType.AAAA : DnsRecordType.A).code();
     }
 }

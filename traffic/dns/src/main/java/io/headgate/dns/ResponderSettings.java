@@ -1,7 +1,7 @@
 package io.headgate.dns;
 
-import io.headgate.dns.wire.Octets;
-import io.headgate.dns.wire.Query;
+import io.headgate.dns.wire.OctetString;
+import io.headgate.dns.wire.QueryParser;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record ResponderSettings(
         int maxUdpOctets,
-        @Nullable CookieSecrets cookies,
-        @Nullable RateLimit rateLimit,
-        Octets nameServer) {
+        @Nullable DnsCookieSecrets cookies,
+        @Nullable ResponseRateLimit rateLimit,
+        OctetString nameServer) {
     /**
      * What passes nearly every path unfragmented: the least that IPv6 carries, without the headers (DNS Flag Day 2020).
      */
@@ -32,9 +32,9 @@ public record ResponderSettings(
 
     /** Checks ranges. */
     public ResponderSettings {
-        if (maxUdpOctets < Query.PLAIN_UDP_OCTETS || maxUdpOctets > MOST_UDP_OCTETS) {
-            throw new IllegalArgumentException("UDP octets: " + maxUdpOctets + " (expected: " + Query.PLAIN_UDP_OCTETS
-                    + ".." + MOST_UDP_OCTETS + ")");
+        if (maxUdpOctets < QueryParser.PLAIN_UDP_OCTETS || maxUdpOctets > MOST_UDP_OCTETS) {
+            throw new IllegalArgumentException("UDP octets: " + maxUdpOctets + " (expected: "
+                    + QueryParser.PLAIN_UDP_OCTETS + ".." + MOST_UDP_OCTETS + ")");
         }
         if (nameServer.length() > MOST_NAME_OCTETS) {
             throw new IllegalArgumentException(
@@ -43,7 +43,8 @@ public record ResponderSettings(
     }
 
     /** Settings of a server that does not say which one it is. */
-    public ResponderSettings(int maxUdpOctets, @Nullable CookieSecrets cookies, @Nullable RateLimit rateLimit) {
-        this(maxUdpOctets, cookies, rateLimit, Octets.ofText(""));
+    public ResponderSettings(
+            int maxUdpOctets, @Nullable DnsCookieSecrets cookies, @Nullable ResponseRateLimit rateLimit) {
+        this(maxUdpOctets, cookies, rateLimit, OctetString.ofText(""));
     }
 }

@@ -1,8 +1,8 @@
 package io.headgate.dns;
 
 import io.headgate.dns.steering.ClientAddress;
-import io.headgate.dns.wire.Octets;
-import io.headgate.dns.wire.Query;
+import io.headgate.dns.wire.OctetString;
+import io.headgate.dns.wire.QueryParser;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * cookie, these, and the client's address. Confined to one thread; allocates nothing after construction.
  */
 final class ServerCookies {
-    static final int CLIENT_OCTETS = Query.CLIENT_COOKIE_OCTETS;
+    static final int CLIENT_OCTETS = QueryParser.CLIENT_COOKIE_OCTETS;
     static final int SERVER_OCTETS = 16;
     static final int OCTETS = CLIENT_OCTETS + SERVER_OCTETS;
 
@@ -29,9 +29,9 @@ final class ServerCookies {
     private final @Nullable SipHash accepted;
     private final byte[] hashed = new byte[HEAD_OCTETS + 16];
 
-    ServerCookies(CookieSecrets secrets) {
+    ServerCookies(DnsCookieSecrets secrets) {
         current = new SipHash(secrets.current().toByteArray());
-        Octets other = secrets.accepted();
+        OctetString other = secrets.accepted();
         accepted = other == null ? null : new SipHash(other.toByteArray());
     }
 

@@ -1,14 +1,14 @@
 package io.headgate.dns;
 
 import io.headgate.dns.steering.PrefixTable;
-import io.headgate.dns.steering.SiteHost;
 import io.headgate.dns.steering.SiteMap;
-import io.headgate.dns.steering.SitePolicy;
 import io.headgate.dns.steering.SiteStates;
+import io.headgate.dns.steering.SteeredHost;
+import io.headgate.dns.steering.SteeringPolicy;
+import io.headgate.dns.wire.DnsRecordType;
 import io.headgate.dns.wire.IpAddress;
 import io.headgate.dns.wire.RecordData;
-import io.headgate.dns.wire.RecordType;
-import io.headgate.dns.zone.TemplateWriter;
+import io.headgate.dns.zone.AnswerTemplateWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,9 +37,9 @@ final class SiteAnswers {
 
     private final @Nullable PrefixTable table;
 
-    private SiteAnswers(List<byte[]> cells, RecordType type, int[] sums, @Nullable PrefixTable table) {
+    private SiteAnswers(List<byte[]> cells, DnsRecordType type, int[] sums, @Nullable PrefixTable table) {
         this.cells = List.copyOf(cells);
-        recordOctets = type == RecordType.A ? A_OCTETS : AAAA_OCTETS;
+        recordOctets = type == DnsRecordType.A ? A_OCTETS : AAAA_OCTETS;
         this.sums = sums;
         this.table = table;
     }
@@ -50,7 +50,7 @@ final class SiteAnswers {
      * @param type A or AAAA
      * @return null if no site of the host has an address of the type
      */
-    static @Nullable SiteAnswers of(SiteHost host, SiteStates states, RecordType type) {
+    static @Nullable SiteAnswers of(SteeredHost host, SiteStates states, DnsRecordType type) {
         if (!host.has(type)) {
             return null;
         }
@@ -59,16 +59,17 @@ final class SiteAnswers {
             return new SiteAnswers(List.of(), type, NOTHING_TO_DRAW, null);
         }
         return switch (host.policy()) {
-            case SitePolicy.Failover _ ->
+            case SteeringPolicy.Failover _ ->
                 new SiteAnswers(List.of(cell(host, type, usable.subList(0, 1))), type, NOTHING_TO_DRAW, null);
-            case SitePolicy.All _ -> new SiteAnswers(List.of(cell(host, type, usable)), type, NOTHING_TO_DRAW, null);
-            case SitePolicy.Weighted weighted -> weighted(host, type, weighted.weights(), usable);
-            case SitePolicy.Nearest(SiteMap map, var _) -> nearest(host, type, map, usable);
+            case SteeringPolicy.All _ ->
+                new SiteAnswers(List.of(cell(host, type, usable)), type, NOTHING_TO_DRAW, null);
+            case SteeringPolicy.Weighted weighted -> weighted(host, type, weighted.weights(), usable);
+            case SteeringPolicy.Nearest(SiteMap map, var _) -> nearest(host, type, map, usable);
         };
     }
 
     private static SiteAnswers weighted(
-            SiteHost host, RecordType type, Map<String, Integer> weights, List<String> usable) {
+            SteeredHost host, DnsRecordType type, Map<String, Integer> weights, List<String> usable) {
         boolean weightless = usable.stream().allMatch(site -> weights.getOrDefault(site, 0) == 0);
         var cells = new ArrayList<byte[]>();
         var sums = new int[usable.size()];
@@ -82,7 +83,7 @@ final class SiteAnswers {
         return new SiteAnswers(cells, type, sums, null);
     }
 
-    private static SiteAnswers nearest(SiteHost host, RecordType type, SiteMap map, List<String> usable) {
+    private static SiteAnswers nearest(SteeredHost host, DnsRecordType type, SiteMap map, List<String> usable) {
         var bySite = new HashMap<String, byte[]>();
         var cells = new ArrayList<byte[]>();
         for (List<String> order : map.orders()) {
@@ -92,8 +93,8 @@ final class SiteAnswers {
         return new SiteAnswers(cells, type, NOTHING_TO_DRAW, map.table());
     }
 
-    private static byte[] cell(SiteHost host, RecordType type, List<String> sites) {
-        var records = new TemplateWriter(host.name());
+    private static byte[] cell(SteeredHost host, DnsRecordType type, List<String> sites) {
+        var records = new AnswerTemplateWriter(host.name());
         for (String site : sites) {
             for (IpAddress address : host.addresses(site, type)) {
                 records.own(

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.dns.steering.SiteStates;
 import io.headgate.dns.wire.DnsName;
-import io.headgate.dns.wire.Query;
-import io.headgate.dns.wire.Zones;
+import io.headgate.dns.wire.QueryParser;
+import io.headgate.dns.wire.TestZones;
 import io.headgate.dns.zone.Zone;
 import io.headgate.dns.zone.ZoneSet;
 import io.headgate.testkit.Counterparts;
@@ -58,10 +58,10 @@ class CorpusTest {
         }
     }
 
-    private static Asked asked() {
-        var settings = new ResponderSettings(1_232, new CookieSecrets(Asked.SECRET, null), null);
-        Zone zone = Zones.zone("www.example.test. 60 A 192.0.2.1", "sub.example.test. 60 NS ns.other.test.");
-        return new Asked(settings, DnsSnapshot.of(ZoneSet.of(List.of(zone)), SiteStates.ALL_UP));
+    private static ResponderFixture asked() {
+        var settings = new ResponderSettings(1_232, new DnsCookieSecrets(ResponderFixture.SECRET, null), null);
+        Zone zone = TestZones.zone("www.example.test. 60 A 192.0.2.1", "sub.example.test. 60 NS ns.other.test.");
+        return new ResponderFixture(settings, DnsSnapshot.of(ZoneSet.of(List.of(zone)), SiteStates.ALL_UP));
     }
 
     @TestFactory
@@ -88,11 +88,11 @@ class CorpusTest {
             byte[] message = octets(vector.text);
             tests.add(DynamicTest.dynamicTest(vector.text, () -> {
                 for (int length = 0; length < message.length; length++) {
-                    Asked asked = asked();
+                    ResponderFixture asked = asked();
                     asked.udp(Arrays.copyOf(message, length));
                     assertThat(asked.responder.outcome())
                             .as("cut at %d", length)
-                            .isIn(Outcome.DROPPED, Outcome.FORMAT_ERROR);
+                            .isIn(QueryOutcome.DROPPED, QueryOutcome.FORMAT_ERROR);
                 }
             }));
         }
@@ -101,15 +101,18 @@ class CorpusTest {
 
     @Test
     void theCorpusReachesEveryOutcomeOfAMessage() {
-        var reached = EnumSet.noneOf(Outcome.class);
+        var reached = EnumSet.noneOf(QueryOutcome.class);
         for (Vector vector : VECTORS) {
-            Asked asked = asked();
+            ResponderFixture asked = asked();
             asked.udp(octets(vector.text));
             reached.add(asked.responder.outcome());
         }
         assertThat(reached)
-                .containsExactlyInAnyOrderElementsOf(EnumSet.complementOf(
-                        EnumSet.of(Outcome.SERVER_FAILURE, Outcome.TRUNCATED, Outcome.SLIPPED, Outcome.LIMITED)));
+                .containsExactlyInAnyOrderElementsOf(EnumSet.complementOf(EnumSet.of(
+                        QueryOutcome.SERVER_FAILURE,
+                        QueryOutcome.TRUNCATED,
+                        QueryOutcome.SLIPPED,
+                        QueryOutcome.LIMITED)));
     }
 
     /** Who sent an OPT record and gets none takes the server for one without EDNS. */
@@ -117,35 +120,40 @@ class CorpusTest {
     void whereKnotsResponseHasAnOptRecordSoHasOurs(@TempDir Path folder) throws IOException, InterruptedException {
         Counterparts.require("knotd");
         int withOpt = 0;
-        try (Knot knot = Knot.serve(
+        try (KnotServer knot = KnotServer.serve(
                 folder,
                 Map.of(
-                        Zones.APEX,
+                        TestZones.APEX,
                         String.join(
                                 "\n",
-                                Zones.APEX + " 3600 SOA ns1.example.test. admin.example.test. 1 7200 900 1209600 300",
-                                Zones.APEX + " 3600 NS ns1.other.test.")))) {
+                                TestZones.APEX
+                                        + " 3600 SOA ns1.example.test. admin.example.test. 1 7200 900 1209600 300",
+                                TestZones.APEX + " 3600 NS ns1.other.test.")))) {
             for (Vector vector : VECTORS) {
                 byte[] message = octets(vector.text);
                 byte[] ours = asked().udp(message);
-                byte[] knots = message.length < Query.HEADER_OCTETS ? new byte[0] : knot.answer(message);
-                if (ours.length > 0 && knots.length > 0 && Asked.read(knots).getOPT() != null) {
+                byte[] knots = message.length < QueryParser.HEADER_OCTETS ? new byte[0] : knot.answer(message);
+                if (ours.length > 0
+                        && knots.length > 0
+                        && ResponderFixture.read(knots).getOPT() != null) {
                     withOpt++;
-                    assertThat(Asked.read(ours).getOPT()).as(vector.text).isNotNull();
+                    assertThat(ResponderFixture.read(ours).getOPT())
+                            .as(vector.text)
+                            .isNotNull();
                 }
             }
         }
         assertThat(withOpt).isGreaterThan(VECTORS.size() / 4);
     }
 
-    private static String describe(Asked asked, byte[] message) {
+    private static String describe(ResponderFixture asked, byte[] message) {
         byte[] response = asked.udp(message);
         if (response.length == 0) {
             return "dropped";
         }
-        Message read = Asked.read(response);
+        Message read = ResponderFixture.read(response);
         var words = new TreeMap<Integer, String>();
-        words.put(0, Asked.describe(read).split("\n", 2)[0]);
+        words.put(0, ResponderFixture.describe(read).split("\n", 2)[0]);
         words.put(1, asked.responder.outcome().toString());
         words.put(2, "questions=" + read.getSection(Section.QUESTION).size());
         words.put(3, "answers=" + read.getSection(Section.ANSWER).size());

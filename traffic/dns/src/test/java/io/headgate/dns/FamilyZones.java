@@ -52,7 +52,7 @@ final class FamilyZones {
     private FamilyZones() {}
 
     /** @param files the text of each zone's file, by its apex */
-    static Asked serve(Map<String, String> files) throws IOException {
+    static ResponderFixture serve(Map<String, String> files) throws IOException {
         List<Zone> zones = new ArrayList<>();
         for (var file : files.entrySet()) {
             var text = new ZoneFileTest.Texts(file.getKey(), files);
@@ -61,6 +61,6 @@ final class FamilyZones {
                 case ZoneFile.Outcome.Refused(var problems) -> throw new AssertionError(problems);
             }
         }
-        return Asked.plain(zones.toArray(Zone[]::new));
+        return ResponderFixture.plain(zones.toArray(Zone[]::new));
     }
 }

@@ -3,12 +3,12 @@ package io.headgate.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.headgate.dns.steering.SiteHost;
-import io.headgate.dns.steering.SitePolicy;
-import io.headgate.dns.steering.WhenAllDown;
+import io.headgate.dns.steering.AllSitesDownPolicy;
+import io.headgate.dns.steering.SteeredHost;
+import io.headgate.dns.steering.SteeringPolicy;
 import io.headgate.dns.wire.DnsName;
 import io.headgate.dns.wire.IpAddress;
-import io.headgate.dns.wire.Zones;
+import io.headgate.dns.wire.TestZones;
 import io.headgate.dns.zone.InvalidZoneException;
 import io.headgate.dns.zone.Zone;
 import java.io.IOException;
@@ -21,16 +21,16 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** DNAME records and zone cuts, where {@link KnotTest} has nothing to compare with. */
+/** DNAME records and zone cuts, where {@link KnotServerTest} has nothing to compare with. */
 class RedirectionTest {
     private static Zone withHost(String host, String... lines) {
-        var site = new SiteHost(
+        var site = new SteeredHost(
                 DnsName.parse(host),
                 20,
-                new SitePolicy.Failover(List.of("east")),
-                WhenAllDown.USE_ALL,
+                new SteeringPolicy.Failover(List.of("east")),
+                AllSitesDownPolicy.USE_ALL,
                 Map.of("east", List.of(IpAddress.parse("192.0.2.1"))));
-        return Zone.of(DnsName.parse(Zones.APEX), Zones.records(lines), List.of(site));
+        return Zone.of(DnsName.parse(TestZones.APEX), TestZones.records(lines), List.of(site));
     }
 
     private static List<String> answers(Message response) {
@@ -42,7 +42,7 @@ class RedirectionTest {
     @Test
     void aDnameLeadsToAHostAndKeepsTheCaseOfTheQuery() {
         Zone zone = withHost("shop.example.test", "old.example.test. 60 DNAME example.test.");
-        assertThat(answers(Asked.plain(zone).ask("sHop.OLD.example.test.", Type.A)))
+        assertThat(answers(ResponderFixture.plain(zone).ask("sHop.OLD.example.test.", Type.A)))
                 .containsExactly(
                         "OLD.example.test. DNAME example.test.",
                         "sHop.OLD.example.test. CNAME sHop.example.test.",
@@ -54,8 +54,9 @@ class RedirectionTest {
     void aHostMayHaveADnameButNotBeBelowOne() {
         String dname = "old.example.test. 60 DNAME other.test.";
         Zone zone = withHost("old.example.test", dname);
-        assertThat(answers(Asked.plain(zone).ask("old.example.test.", Type.A))).hasSize(1);
-        assertThat(answers(Asked.plain(zone).ask("a.old.example.test.", Type.A)))
+        assertThat(answers(ResponderFixture.plain(zone).ask("old.example.test.", Type.A)))
+                .hasSize(1);
+        assertThat(answers(ResponderFixture.plain(zone).ask("a.old.example.test.", Type.A)))
                 .endsWith("a.old.example.test. CNAME a.other.test.");
         assertThat(zone.hostOf(DnsName.parse("a.old.example.test"))).isEmpty();
         assertThatExceptionOfType(InvalidZoneException.class)
@@ -65,14 +66,14 @@ class RedirectionTest {
 
     @Test
     void aDnameThatLeadsBelowItselfEndsAtTheAliasLimit() {
-        Message response = Asked.plain(Zones.zone("grow.example.test. 60 DNAME a.grow.example.test."))
+        Message response = ResponderFixture.plain(TestZones.zone("grow.example.test. 60 DNAME a.grow.example.test."))
                 .ask("x.grow.example.test.", Type.A);
         assertThat(answers(response)).hasSize(1 + Zone.MAX_ALIASES);
     }
 
     @Test
     void aWildcardDnameDoesNotRedirectTheNamesThatMatchIt() {
-        Asked asked = Asked.plain(Zones.zone("*.example.test. 60 DNAME other.test."));
+        ResponderFixture asked = ResponderFixture.plain(TestZones.zone("*.example.test. 60 DNAME other.test."));
         assertThat(answers(asked.ask("a.b.example.test.", Type.A))).isEmpty();
         assertThat(answers(asked.ask("a.b.example.test.", Type.DNAME)))
                 .containsExactly("a.b.example.test. DNAME other.test.");
@@ -80,11 +81,12 @@ class RedirectionTest {
 
     @Test
     void aSynthesisedAnswerIsWholeOrTruncatedAtEverySize() {
-        Asked asked = Asked.plain(Zones.zone("old.example.test. 60 DNAME other.test."));
+        ResponderFixture asked = ResponderFixture.plain(TestZones.zone("old.example.test. 60 DNAME other.test."));
         int truncated = 0;
         for (int octets = 1; octets <= 63; octets++) {
             String name = "a".repeat(octets) + "." + ("b".repeat(56) + ".").repeat(3) + "old.example.test.";
-            Message response = Asked.read(asked.udp(Asked.question(name, Type.A).toWire()));
+            Message response = ResponderFixture.read(
+                    asked.udp(ResponderFixture.question(name, Type.A).toWire()));
             boolean isTruncated = response.getHeader().getFlag(Flags.TC);
             assertThat(answers(response)).hasSize(isTruncated ? 0 : 2);
             assertThat(response.numBytes()).isLessThanOrEqualTo(512);
@@ -95,8 +97,8 @@ class RedirectionTest {
 
     @Test
     void anAliasIntoAnUndelegatedChildZoneIsNotDenied() throws IOException {
-        Asked asked = FamilyZones.serve(Map.of(
-                Zones.APEX,
+        ResponderFixture asked = FamilyZones.serve(Map.of(
+                TestZones.APEX,
                 FamilyZones.HEAD + "alias CNAME www.child\n",
                 "child.example.test.",
                 FamilyZones.GRANDCHILD));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.dns.steering.ClientAddress;
 import io.headgate.dns.wire.IpAddress;
-import io.headgate.dns.wire.Octets;
+import io.headgate.dns.wire.OctetString;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -80,8 +80,8 @@ class ServerCookiesTest {
     }
 
     private static ServerCookies cookies(String current, @Nullable String accepted) {
-        return new ServerCookies(
-                new CookieSecrets(Octets.of(hex(current)), accepted == null ? null : Octets.of(hex(accepted))));
+        return new ServerCookies(new DnsCookieSecrets(
+                OctetString.of(hex(current)), accepted == null ? null : OctetString.of(hex(accepted))));
     }
 
     private static ClientAddress client(String address) {

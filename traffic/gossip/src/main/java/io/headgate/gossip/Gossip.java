@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * <h2>What they have found</h2>
  *
  * <p>Each node numbers its own findings and only it changes them, so that nothing has to be agreed on and the order in
- * which news arrive is of no matter: {@link Findings}. Every question and answer says how much is known, and brings
- * some of what the other lacks.
+ * which news arrive is of no matter: {@link NodeObservations}. Every question and answer says how much is known, and
+ * brings some of what the other lacks.
  *
  * <h2>What is played again</h2>
  *
@@ -84,7 +84,7 @@ public final class Gossip {
     private final TreeMap<String, Peer> peers = new TreeMap<>();
 
     /** Of all nodes that are known, this one included. */
-    private final TreeMap<String, Findings> findings = new TreeMap<>();
+    private final TreeMap<String, NodeObservations> findings = new TreeMap<>();
 
     /** Who is asked next: everybody once, in an order that is drawn anew. */
     private final List<String> round = new ArrayList<>();
@@ -169,7 +169,7 @@ public final class Gossip {
     public Gossip(String self, long incarnation) {
         this.self = self;
         this.incarnation = incarnation;
-        Findings own = new Findings();
+        NodeObservations own = new NodeObservations();
         own.restart(incarnation);
         findings.put(self, own);
         present = alone();
@@ -212,18 +212,18 @@ public final class Gossip {
     }
 
     /** What those who are there have found of a subject. */
-    public Opinion opinion(String subject) {
+    public HealthVotes opinion(String subject) {
         int up = 0;
         int down = 0;
         for (String node : present) {
-            Findings its = node.equals(self) ? null : findings.get(node);
+            NodeObservations its = node.equals(self) ? null : findings.get(node);
             Boolean found = its == null ? null : its.of(subject);
             if (found != null) {
                 up += found ? 1 : 0;
                 down += found ? 0 : 1;
             }
         }
-        return new Opinion(own().of(subject), up, down);
+        return new HealthVotes(own().of(subject), up, down);
     }
 
     /** Those who are there, this node included: neither dead nor unknown. */
@@ -234,12 +234,12 @@ public final class Gossip {
     /** What a node has found of a subject, as far as is known here; null for nothing. For tests. */
     @Nullable
     Boolean found(String node, String subject) {
-        Findings its = findings.get(node);
+        NodeObservations its = findings.get(node);
         return its == null ? null : its.of(subject);
     }
 
-    private Findings own() {
-        return findings.computeIfAbsent(self, _ -> new Findings());
+    private NodeObservations own() {
+        return findings.computeIfAbsent(self, _ -> new NodeObservations());
     }
 
     private void keepOnly(Set<String> subjects) {
@@ -263,7 +263,7 @@ public final class Gossip {
     }
 
     /** Moves past findings of an earlier start that a peer holds as newer than this node's own. */
-    private void overtake(Seen known) {
+    private void overtake(ObservationVersion known) {
         if (own().seen().isBehind(known)) {
             Map<String, Boolean> all = new TreeMap<>();
             own().subjects().forEach(subject -> all.put(subject, Boolean.TRUE.equals(own().of(subject))));
@@ -280,7 +280,7 @@ public final class Gossip {
         for (String gone : List.copyOf(peers.keySet())) {
             if (!names.contains(gone)) {
                 peers.remove(gone);
-                Findings its = findings.remove(gone);
+                NodeObservations its = findings.remove(gone);
                 if (its != null) {
                     its.subjects().forEach(heard::add);
                 }
@@ -301,7 +301,7 @@ public final class Gossip {
             changed.addAll(present);
             changed.removeIf(name -> now.contains(name) && present.contains(name));
             for (String name : changed) {
-                Findings its = findings.get(name);
+                NodeObservations its = findings.get(name);
                 if (its != null) {
                     its.subjects().forEach(heard::add);
                 }
@@ -402,12 +402,12 @@ public final class Gossip {
         for (MemberState state : message.members()) {
             hear(state, isAnswer, effects, nowNanos, random);
         }
-        overtake(message.known().getOrDefault(self, Seen.NOTHING));
+        overtake(message.known().getOrDefault(self, ObservationVersion.NOTHING));
         for (News news : message.news()) {
             // The first that is heard of a node's findings is said now, so that they are not those of another life.
             boolean isTimely = isAnswer || findings.containsKey(news.reporter());
             if (isTimely && !news.reporter().equals(self) && peers.containsKey(news.reporter())) {
-                heard.addAll(findings.computeIfAbsent(news.reporter(), _ -> new Findings())
+                heard.addAll(findings.computeIfAbsent(news.reporter(), _ -> new NodeObservations())
                         .take(news));
             }
         }
@@ -472,7 +472,12 @@ public final class Gossip {
     // What a message holds.
 
     private Message message(
-            Kind kind, String to, long sequence, String about, Map<String, Seen> theirs, RandomGenerator random) {
+            Kind kind,
+            String to,
+            long sequence,
+            String about,
+            Map<String, ObservationVersion> theirs,
+            RandomGenerator random) {
         return new Message(kind, self, sequence, about, members(to, random), known(random), news(theirs, random));
     }
 
@@ -484,7 +489,7 @@ public final class Gossip {
         if (receiver != null && receiver.state.status() != Status.ALIVE) {
             members.add(receiver.state);
         }
-        int left = MEMBER_BYTES - members.stream().mapToInt(MessageCodec::bytes).sum();
+        int left = MEMBER_BYTES - members.stream().mapToInt(GossipCodec::bytes).sum();
         List<Peer> others = new ArrayList<>(peers.values());
         Collections.shuffle(others, random);
         long newest = others.stream().mapToLong(peer -> peer.sinceNanos).reduce(0, (a, b) -> a - b > 0 ? a : b);
@@ -497,7 +502,7 @@ public final class Gossip {
             if (peer.state.name().equals(to)) {
                 continue;
             }
-            left -= MessageCodec.bytes(peer.state);
+            left -= GossipCodec.bytes(peer.state);
             if (left < 0) {
                 break;
             }
@@ -506,35 +511,36 @@ public final class Gossip {
         return members;
     }
 
-    private Map<String, Seen> known(RandomGenerator random) {
+    private Map<String, ObservationVersion> known(RandomGenerator random) {
         List<String> names = new ArrayList<>(peers.keySet());
         names.add(self);
         Collections.shuffle(names, random);
-        Map<String, Seen> known = new HashMap<>();
+        Map<String, ObservationVersion> known = new HashMap<>();
         int left = KNOWN_BYTES;
         for (String name : names) {
-            left -= MessageCodec.bytesOfKnown(name);
+            left -= GossipCodec.bytesOfKnown(name);
             if (left < 0) {
                 break;
             }
-            Findings its = findings.get(name);
-            known.put(name, its == null ? Seen.NOTHING : its.seen());
+            NodeObservations its = findings.get(name);
+            known.put(name, its == null ? ObservationVersion.NOTHING : its.seen());
         }
         return known;
     }
 
     /** What somebody lacks who knows so much. */
-    private List<News> news(Map<String, Seen> theirs, RandomGenerator random) {
+    private List<News> news(Map<String, ObservationVersion> theirs, RandomGenerator random) {
         List<String> names = new ArrayList<>(new TreeSet<>(theirs.keySet()));
         Collections.shuffle(names, random);
         List<News> news = new ArrayList<>();
         int left = NEWS_BYTES;
         for (String name : names) {
-            Findings its = findings.get(name);
-            News missing = its == null ? null : its.after(name, theirs.getOrDefault(name, Seen.NOTHING), left);
+            NodeObservations its = findings.get(name);
+            News missing =
+                    its == null ? null : its.after(name, theirs.getOrDefault(name, ObservationVersion.NOTHING), left);
             if (missing != null) {
                 news.add(missing);
-                left -= MessageCodec.bytes(missing);
+                left -= GossipCodec.bytes(missing);
             }
         }
         return news;

@@ -19,7 +19,7 @@ public record Message(
         long sequence,
         String about,
         List<MemberState> members,
-        Map<String, Seen> known,
+        Map<String, ObservationVersion> known,
         List<News> news) {
     /** What is wanted. */
     public enum Kind {

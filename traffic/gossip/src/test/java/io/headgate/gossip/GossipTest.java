@@ -31,9 +31,9 @@ class GossipTest {
      */
     @HegelTest
     void theOrderOfNewsIsOfNoMatter(TestCase tc) {
-        var source = new Findings();
+        var source = new NodeObservations();
         source.restart(tc.draw(integers(1, 5)));
-        var copy = new Findings();
+        var copy = new NodeObservations();
         List<News> underWay = new ArrayList<>();
         Map<String, Boolean> now = new HashMap<>();
         for (int i = tc.draw(integers(0, 150)); i > 0; i--) {
@@ -55,7 +55,7 @@ class GossipTest {
                     }
                 }
                 // Whoever hears them starts anew, while news are under way.
-                case 10 -> copy = new Findings();
+                case 10 -> copy = new NodeObservations();
                 default -> {
                     if (!underWay.isEmpty()) {
                         copy.take(underWay.get(tc.draw(integers(0, underWay.size() - 1))));
@@ -77,14 +77,14 @@ class GossipTest {
     /** The receiver has started anew while they were under way. */
     @Test
     void newsThatAssumeMoreThanIsKnownAreLeftOut() {
-        var source = new Findings();
+        var source = new NodeObservations();
         source.restart(1);
         source.add("a", true);
-        News first = Objects.requireNonNull(source.after("n", Seen.NOTHING, 100));
+        News first = Objects.requireNonNull(source.after("n", ObservationVersion.NOTHING, 100));
         source.add("b", true);
         source.add("c", true);
-        News late = Objects.requireNonNull(source.after("n", new Seen(1, 2), 100));
-        var copy = new Findings();
+        News late = Objects.requireNonNull(source.after("n", new ObservationVersion(1, 2), 100));
+        var copy = new NodeObservations();
         copy.take(first);
         assertThat(copy.take(late)).isEmpty();
         assertThat(copy.take(Objects.requireNonNull(source.after("n", copy.seen(), 100))))
@@ -100,13 +100,13 @@ class GossipTest {
         }
         String subject = "api/10.0.0." + tc.draw(integers(0, 255)) + ":80";
         Set<String> checkers = new TreeSet<>(nodes);
-        checkers.removeIf(node -> !Checkers.include(node, subject, nodes));
-        assertThat(checkers).hasSize(Math.min(count, Checkers.COUNT));
+        checkers.removeIf(node -> !CheckerAssignment.include(node, subject, nodes));
+        assertThat(checkers).hasSize(Math.min(count, CheckerAssignment.COUNT));
         String gone = "edge-" + tc.draw(integers(0, count - 1));
         Set<String> left = new TreeSet<>(nodes);
         left.remove(gone);
         for (String checker : checkers) {
-            assertThat(checker.equals(gone) || Checkers.include(checker, subject, left))
+            assertThat(checker.equals(gone) || CheckerAssignment.include(checker, subject, left))
                     .isTrue();
         }
     }
@@ -119,7 +119,7 @@ class GossipTest {
         }
         for (String node : nodes) {
             long its = IntStream.range(0, 10_000)
-                    .filter(i -> Checkers.include(node, "api/10.0." + i / 256 + "." + i % 256 + ":80", nodes))
+                    .filter(i -> CheckerAssignment.include(node, "api/10.0." + i / 256 + "." + i % 256 + ":80", nodes))
                     .count();
             assertThat(its).isBetween(2_700L, 3_300L);
         }
@@ -127,13 +127,13 @@ class GossipTest {
 
     @Test
     void whatANodeHasSeenItselfCountsTwice() {
-        assertThat(new Opinion(null, 0, 0).isUp()).isNull();
-        assertThat(new Opinion(false, 1, 0).isUp()).isFalse();
-        assertThat(new Opinion(false, 2, 0).isUp()).isFalse();
-        assertThat(new Opinion(false, 3, 0).isUp()).isTrue();
-        assertThat(new Opinion(true, 0, 3).isUp()).isFalse();
-        assertThat(new Opinion(null, 1, 1).isUp()).isTrue();
-        assertThat(new Opinion(null, 0, 1).isUp()).isFalse();
+        assertThat(new HealthVotes(null, 0, 0).isUp()).isNull();
+        assertThat(new HealthVotes(false, 1, 0).isUp()).isFalse();
+        assertThat(new HealthVotes(false, 2, 0).isUp()).isFalse();
+        assertThat(new HealthVotes(false, 3, 0).isUp()).isTrue();
+        assertThat(new HealthVotes(true, 0, 3).isUp()).isFalse();
+        assertThat(new HealthVotes(null, 1, 1).isUp()).isTrue();
+        assertThat(new HealthVotes(null, 0, 1).isUp()).isFalse();
     }
 
     /** Everything that may have its longest, in a cluster that is much larger than what fits. */
@@ -150,13 +150,19 @@ class GossipTest {
         }
         String asker = names.iterator().next();
         var question = new Message(
-                Message.Kind.PING, asker, 7, "", List.of(), Map.of("x".repeat(63), Seen.NOTHING), List.of());
+                Message.Kind.PING,
+                asker,
+                7,
+                "",
+                List.of(),
+                Map.of("x".repeat(63), ObservationVersion.NOTHING),
+                List.of());
         for (int i = 0; i < 50; i++) {
             for (Effect effect : gossip.step(new Input.Received(question), i, random)) {
                 if (effect instanceof Effect.Send(var to, var message)) {
-                    byte[] bytes = MessageCodec.encode(message);
+                    byte[] bytes = GossipCodec.encode(message);
                     assertThat(bytes.length).isLessThan(1_400);
-                    assertThat(MessageCodec.decode(bytes)).isEqualTo(message);
+                    assertThat(GossipCodec.decode(bytes)).isEqualTo(message);
                     assertThat(message.news()).isNotEmpty();
                 }
             }
@@ -171,7 +177,7 @@ class GossipTest {
         byte[] bytes = new byte[0];
         for (Effect effect : gossip.step(new Input.Tick(), 0, random)) {
             if (effect instanceof Effect.Send(var to, var message)) {
-                bytes = MessageCodec.encode(message);
+                bytes = GossipCodec.encode(message);
             }
         }
         assertThat(bytes).isNotEmpty();
@@ -180,7 +186,7 @@ class GossipTest {
                     tc.draw(integers(-128, 127)).byteValue();
         }
         try {
-            MessageCodec.decode(bytes);
+            GossipCodec.decode(bytes);
         } catch (IOException expected) {
             assertThat(expected).isNotNull();
         }
@@ -197,15 +203,15 @@ class GossipTest {
         a.step(new Input.Found("old", false), 0, random);
         a.step(new Input.Found("kept", false), 0, random);
         exchange(a, b);
-        assertThat(b.opinion("old")).isEqualTo(new Opinion(null, 0, 1));
+        assertThat(b.opinion("old")).isEqualTo(new HealthVotes(null, 0, 1));
         a.step(new Input.Subjects(Set.of("kept")), 0, random);
         exchange(a, b);
-        assertThat(b.opinion("old")).isEqualTo(new Opinion(null, 0, 0));
-        assertThat(b.opinion("kept")).isEqualTo(new Opinion(null, 0, 1));
+        assertThat(b.opinion("old")).isEqualTo(new HealthVotes(null, 0, 0));
+        assertThat(b.opinion("kept")).isEqualTo(new HealthVotes(null, 0, 1));
         var stranger = new Message(Message.Kind.PING, "c", 1, "", List.of(), Map.of(), List.of());
         assertThat(a.step(new Input.Received(stranger), 0, random)).isEmpty();
         b.step(new Input.Nodes(Set.of("b")), 0, random);
-        assertThat(b.opinion("kept")).isEqualTo(new Opinion(null, 0, 0));
+        assertThat(b.opinion("kept")).isEqualTo(new HealthVotes(null, 0, 0));
     }
 
     @Test
@@ -268,12 +274,12 @@ class GossipTest {
                 deliver(nodes, List.of(played), ticks);
                 for (Gossip node : nodes.values()) {
                     assertThat(node.present()).containsExactly("a", "c");
-                    assertThat(node.opinion("by-b")).isEqualTo(new Opinion(null, 0, 0));
+                    assertThat(node.opinion("by-b")).isEqualTo(new HealthVotes(null, 0, 0));
                 }
             }
             tick(nodes, ticks++);
         }
-        assertThat(again.opinion("by-c")).isEqualTo(new Opinion(null, 0, 1));
+        assertThat(again.opinion("by-c")).isEqualTo(new HealthVotes(null, 0, 1));
     }
 
     /** One tick of each, and all that follows from it at once. Gives what was sent. */

@@ -17,7 +17,7 @@ public final class HandoverLink implements AutoCloseable {
     public static final int FORMAT = 1;
 
     /** In the order in which they come. Names are part of the format. */
-    public enum Word {
+    public enum MessageType {
         /** From the new process: its {@link #FORMAT}. */
         GREETING,
         /** From the old one: sockets that clients come to. */
@@ -43,7 +43,7 @@ public final class HandoverLink implements AutoCloseable {
     }
 
     /** One message. The descriptors are the receiver's own. */
-    public record Parcel(Word word, List<String> lines, List<Integer> descriptors) {}
+    public record Packet(MessageType word, List<String> lines, List<Integer> descriptors) {}
 
     /** The other process was started by this one, and may have been given another user. */
     private static final String OWN_USER = "unix:uid";
@@ -57,11 +57,11 @@ public final class HandoverLink implements AutoCloseable {
     }
 
     /** Where a new process is awaited. Closing it removes the path. */
-    public static final class Door implements AutoCloseable {
+    public static final class Listener implements AutoCloseable {
         private final Path path;
         private final UnixSocket socket;
 
-        private Door(Path path, UnixSocket socket) {
+        private Listener(Path path, UnixSocket socket) {
             this.path = path;
             this.socket = socket;
         }
@@ -93,9 +93,9 @@ public final class HandoverLink implements AutoCloseable {
     }
 
     /** Awaits a new process at a path that only this user can reach; what is there is removed. */
-    public static Door open(Path path) throws IOException {
+    public static Listener open(Path path) throws IOException {
         Files.deleteIfExists(path);
-        return new Door(path, UnixSocket.listen(path));
+        return new Listener(path, UnixSocket.listen(path));
     }
 
     /** Connects to the process that waits there. */
@@ -114,7 +114,7 @@ public final class HandoverLink implements AutoCloseable {
      * @param lines without line ends
      * @param descriptors none, or as many as lines, or without any lines
      */
-    public void send(Word word, List<String> lines, List<Integer> descriptors) throws IOException {
+    public void send(MessageType word, List<String> lines, List<Integer> descriptors) throws IOException {
         int from = 0;
         do {
             int to = from;
@@ -141,7 +141,7 @@ public final class HandoverLink implements AutoCloseable {
     }
 
     /** Says a word. */
-    public void send(Word word, String... lines) throws IOException {
+    public void send(MessageType word, String... lines) throws IOException {
         send(word, List.of(lines), List.of());
     }
 
@@ -150,16 +150,16 @@ public final class HandoverLink implements AutoCloseable {
      *
      * @throws java.net.SocketTimeoutException if none comes in time
      */
-    public @Nullable Parcel receive(Duration patience) throws IOException {
+    public @Nullable Packet receive(Duration patience) throws IOException {
         UnixSocket.Message message = socket.receive(patience);
         if (message == null) {
             return null;
         }
         List<String> lines = new ArrayList<>(message.text().lines().toList());
         String word = lines.removeFirst();
-        for (Word known : Word.values()) {
+        for (MessageType known : MessageType.values()) {
             if (known.name().equals(word)) {
-                return new Parcel(known, List.copyOf(lines), message.descriptors());
+                return new Packet(known, List.copyOf(lines), message.descriptors());
             }
         }
         message.descriptors().forEach(Linux::close);

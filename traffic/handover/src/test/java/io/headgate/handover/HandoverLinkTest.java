@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.headgate.handover.HandoverLink.Parcel;
-import io.headgate.handover.HandoverLink.Word;
+import io.headgate.handover.HandoverLink.MessageType;
+import io.headgate.handover.HandoverLink.Packet;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
@@ -32,22 +32,22 @@ class HandoverLinkTest {
     @Test
     void descriptorsArriveWithTheWordsTheyBelongTo() throws Exception {
         Path file = Files.writeString(folder.resolve("file"), "content");
-        try (HandoverLink.Door door = HandoverLink.open(path());
+        try (HandoverLink.Listener door = HandoverLink.open(path());
                 HandoverLink one = HandoverLink.to(path());
                 HandoverLink other = door.accept(PATIENCE);
                 var open = Files.newByteChannel(file)) {
             assertThat(other.process()).isEqualTo(ProcessHandle.current().pid());
             assertThat(open.size()).isPositive();
             int descriptor = descriptorOf(file);
-            one.send(Word.SESSIONS, List.of("a", "b"), List.of(descriptor, descriptor));
+            one.send(MessageType.SESSIONS, List.of("a", "b"), List.of(descriptor, descriptor));
 
-            Parcel got = Objects.requireNonNull(other.receive(PATIENCE));
+            Packet got = Objects.requireNonNull(other.receive(PATIENCE));
 
-            assertThat(got.word()).isEqualTo(Word.SESSIONS);
+            assertThat(got.word()).isEqualTo(MessageType.SESSIONS);
             assertThat(got.lines()).containsExactly("a", "b");
             assertThat(got.descriptors()).hasSize(2).doesNotContain(descriptor);
             for (int its : got.descriptors()) {
-                assertThat(BoundSockets.name(its)).isEqualTo(file.toString());
+                assertThat(InheritedSockets.name(its)).isEqualTo(file.toString());
                 Linux.close(its);
             }
         }
@@ -58,7 +58,7 @@ class HandoverLinkTest {
         try (var open = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
             for (Path descriptor : open) {
                 int number = Integer.parseInt(descriptor.getFileName().toString());
-                if (Files.exists(descriptor) && BoundSockets.name(number).equals(file.toString())) {
+                if (Files.exists(descriptor) && InheritedSockets.name(number).equals(file.toString())) {
                     return number;
                 }
             }
@@ -70,20 +70,20 @@ class HandoverLinkTest {
     void whatIsTooMuchForOneMessageComesInSeveral() throws Exception {
         List<String> lines =
                 IntStream.range(0, 30_000).mapToObj(i -> "endpoint " + i).toList();
-        try (HandoverLink.Door door = HandoverLink.open(path());
+        try (HandoverLink.Listener door = HandoverLink.open(path());
                 HandoverLink one = HandoverLink.to(path());
                 HandoverLink other = door.accept(PATIENCE)) {
             var sent = CompletableFuture.runAsync(() -> {
                 try {
-                    one.send(Word.VERDICTS, lines, List.of());
-                    one.send(Word.THAT_IS_ALL);
+                    one.send(MessageType.VERDICTS, lines, List.of());
+                    one.send(MessageType.THAT_IS_ALL);
                 } catch (IOException e) {
                     throw new IllegalStateException(e);
                 }
             });
             List<String> got = new ArrayList<>();
-            Parcel next = Objects.requireNonNull(other.receive(PATIENCE));
-            while (next.word() == Word.VERDICTS) {
+            Packet next = Objects.requireNonNull(other.receive(PATIENCE));
+            while (next.word() == MessageType.VERDICTS) {
                 got.addAll(next.lines());
                 next = Objects.requireNonNull(other.receive(PATIENCE));
             }
@@ -94,7 +94,7 @@ class HandoverLinkTest {
 
     @Test
     void whoWaitsInVainIsToldAndWhoseOtherSideHasEndedToo() throws Exception {
-        try (HandoverLink.Door door = HandoverLink.open(path())) {
+        try (HandoverLink.Listener door = HandoverLink.open(path())) {
             assertThatExceptionOfType(SocketTimeoutException.class).isThrownBy(() -> door.accept(Duration.ofMillis(1)));
             HandoverLink one = HandoverLink.to(path());
             try (HandoverLink other = door.accept(PATIENCE)) {

@@ -273,7 +273,7 @@ public final class ChunkedScanner {
     }
 
     private @Nullable HeadError size(byte octet) {
-        int digit = Octets.hexValue(octet);
+        int digit = HttpChars.hexValue(octet);
         if (digit >= 0) {
             remaining = (remaining << 4) | digit;
             boolean tooLarge = ++sizeDigits > MAX_SIZE_DIGITS || remaining > MAX_CHUNK_BYTES || remaining < 0;
@@ -298,7 +298,7 @@ public final class ChunkedScanner {
                 place = Place.SIZE_CR;
                 return at;
             }
-            HeadError refusal = place == Place.AFTER_SIZE && Octets.isWhitespace(octet) ? pad() : extension(octet);
+            HeadError refusal = place == Place.AFTER_SIZE && HttpChars.isWhitespace(octet) ? pad() : extension(octet);
             if (refusal != null) {
                 fail(refusal, at);
                 return -1;
@@ -322,16 +322,16 @@ public final class ChunkedScanner {
         if (++extensionBytes > MAX_EXTENSION_BYTES || ++extensionBytesInAll > MAX_EXTENSION_BYTES_IN_ALL) {
             return HeadError.CHUNK_EXTENSION_TOO_LARGE;
         }
-        boolean blank = Octets.isWhitespace(octet);
+        boolean blank = HttpChars.isWhitespace(octet);
         return switch (place) {
             case BEFORE_NAME -> {
                 if (blank) {
                     yield null;
                 }
-                yield Octets.isToken(octet) ? goTo(Place.NAME) : HeadError.BAD_CHUNK_EXTENSION;
+                yield HttpChars.isToken(octet) ? goTo(Place.NAME) : HeadError.BAD_CHUNK_EXTENSION;
             }
             case NAME -> {
-                if (Octets.isToken(octet)) {
+                if (HttpChars.isToken(octet)) {
                     yield null;
                 }
                 yield blank ? goTo(Place.AFTER_NAME) : afterName(octet);
@@ -344,10 +344,10 @@ public final class ChunkedScanner {
                 if (octet == '"') {
                     yield goTo(Place.QUOTED);
                 }
-                yield Octets.isToken(octet) ? goTo(Place.TOKEN) : HeadError.BAD_CHUNK_EXTENSION;
+                yield HttpChars.isToken(octet) ? goTo(Place.TOKEN) : HeadError.BAD_CHUNK_EXTENSION;
             }
             case TOKEN -> {
-                if (Octets.isToken(octet)) {
+                if (HttpChars.isToken(octet)) {
                     yield null;
                 }
                 yield blank ? goTo(Place.AFTER_VALUE) : nextExtension(octet);

@@ -121,7 +121,7 @@ public abstract sealed class HeaderBlock permits MessageHead, Trailers {
                 at = Place.NAME;
             }
             if (at == Place.NAME) {
-                i = Octets.endOfToken(octets, i, to);
+                i = HttpChars.endOfToken(octets, i, to);
                 if (i == to) {
                     return pause(at, i);
                 }
@@ -132,7 +132,7 @@ public abstract sealed class HeaderBlock permits MessageHead, Trailers {
                 at = Place.BEFORE_VALUE;
             }
             if (at == Place.BEFORE_VALUE) {
-                while (i < to && Octets.isWhitespace(octets[i])) {
+                while (i < to && HttpChars.isWhitespace(octets[i])) {
                     i++;
                 }
                 if (i == to) {
@@ -141,7 +141,7 @@ public abstract sealed class HeaderBlock permits MessageHead, Trailers {
                 valueStart = i;
                 at = Place.VALUE;
             }
-            i = Octets.endOfValue(octets, i, to);
+            i = HttpChars.endOfValue(octets, i, to);
             if (i == to) {
                 return pause(at, i);
             }
@@ -172,10 +172,10 @@ public abstract sealed class HeaderBlock permits MessageHead, Trailers {
     }
 
     private @Nullable HeadError refusalOfLineStart(byte octet) {
-        if (Octets.isToken(octet)) {
+        if (HttpChars.isToken(octet)) {
             return count == maxHeaders ? HeadError.TOO_MANY_HEADERS : null;
         }
-        if (Octets.isWhitespace(octet)) {
+        if (HttpChars.isWhitespace(octet)) {
             return count == 0 ? HeadError.LEADING_WHITESPACE : HeadError.OBSOLETE_FOLDING;
         }
         return octet == '\n' ? HeadError.BARE_LF : HeadError.BAD_HEADER_NAME;
@@ -192,7 +192,7 @@ public abstract sealed class HeaderBlock permits MessageHead, Trailers {
 
     private void addLine(byte[] octets, int carriageReturn) {
         int valueEnd = carriageReturn;
-        while (valueEnd > valueStart && Octets.isWhitespace(octets[valueEnd - 1])) {
+        while (valueEnd > valueStart && HttpChars.isWhitespace(octets[valueEnd - 1])) {
             valueEnd--;
         }
         int id = HeaderId.of(octets, lineStart, nameEnd);
@@ -277,13 +277,13 @@ public abstract sealed class HeaderBlock permits MessageHead, Trailers {
         if (id != HeaderId.OTHER) {
             return ((HOP_BY_HOP >>> id) & 1) != 0;
         }
-        if (FieldNames.isForwarded(bytes, from, to)) {
+        if (HeaderNameAliases.isForwarded(bytes, from, to)) {
             return false;
         }
         for (int i = 0; i < count; i++) {
             if (headerId(i) == HeaderId.OTHER
                     && nameEnd(i) - nameStart(i) == to - from
-                    && Octets.rangesEqualIgnoreCase(bytes, nameStart(i), from, to - from)) {
+                    && HttpChars.rangesEqualIgnoreCase(bytes, nameStart(i), from, to - from)) {
                 remove(i);
             }
         }
@@ -292,7 +292,7 @@ public abstract sealed class HeaderBlock permits MessageHead, Trailers {
 
     /** Whether the value of line {@code i} is {@code lowerCase}, in any case. */
     final boolean valueIs(int i, byte[] lowerCase) {
-        return Octets.equalsIgnoreCase(bytes, valueStart(i), valueEnd(i), lowerCase);
+        return HttpChars.equalsIgnoreCase(bytes, valueStart(i), valueEnd(i), lowerCase);
     }
 
     private int slot(int i) {

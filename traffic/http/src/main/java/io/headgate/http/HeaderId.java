@@ -154,7 +154,7 @@ public final class HeaderId {
 
     static {
         for (int id = 1; id < COUNT; id++) {
-            byte[] octets = Octets.ascii(NAMES.get(id));
+            byte[] octets = HttpChars.ascii(NAMES.get(id));
             int slot = slot(octets, 0, octets.length);
             if (ID_IN_SLOT[slot] != OTHER) {
                 throw new IllegalStateException(
@@ -183,7 +183,7 @@ public final class HeaderId {
         byte[] name = OCTETS[id];
         int length = name.length;
         if (length < 8 || length != to - from) {
-            return Octets.equalsIgnoreCase(octets, from, to, name);
+            return HttpChars.equalsIgnoreCase(octets, from, to, name);
         }
         byte[] caseBits = CASE_BITS[id];
         for (int i = 0; i < length - 8; i += 8) {
@@ -195,7 +195,7 @@ public final class HeaderId {
     }
 
     private static boolean eightMatch(byte[] octets, int at, byte[] name, byte[] caseBits, int i) {
-        return (Octets.eightAt(octets, at) | Octets.eightAt(caseBits, i)) == Octets.eightAt(name, i);
+        return (HttpChars.eightAt(octets, at) | HttpChars.eightAt(caseBits, i)) == HttpChars.eightAt(name, i);
     }
 
     private static byte[] caseBits(byte[] name) {

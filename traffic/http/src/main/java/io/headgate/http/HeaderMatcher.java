@@ -9,12 +9,12 @@ import java.util.Locale;
 final class HeaderMatcher {
     private final byte[] name;
     private final int id;
-    private final CompiledValue value;
+    private final ValueMatcher value;
 
     HeaderMatcher(FieldMatch match) {
-        name = Octets.ascii(match.name().toLowerCase(Locale.ROOT));
+        name = HttpChars.ascii(match.name().toLowerCase(Locale.ROOT));
         id = HeaderId.of(name, 0, name.length);
-        value = CompiledValue.of(match.value());
+        value = ValueMatcher.of(match.value());
     }
 
     boolean matches(RequestHead head) {
@@ -25,7 +25,7 @@ final class HeaderMatcher {
         byte[] octets = head.bytes();
         for (int i = first; i < head.headerCount(); i++) {
             if (head.headerId(i) == id
-                    && Octets.equalsIgnoreCase(octets, head.nameStart(i), head.nameEnd(i), name)
+                    && HttpChars.equalsIgnoreCase(octets, head.nameStart(i), head.nameEnd(i), name)
                     && value.matches(octets, head.valueStart(i), head.valueEnd(i))) {
                 return true;
             }

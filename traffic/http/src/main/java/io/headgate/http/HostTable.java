@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable; read by any thread. A lookup is one pass over the name from its end, without allocation.
  */
 public final class HostTable<T> {
-    private final OctetMap<T> exact;
-    private final OctetMap<T> suffixes;
+    private final ByteSliceMap<T> exact;
+    private final ByteSliceMap<T> suffixes;
     private final @Nullable T otherwise;
     private final List<T> all;
 
     private HostTable(List<T> all, Map<String, T> exact, Map<String, T> suffixes, @Nullable T otherwise) {
         this.all = all;
-        this.exact = new OctetMap<>(exact, /* foldCase= */ true, OctetMap.Order.BACKWARD);
-        this.suffixes = new OctetMap<>(suffixes, /* foldCase= */ true, OctetMap.Order.BACKWARD);
+        this.exact = new ByteSliceMap<>(exact, /* foldCase= */ true, ByteSliceMap.Order.BACKWARD);
+        this.suffixes = new ByteSliceMap<>(suffixes, /* foldCase= */ true, ByteSliceMap.Order.BACKWARD);
         this.otherwise = otherwise;
     }
 
@@ -53,8 +53,8 @@ public final class HostTable<T> {
     }
 
     private static String canonicalName(String pattern, String name) {
-        byte[] octets = Octets.ascii(name);
-        var authority = new Authority();
+        byte[] octets = HttpChars.ascii(name);
+        var authority = new AuthorityParser();
         boolean ascii = name.chars().allMatch(c -> c < 0x80);
         if (!ascii || !authority.read(octets, 0, octets.length) || authority.hasPort()) {
             throw new IllegalArgumentException(
@@ -72,13 +72,13 @@ public final class HostTable<T> {
     public @Nullable T find(byte[] octets, int from, int to) {
         int end = to > from && octets[to - 1] == '.' ? to - 1 : to;
         T best = otherwise;
-        int hash = OctetMap.EMPTY_HASH;
+        int hash = ByteSliceMap.EMPTY_HASH;
         for (int i = end - 1; i >= from; i--) {
             if (octets[i] == '.' && i > from) {
                 T found = suffixes.find(octets, i + 1, end, hash);
                 best = found != null ? found : best;
             }
-            hash = OctetMap.extend(hash, Octets.lowerCase(octets[i]));
+            hash = ByteSliceMap.extend(hash, HttpChars.lowerCase(octets[i]));
         }
         T found = exact.find(octets, from, end, hash);
         return found != null ? found : best;

@@ -162,8 +162,8 @@ public final class HpackDecoder {
             stringTo = cursor;
             return true;
         }
-        reserve(textUsed + HuffmanCode.mostDecoded(length));
-        int past = HuffmanCode.decode(block, from, cursor, text, textUsed);
+        reserve(textUsed + HpackHuffmanDecoder.mostDecoded(length));
+        int past = HpackHuffmanDecoder.decode(block, from, cursor, text, textUsed);
         string = text;
         stringFrom = textUsed;
         stringTo = past;

@@ -86,9 +86,9 @@ final class HpackStaticTable {
         for (int index = LENGTH; index > 0; index--) {
             String field = FIELDS.get(index - 1);
             int blank = field.indexOf(' ');
-            byte[] name = Octets.ascii(blank < 0 ? field : field.substring(0, blank));
+            byte[] name = HttpChars.ascii(blank < 0 ? field : field.substring(0, blank));
             NAMES[index] = name;
-            VALUES[index] = Octets.ascii(blank < 0 ? "" : field.substring(blank + 1));
+            VALUES[index] = HttpChars.ascii(blank < 0 ? "" : field.substring(blank + 1));
             INDEX_OF_HEADER[HeaderId.of(name, 0, name.length)] = (byte) index;
         }
         INDEX_OF_HEADER[HeaderId.OTHER] = 0;

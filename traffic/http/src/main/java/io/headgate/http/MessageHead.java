@@ -20,11 +20,11 @@ public abstract sealed class MessageHead extends HeaderBlock permits RequestHead
     /** Keeps a length below 10^18, so that sums of lengths fit a {@code long}. */
     private static final int MAX_LENGTH_DIGITS = 18;
 
-    private static final byte[] CLOSE = Octets.ascii("close");
-    private static final byte[] KEEP_ALIVE = Octets.ascii("keep-alive");
-    private static final byte[] UPGRADE = Octets.ascii("upgrade");
-    private static final byte[] CHUNKED = Octets.ascii("chunked");
-    private static final byte[] TRAILERS = Octets.ascii("trailers");
+    private static final byte[] CLOSE = HttpChars.ascii("close");
+    private static final byte[] KEEP_ALIVE = HttpChars.ascii("keep-alive");
+    private static final byte[] UPGRADE = HttpChars.ascii("upgrade");
+    private static final byte[] CHUNKED = HttpChars.ascii("chunked");
+    private static final byte[] TRAILERS = HttpChars.ascii("trailers");
 
     private final HeadLimits limits;
     private boolean begun;
@@ -32,7 +32,7 @@ public abstract sealed class MessageHead extends HeaderBlock permits RequestHead
     private int from;
 
     int minorVersion;
-    Framing framing = Framing.NONE;
+    BodyFraming framing = BodyFraming.NONE;
     private long contentLength;
     private boolean closeOption;
     private boolean keepAliveOption;
@@ -59,7 +59,7 @@ public abstract sealed class MessageHead extends HeaderBlock permits RequestHead
         begun = false;
         complete = false;
         minorVersion = 0;
-        framing = Framing.NONE;
+        framing = BodyFraming.NONE;
         contentLength = -1;
         closeOption = false;
         keepAliveOption = false;
@@ -121,16 +121,16 @@ public abstract sealed class MessageHead extends HeaderBlock permits RequestHead
      *
      * @param ofResponse more than one Content-Length is one if all say the same, and blanks may follow it
      */
-    final @Nullable HeadError readFraming(Framing otherwise, boolean ofResponse) {
+    final @Nullable HeadError readFraming(BodyFraming otherwise, boolean ofResponse) {
         boolean length = has(HeaderId.CONTENT_LENGTH);
         if (has(HeaderId.TRANSFER_ENCODING)) {
-            framing = Framing.CHUNKED;
+            framing = BodyFraming.CHUNKED;
             if (length) {
                 return HeadError.LENGTH_AND_TRANSFER_ENCODING;
             }
             return minorVersion == 0 ? HeadError.TRANSFER_ENCODING_IN_HTTP_1_0 : refusalOfTransferEncoding();
         }
-        framing = length ? Framing.LENGTH : otherwise;
+        framing = length ? BodyFraming.LENGTH : otherwise;
         return length ? readContentLength(ofResponse) : null;
     }
 
@@ -171,7 +171,7 @@ public abstract sealed class MessageHead extends HeaderBlock permits RequestHead
         byte[] octets = bytes();
         long value = 0;
         for (int at = start; at < end; at++) {
-            if (!Octets.isDigit(octets[at])) {
+            if (!HttpChars.isDigit(octets[at])) {
                 return HeadError.BAD_CONTENT_LENGTH;
             }
             value = value * 10 + (octets[at] - '0');
@@ -189,7 +189,7 @@ public abstract sealed class MessageHead extends HeaderBlock permits RequestHead
         int length = valueEnd(first) - valueStart(first);
         for (int i = nextWithId(id, first); i >= 0; i = nextWithId(id, i)) {
             if (valueEnd(i) - valueStart(i) != length
-                    || !Octets.rangesEqualIgnoreCase(bytes(), valueStart(first), valueStart(i), length)) {
+                    || !HttpChars.rangesEqualIgnoreCase(bytes(), valueStart(first), valueStart(i), length)) {
                 return false;
             }
             remove(i);
@@ -227,15 +227,15 @@ public abstract sealed class MessageHead extends HeaderBlock permits RequestHead
         }
         byte[] octets = bytes();
         for (int i = start; i < end; i++) {
-            if (!Octets.isToken(octets[i])) {
+            if (!HttpChars.isToken(octets[i])) {
                 return HeadError.BAD_CONNECTION_OPTION;
             }
         }
-        if (Octets.equalsIgnoreCase(octets, start, end, CLOSE)) {
+        if (HttpChars.equalsIgnoreCase(octets, start, end, CLOSE)) {
             closeOption = true;
-        } else if (Octets.equalsIgnoreCase(octets, start, end, KEEP_ALIVE)) {
+        } else if (HttpChars.equalsIgnoreCase(octets, start, end, KEEP_ALIVE)) {
             keepAliveOption = true;
-        } else if (Octets.equalsIgnoreCase(octets, start, end, UPGRADE)) {
+        } else if (HttpChars.equalsIgnoreCase(octets, start, end, UPGRADE)) {
             upgradeOption = true;
         } else if (!removeNominated(start, end)) {
             return HeadError.PROTECTED_CONNECTION_OPTION;
@@ -287,12 +287,12 @@ public abstract sealed class MessageHead extends HeaderBlock permits RequestHead
 
     private boolean elementIs(int at, int end, byte[] lowerCase) {
         int elementEnd = endOfElement(at, end);
-        return Octets.equalsIgnoreCase(bytes(), trimStart(at, elementEnd), trimEnd(at, elementEnd), lowerCase);
+        return HttpChars.equalsIgnoreCase(bytes(), trimStart(at, elementEnd), trimEnd(at, elementEnd), lowerCase);
     }
 
     private int trimStart(int start, int end) {
         int i = start;
-        while (i < end && Octets.isWhitespace(bytes()[i])) {
+        while (i < end && HttpChars.isWhitespace(bytes()[i])) {
             i++;
         }
         return i;
@@ -300,7 +300,7 @@ public abstract sealed class MessageHead extends HeaderBlock permits RequestHead
 
     private int trimEnd(int start, int end) {
         int i = end;
-        while (i > start && Octets.isWhitespace(bytes()[i - 1])) {
+        while (i > start && HttpChars.isWhitespace(bytes()[i - 1])) {
             i--;
         }
         return i;
@@ -316,7 +316,7 @@ public abstract sealed class MessageHead extends HeaderBlock permits RequestHead
     }
 
     /** How the end of the content is found. */
-    public final Framing framing() {
+    public final BodyFraming framing() {
         return framing;
     }
 

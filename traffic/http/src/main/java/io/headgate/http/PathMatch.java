@@ -37,7 +37,7 @@ public sealed interface PathMatch {
 
     private static String compared(String path) {
         boolean ascii = path.chars().allMatch(c -> c < 0x80);
-        byte[] octets = Octets.ascii(path);
+        byte[] octets = HttpChars.ascii(path);
         if (!ascii || !PathNormalizer.isNormal(octets, 0, octets.length)) {
             throw new IllegalArgumentException(
                     "path: " + path

@@ -31,7 +31,7 @@ public final class PathNormalizer {
     private static boolean[] ordinary() {
         var table = new boolean[256];
         for (int i = 0; i < table.length; i++) {
-            table[i] = Octets.isTarget((byte) i) && "/%;\\".indexOf(i) < 0;
+            table[i] = HttpChars.isTarget((byte) i) && "/%;\\".indexOf(i) < 0;
         }
         return table;
     }
@@ -75,7 +75,7 @@ public final class PathNormalizer {
                     return INVALID;
                 }
                 signs |= isNormalEscape(octets, i, value) ? 0 : SPELLING;
-                signs |= ORDINARY[value] && !Octets.isUnreserved((byte) value) ? ESCAPES : 0;
+                signs |= ORDINARY[value] && !HttpChars.isUnreserved((byte) value) ? ESCAPES : 0;
                 if (value == '/' || value == '\\') {
                     signs |= SLASHES | signsOfDots(octets, part, i, /* wholeSegment= */ false);
                     part = i + 3;
@@ -99,7 +99,7 @@ public final class PathNormalizer {
     }
 
     private static boolean isNormalEscape(byte[] octets, int at, int value) {
-        return !Octets.isUnreserved((byte) value)
+        return !HttpChars.isUnreserved((byte) value)
                 && octets[at + 1] == digit(value >>> 4)
                 && octets[at + 2] == digit(value & 0xF);
     }
@@ -139,8 +139,8 @@ public final class PathNormalizer {
         if (to - at < 3) {
             return -1;
         }
-        int high = Octets.hexValue(octets[at + 1]);
-        int low = Octets.hexValue(octets[at + 2]);
+        int high = HttpChars.hexValue(octets[at + 1]);
+        int low = HttpChars.hexValue(octets[at + 2]);
         return high < 0 || low < 0 ? -1 : (high << 4) | low;
     }
 

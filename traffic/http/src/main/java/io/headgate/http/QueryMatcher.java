@@ -9,11 +9,11 @@ import java.nio.charset.StandardCharsets;
  */
 final class QueryMatcher {
     private final byte[] name;
-    private final CompiledValue value;
+    private final ValueMatcher value;
 
     QueryMatcher(FieldMatch match) {
         name = match.name().getBytes(StandardCharsets.UTF_8);
-        value = CompiledValue.of(match.value());
+        value = ValueMatcher.of(match.value());
     }
 
     boolean matches(RequestHead head) {
@@ -64,8 +64,8 @@ final class QueryMatcher {
     private static boolean isEscape(byte[] octets, int at, int to) {
         return octets[at] == '%'
                 && to - at >= 3
-                && Octets.hexValue(octets[at + 1]) >= 0
-                && Octets.hexValue(octets[at + 2]) >= 0;
+                && HttpChars.hexValue(octets[at + 1]) >= 0
+                && HttpChars.hexValue(octets[at + 2]) >= 0;
     }
 
     private static int encodedLength(byte[] octets, int at, int to) {
@@ -74,7 +74,7 @@ final class QueryMatcher {
 
     private static byte decodedAt(byte[] octets, int at, int to) {
         if (isEscape(octets, at, to)) {
-            return (byte) ((Octets.hexValue(octets[at + 1]) << 4) | Octets.hexValue(octets[at + 2]));
+            return (byte) ((HttpChars.hexValue(octets[at + 1]) << 4) | HttpChars.hexValue(octets[at + 2]));
         }
         return octets[at] == '+' ? (byte) ' ' : octets[at];
     }

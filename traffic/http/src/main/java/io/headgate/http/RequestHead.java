@@ -18,13 +18,13 @@ public final class RequestHead extends MessageHead {
     static final int MAX_METHOD_BYTES = 32;
 
     private static final int VERSION_LINE_BYTES = 10;
-    private static final byte[] HTTP_SLASH = Octets.ascii("HTTP/");
-    private static final long HTTP_1_1 = Octets.eightAt(Octets.ascii("HTTP/1.1"), 0);
+    private static final byte[] HTTP_SLASH = HttpChars.ascii("HTTP/");
+    private static final long HTTP_1_1 = HttpChars.eightAt(HttpChars.ascii("HTTP/1.1"), 0);
 
-    private static final byte[] HTTP_SCHEME = Octets.ascii("http://");
-    private static final byte[] HTTPS_SCHEME = Octets.ascii("https://");
-    private static final byte[] CONTINUE = Octets.ascii("100-continue");
-    private static final byte[] H2C = Octets.ascii("h2c");
+    private static final byte[] HTTP_SCHEME = HttpChars.ascii("http://");
+    private static final byte[] HTTPS_SCHEME = HttpChars.ascii("https://");
+    private static final byte[] CONTINUE = HttpChars.ascii("100-continue");
+    private static final byte[] H2C = HttpChars.ascii("h2c");
 
     /** What the octet at the cursor belongs to. */
     private enum Place {
@@ -35,9 +35,9 @@ public final class RequestHead extends MessageHead {
         HEADERS
     }
 
-    private final Authority targetAuthority = new Authority();
-    private final Authority hostField = new Authority();
-    private Authority authority = hostField;
+    private final AuthorityParser targetAuthority = new AuthorityParser();
+    private final AuthorityParser hostField = new AuthorityParser();
+    private AuthorityParser authority = hostField;
 
     private Place place = Place.BEFORE_LINE;
     private int cursor;
@@ -46,7 +46,7 @@ public final class RequestHead extends MessageHead {
     private int targetEnd;
     private int pathStart;
     private int queryStart = -1;
-    private Method method = Method.OTHER;
+    private RequestMethod method = RequestMethod.OTHER;
     private TargetForm targetForm = TargetForm.ORIGIN;
     private boolean expectContinue;
     private boolean upgradeRequested;
@@ -67,7 +67,7 @@ public final class RequestHead extends MessageHead {
         targetEnd = 0;
         pathStart = 0;
         queryStart = -1;
-        method = Method.OTHER;
+        method = RequestMethod.OTHER;
         targetForm = TargetForm.ORIGIN;
         expectContinue = false;
         upgradeRequested = false;
@@ -131,7 +131,7 @@ public final class RequestHead extends MessageHead {
             if (past < 0) {
                 return past;
             }
-            method = Method.of(octets, lineStart, past);
+            method = RequestMethod.of(octets, lineStart, past);
             targetStart = past + 1;
             cursor = targetStart;
             place = Place.TARGET;
@@ -168,7 +168,7 @@ public final class RequestHead extends MessageHead {
 
     private int scanMethod(byte[] octets, int end) {
         int i = cursor;
-        while (i < end && Octets.isToken(octets[i])) {
+        while (i < end && HttpChars.isToken(octets[i])) {
             i++;
         }
         if (i - lineStart > MAX_METHOD_BYTES) {
@@ -188,7 +188,7 @@ public final class RequestHead extends MessageHead {
     private int scanTarget(byte[] octets, int end) {
         int i = cursor;
         while (true) {
-            while (i < end && Octets.isTarget(octets[i])) {
+            while (i < end && HttpChars.isTarget(octets[i])) {
                 i++;
             }
             if (i == end) {
@@ -220,7 +220,7 @@ public final class RequestHead extends MessageHead {
         int start = targetEnd + 1;
         int past = start + VERSION_LINE_BYTES;
         if (past <= end
-                && Octets.eightAt(octets, start) == HTTP_1_1
+                && HttpChars.eightAt(octets, start) == HTTP_1_1
                 && octets[past - 2] == '\r'
                 && octets[past - 1] == '\n') {
             minorVersion = 1;
@@ -243,7 +243,7 @@ public final class RequestHead extends MessageHead {
         byte octet = octets[at];
         int place = at - start;
         boolean expected = switch (place) {
-            case 5, 7 -> Octets.isDigit(octet);
+            case 5, 7 -> HttpChars.isDigit(octet);
             case 6 -> octet == '.';
             case 8 -> octet == '\r';
             case 9 -> octet == '\n';
@@ -265,7 +265,7 @@ public final class RequestHead extends MessageHead {
     /** Finds the form of the target (RFC 9112, section 3.2) and its parts. */
     private @Nullable HeadError readTarget(byte[] octets) {
         pathStart = targetStart;
-        if (method == Method.CONNECT) {
+        if (method == RequestMethod.CONNECT) {
             targetForm = TargetForm.AUTHORITY;
             pathStart = targetEnd;
             boolean valid =
@@ -276,7 +276,7 @@ public final class RequestHead extends MessageHead {
             targetForm = TargetForm.ORIGIN;
             return null;
         }
-        if (method == Method.OPTIONS && octets[targetStart] == '*' && targetEnd - targetStart == 1) {
+        if (method == RequestMethod.OPTIONS && octets[targetStart] == '*' && targetEnd - targetStart == 1) {
             targetForm = TargetForm.ASTERISK;
             return null;
         }
@@ -296,7 +296,7 @@ public final class RequestHead extends MessageHead {
 
     private boolean targetStartsWith(byte[] octets, byte[] scheme) {
         int end = targetStart + scheme.length;
-        return end <= targetEnd && Octets.equalsIgnoreCase(octets, targetStart, end, scheme);
+        return end <= targetEnd && HttpChars.equalsIgnoreCase(octets, targetStart, end, scheme);
     }
 
     private int endOfAuthority(byte[] octets, int start) {
@@ -316,7 +316,7 @@ public final class RequestHead extends MessageHead {
     private @Nullable HeadError readMeaning() {
         HeadError refusal = readHost();
         if (refusal == null) {
-            refusal = readFraming(Framing.NONE, /* ofResponse= */ false);
+            refusal = readFraming(BodyFraming.NONE, /* ofResponse= */ false);
         }
         if (refusal == null && has(HeaderId.CONNECTION)) {
             refusal = readConnection(/* ofResponse= */ false);
@@ -354,7 +354,7 @@ public final class RequestHead extends MessageHead {
         return targetAuthority.sameAs(hostField, octets, defaultPort) ? null : HeadError.HOST_MISMATCH;
     }
 
-    private Authority ownAuthority() {
+    private AuthorityParser ownAuthority() {
         return targetForm == TargetForm.ABSOLUTE || targetForm == TargetForm.AUTHORITY ? targetAuthority : hostField;
     }
 
@@ -378,8 +378,8 @@ public final class RequestHead extends MessageHead {
         return anyElementIs(HeaderId.UPGRADE, H2C);
     }
 
-    /** The method; compare octets for an {@link Method#OTHER}. */
-    public Method method() {
+    /** The method; compare octets for a {@link RequestMethod#OTHER}. */
+    public RequestMethod method() {
         return method;
     }
 

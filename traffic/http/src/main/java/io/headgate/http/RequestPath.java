@@ -303,7 +303,7 @@ public final class RequestPath {
             }
             int value = PathNormalizer.escaped(octets, i, to);
             if (PathNormalizer.isOrdinary(value)
-                    && ((reading & PathNormalizer.ESCAPES) == 0 || Octets.isUnreserved((byte) value))) {
+                    && ((reading & PathNormalizer.ESCAPES) == 0 || HttpChars.isUnreserved((byte) value))) {
                 out[end++] = (byte) value;
             } else {
                 out[end++] = '%';

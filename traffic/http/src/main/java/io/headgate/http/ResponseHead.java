@@ -15,7 +15,7 @@ public final class ResponseHead extends MessageHead {
     private static final int NO_CONTENT = 204;
     private static final int NOT_MODIFIED = 304;
 
-    private static final byte[] HTTP_SLASH = Octets.ascii("HTTP/");
+    private static final byte[] HTTP_SLASH = HttpChars.ascii("HTTP/");
 
     /** "HTTP/1.1 200": what comes before the reason and its space. */
     private static final int FIXED_BYTES = 12;
@@ -57,7 +57,7 @@ public final class ResponseHead extends MessageHead {
      * @param requestMethod what the response answers: decides whether it has content
      * @return the index past the head, {@link #INCOMPLETE} or {@link #INVALID}
      */
-    public int parse(byte[] octets, int from, int to, Method requestMethod) {
+    public int parse(byte[] octets, int from, int to, RequestMethod requestMethod) {
         if (begin(octets, from, to)) {
             cursor = from;
             lineStart = from;
@@ -99,7 +99,7 @@ public final class ResponseHead extends MessageHead {
         byte octet = octets[at];
         int place = at - start;
         boolean expected = switch (place) {
-            case 5, 7, 10, 11 -> Octets.isDigit(octet);
+            case 5, 7, 10, 11 -> HttpChars.isDigit(octet);
             case 6 -> octet == '.';
             case 8 -> octet == ' ';
             case 9 -> octet >= '1' && octet <= '9';
@@ -122,7 +122,7 @@ public final class ResponseHead extends MessageHead {
                 return refuse(HeadError.MALFORMED_STATUS_LINE);
             }
         }
-        int i = Octets.endOfValue(octets, cursor, end);
+        int i = HttpChars.endOfValue(octets, cursor, end);
         if (i == end || (i + 1 == end && octets[i] == '\r')) {
             cursor = i;
             return startLineExceeds(lineStart, end) ? refuse(HeadError.HEAD_TOO_LARGE) : INCOMPLETE;
@@ -143,8 +143,8 @@ public final class ResponseHead extends MessageHead {
         return startLineExceeds(lineStart, at) ? refuse(HeadError.HEAD_TOO_LARGE) : INCOMPLETE;
     }
 
-    private @Nullable HeadError readMeaning(Method requestMethod) {
-        HeadError refusal = readFraming(Framing.UNTIL_CLOSE, /* ofResponse= */ true);
+    private @Nullable HeadError readMeaning(RequestMethod requestMethod) {
+        HeadError refusal = readFraming(BodyFraming.UNTIL_CLOSE, /* ofResponse= */ true);
         if (refusal == null) {
             refusal = dropContent(requestMethod);
         }
@@ -161,19 +161,19 @@ public final class ResponseHead extends MessageHead {
      * The cases in which the head alone is the message, whatever its headers say (RFC 9112, section 6.3, items 1 and
      * 2).
      */
-    private @Nullable HeadError dropContent(Method requestMethod) {
-        boolean announced = framing == Framing.CHUNKED || contentLength() > 0;
+    private @Nullable HeadError dropContent(RequestMethod requestMethod) {
+        boolean announced = framing == BodyFraming.CHUNKED || contentLength() > 0;
         if (status < 200) {
-            framing = Framing.NONE;
+            framing = BodyFraming.NONE;
             return announced ? HeadError.BODY_ON_INTERIM_RESPONSE : null;
         }
         if (status == NO_CONTENT) {
-            framing = Framing.NONE;
+            framing = BodyFraming.NONE;
             bodyOnNoContent = announced;
         } else if (status == NOT_MODIFIED
-                || requestMethod == Method.HEAD
-                || (requestMethod == Method.CONNECT && status < 300)) {
-            framing = Framing.NONE;
+                || requestMethod == RequestMethod.HEAD
+                || (requestMethod == RequestMethod.CONNECT && status < 300)) {
+            framing = BodyFraming.NONE;
         }
         return null;
     }
@@ -194,12 +194,12 @@ public final class ResponseHead extends MessageHead {
     }
 
     /**
-     * {@inheritDoc} Never after {@link Framing#UNTIL_CLOSE}; and not after a 204 that announces content, because the
-     * origin may well send it.
+     * {@inheritDoc} Never after {@link BodyFraming#UNTIL_CLOSE}; and not after a 204 that announces content, because
+     * the origin may well send it.
      */
     @Override
     public boolean keepAlive() {
-        return super.keepAlive() && framing != Framing.UNTIL_CLOSE && !bodyOnNoContent;
+        return super.keepAlive() && framing != BodyFraming.UNTIL_CLOSE && !bodyOnNoContent;
     }
 
     /** Whether what follows the head is no longer HTTP. Only right in answer to a request that asked for it. */

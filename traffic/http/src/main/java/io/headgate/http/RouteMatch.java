@@ -28,7 +28,7 @@ public record RouteMatch(PathMatch path, Set<String> methods, List<FieldMatch> h
     }
 
     private static void requireToken(String what, String text) {
-        boolean token = !text.isEmpty() && text.chars().allMatch(c -> c < 0x80 && Octets.isToken((byte) c));
+        boolean token = !text.isEmpty() && text.chars().allMatch(c -> c < 0x80 && HttpChars.isToken((byte) c));
         if (!token) {
             throw new IllegalArgumentException(
                     what + ": \"" + text + "\" (expected: letters, digits and !#$%&'*+-.^_`|~)");

@@ -43,9 +43,9 @@ import org.jspecify.annotations.Nullable;
  * an attempt allocates a matcher; little else here allocates, but for query parameters with escapes.
  */
 public final class RouteTable<T> {
-    private final OctetMap<List<CompiledRoute<T>>> exact;
+    private final ByteSliceMap<List<CompiledRouteMatch<T>>> exact;
     private final List<RegexRoute<T>> regexes;
-    private final OctetMap<PrefixRoutes<T>> prefixes;
+    private final ByteSliceMap<PrefixRoutes<T>> prefixes;
     private final List<T> all;
     /** By the place in the order of declaration, which place a route has in the order of precedence. */
     private final int[] precedence;
@@ -55,9 +55,9 @@ public final class RouteTable<T> {
     private RouteTable(
             List<T> all,
             int[] precedence,
-            OctetMap<List<CompiledRoute<T>>> exact,
+            ByteSliceMap<List<CompiledRouteMatch<T>>> exact,
             List<RegexRoute<T>> regexes,
-            OctetMap<PrefixRoutes<T>> prefixes) {
+            ByteSliceMap<PrefixRoutes<T>> prefixes) {
         this.all = all;
         this.precedence = precedence;
         this.exact = exact;
@@ -70,24 +70,24 @@ public final class RouteTable<T> {
      * @param namesEscapes whether it is asked of the path as it was sent, too: it may know an octet by its encoding
      * only
      */
-    private record RegexRoute<T>(BoundedRegex path, boolean namesEscapes, CompiledRoute<T> route) {}
+    private record RegexRoute<T>(BoundedRegex path, boolean namesEscapes, CompiledRouteMatch<T> route) {}
 
     /** The routes of one prefix, and those of the longest other prefix that holds it. */
     private record PrefixRoutes<T>(
-            List<CompiledRoute<T>> routes, @Nullable PrefixRoutes<T> shorter) {}
+            List<CompiledRouteMatch<T>> routes, @Nullable PrefixRoutes<T> shorter) {}
 
     /** Builds a table; the routes in the order of their declaration. */
     public static <T> RouteTable<T> of(List<Map.Entry<RouteMatch, T>> routesInDeclarationOrder) {
-        var exact = new HashMap<String, List<CompiledRoute<T>>>();
+        var exact = new HashMap<String, List<CompiledRouteMatch<T>>>();
         var regexes = new ArrayList<RegexRoute<T>>();
-        var prefixes = new HashMap<String, List<CompiledRoute<T>>>();
+        var prefixes = new HashMap<String, List<CompiledRouteMatch<T>>>();
         var precedence = new int[routesInDeclarationOrder.size()];
         int place = 0;
         for (int index : inPrecedence(routesInDeclarationOrder)) {
             precedence[index] = place++;
             RouteMatch match = routesInDeclarationOrder.get(index).getKey();
             T target = routesInDeclarationOrder.get(index).getValue();
-            var route = new CompiledRoute<>(match, target, index);
+            var route = new CompiledRouteMatch<>(match, target, index);
             switch (match.path()) {
                 case PathMatch.Exact(var path) ->
                     exact.computeIfAbsent(path, _ -> new ArrayList<>()).add(route);
@@ -101,9 +101,9 @@ public final class RouteTable<T> {
         return new RouteTable<>(
                 routesInDeclarationOrder.stream().map(Map.Entry::getValue).toList(),
                 precedence,
-                new OctetMap<>(exact, /* foldCase= */ false, OctetMap.Order.FORWARD),
+                new ByteSliceMap<>(exact, /* foldCase= */ false, ByteSliceMap.Order.FORWARD),
                 List.copyOf(regexes),
-                new OctetMap<>(linked(prefixes), /* foldCase= */ false, OctetMap.Order.FORWARD));
+                new ByteSliceMap<>(linked(prefixes), /* foldCase= */ false, ByteSliceMap.Order.FORWARD));
     }
 
     /** Every target, in the order of declaration; not for the hot path. */
@@ -148,7 +148,7 @@ public final class RouteTable<T> {
         return path.equals("/") ? "" : path;
     }
 
-    private static <T> Map<String, PrefixRoutes<T>> linked(Map<String, List<CompiledRoute<T>>> prefixes) {
+    private static <T> Map<String, PrefixRoutes<T>> linked(Map<String, List<CompiledRouteMatch<T>>> prefixes) {
         var linked = new HashMap<String, PrefixRoutes<T>>();
         var byLength = new ArrayList<>(prefixes.keySet());
         // Comparator.comparingInt would be a new class for Java at every start.
@@ -181,12 +181,12 @@ public final class RouteTable<T> {
     }
 
     private @Nullable T byAllReadings(RequestHead head, RequestPath path) {
-        CompiledRoute<T> best = route(head, path.comparedOctets(), path.comparedFrom(), path.comparedTo(), 0);
+        CompiledRouteMatch<T> best = route(head, path.comparedOctets(), path.comparedFrom(), path.comparedTo(), 0);
         int readings = path.differences() & differences;
         for (int reading = readings; reading != 0; reading = (reading - 1) & readings) {
             int start = path.otherReading();
             int end = path.read(reading, path.scratch(), start);
-            CompiledRoute<T> other =
+            CompiledRouteMatch<T> other =
                     end == RequestPath.DISPUTED ? null : route(head, path.scratch(), start, end, reading);
             if (path.hidesDots() && (end == RequestPath.DISPUTED || other != best)) {
                 path.ambiguous();
@@ -203,18 +203,18 @@ public final class RouteTable<T> {
     /**
      * The first route for {@code octets[from..to)}, one reading of a path in the spelling of {@link PathNormalizer}.
      */
-    private @Nullable CompiledRoute<T> route(RequestHead head, byte[] octets, int from, int to, int reading) {
+    private @Nullable CompiledRouteMatch<T> route(RequestHead head, byte[] octets, int from, int to, int reading) {
         int longestPrefix = prefixes.longestKey();
         PrefixRoutes<T> prefix = null;
-        int hash = OctetMap.EMPTY_HASH;
+        int hash = ByteSliceMap.EMPTY_HASH;
         for (int i = from; i < to; i++) {
             if (octets[i] == '/' && i - from <= longestPrefix) {
                 PrefixRoutes<T> longer = prefixes.find(octets, from, i, hash);
                 prefix = longer != null ? longer : prefix;
             }
-            hash = OctetMap.extend(hash, octets[i]);
+            hash = ByteSliceMap.extend(hash, octets[i]);
         }
-        CompiledRoute<T> found = firstMatch(exact.find(octets, from, to, hash), head);
+        CompiledRouteMatch<T> found = firstMatch(exact.find(octets, from, to, hash), head);
         if (found == null) {
             found = firstRegex(head, octets, from, to, (reading & PathNormalizer.ESCAPES) != 0);
         }
@@ -225,8 +225,8 @@ public final class RouteTable<T> {
         return found;
     }
 
-    private static <T> @Nullable CompiledRoute<T> firstMatch(
-            @Nullable List<CompiledRoute<T>> routes, RequestHead head) {
+    private static <T> @Nullable CompiledRouteMatch<T> firstMatch(
+            @Nullable List<CompiledRouteMatch<T>> routes, RequestHead head) {
         if (routes != null) {
             for (int i = 0; i < routes.size(); i++) {
                 if (routes.get(i).matches(head)) {
@@ -237,7 +237,7 @@ public final class RouteTable<T> {
         return null;
     }
 
-    private @Nullable CompiledRoute<T> firstRegex(
+    private @Nullable CompiledRouteMatch<T> firstRegex(
             RequestHead head, byte[] octets, int from, int to, boolean escapesStay) {
         for (int i = 0; i < regexes.size(); i++) {
             RegexRoute<T> regex = regexes.get(i);
@@ -250,9 +250,10 @@ public final class RouteTable<T> {
         return null;
     }
 
-    private static <T> @Nullable CompiledRoute<T> firstOfPrefixes(@Nullable PrefixRoutes<T> longest, RequestHead head) {
+    private static <T> @Nullable CompiledRouteMatch<T> firstOfPrefixes(
+            @Nullable PrefixRoutes<T> longest, RequestHead head) {
         for (PrefixRoutes<T> prefix = longest; prefix != null; prefix = prefix.shorter()) {
-            CompiledRoute<T> found = firstMatch(prefix.routes(), head);
+            CompiledRouteMatch<T> found = firstMatch(prefix.routes(), head);
             if (found != null) {
                 return found;
             }
@@ -266,7 +267,7 @@ public final class RouteTable<T> {
      * its regular expressions mean rather than how they are written, is not found. Takes time quadratic in the routes
      * that share a path.
      */
-    public static List<Shadowed> shadowed(List<RouteMatch> routes) {
-        return Shadows.of(routes);
+    public static List<ShadowedRoute> shadowed(List<RouteMatch> routes) {
+        return ShadowedRouteFinder.of(routes);
     }
 }

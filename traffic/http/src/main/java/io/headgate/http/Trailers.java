@@ -168,7 +168,7 @@ public final class Trailers extends HeaderBlock {
             return (LEFT_OUT >>> id & 1) != 0;
         }
         return id == HeaderId.OTHER
-                ? FieldNames.isForged(bytes(), nameStart(i), nameEnd(i), /* byTrustedProxy= */ false)
+                ? HeaderNameAliases.isForged(bytes(), nameStart(i), nameEnd(i), /* byTrustedProxy= */ false)
                 : (LEFT_OUT_OF_REQUESTS >>> id & 1) != 0;
     }
 

@@ -31,15 +31,15 @@
  *   <li>Forwards each header line but those that are {@link io.headgate.http.HeaderBlock#hopByHop}; writes its own
  *       Connection, and Transfer-Encoding if the framing is chunked; adds {@code TE: trailers} again if {@code
  *       teTrailers()}, and the one Upgrade line if {@code upgradeRequested()}.
- *   <li>Forwards the content as {@link io.headgate.http.Framing} says. Chunks may be forwarded as they are, without
+ *   <li>Forwards the content as {@link io.headgate.http.BodyFraming} says. Chunks may be forwarded as they are, without
  *       extensions, up to {@link io.headgate.http.ChunkedScanner#next()} of each step that is not {@code INVALID};
  *       trailer fields are written anew.
  *   <li>Calls {@code reset()} before the next message; before that, it must not write to the array.
  * </ol>
  *
  * <p>HTTP/2 comes down to the same: {@link io.headgate.http.HpackDecoder} decodes a header block into {@link
- * io.headgate.http.Http2Fields}, which writes it as an HTTP/1 head for {@link io.headgate.http.RequestHead} or {@link
- * io.headgate.http.ResponseHead} to read; {@link io.headgate.http.HpackEncoder} encodes what goes out.
+ * io.headgate.http.Http2HeadTranslator}, which writes it as an HTTP/1 head for {@link io.headgate.http.RequestHead} or
+ * {@link io.headgate.http.ResponseHead} to read; {@link io.headgate.http.HpackEncoder} encodes what goes out.
  *
  * <h2>Example</h2>
  *

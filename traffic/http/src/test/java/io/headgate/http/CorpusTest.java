@@ -59,8 +59,8 @@ class CorpusTest {
         assertThat(reached).containsAll(all);
     }
 
-    private static Method answered(String expected) {
+    private static RequestMethod answered(String expected) {
         int at = expected.indexOf("to=");
-        return at < 0 ? Method.GET : Method.valueOf(expected.substring(at + 3));
+        return at < 0 ? RequestMethod.GET : RequestMethod.valueOf(expected.substring(at + 3));
     }
 }

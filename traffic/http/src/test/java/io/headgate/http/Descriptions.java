@@ -62,7 +62,7 @@ final class Descriptions {
         return words.add("rest=" + (length - past)).toString();
     }
 
-    static String response(byte[] octets, int[] cuts, Method requestMethod) {
+    static String response(byte[] octets, int[] cuts, RequestMethod requestMethod) {
         var head = new ResponseHead(HeadLimits.DEFAULT);
         int past = ResponseHead.INCOMPLETE;
         for (int i = 0; i < cuts.length && past == ResponseHead.INCOMPLETE; i++) {

@@ -30,7 +30,7 @@ class RequestHeadFuzzTest {
             boolean hasCoding = head.find(HeaderId.TRANSFER_ENCODING) >= 0;
             assertThat(hasLength && hasCoding).isFalse();
             assertThat(head.framing())
-                    .isEqualTo(hasLength ? Framing.LENGTH : hasCoding ? Framing.CHUNKED : Framing.NONE);
+                    .isEqualTo(hasLength ? BodyFraming.LENGTH : hasCoding ? BodyFraming.CHUNKED : BodyFraming.NONE);
         }
     }
 

@@ -135,10 +135,16 @@ class RequestHeadTest {
 
     @Test
     void idempotentAndSafeAreTheRfcs() {
-        assertThat(Arrays.stream(Method.values()).filter(Method::safe))
-                .containsExactly(Method.GET, Method.HEAD, Method.OPTIONS, Method.TRACE);
-        assertThat(Arrays.stream(Method.values()).filter(Method::idempotent))
-                .containsExactly(Method.GET, Method.HEAD, Method.PUT, Method.DELETE, Method.OPTIONS, Method.TRACE);
+        assertThat(Arrays.stream(RequestMethod.values()).filter(RequestMethod::safe))
+                .containsExactly(RequestMethod.GET, RequestMethod.HEAD, RequestMethod.OPTIONS, RequestMethod.TRACE);
+        assertThat(Arrays.stream(RequestMethod.values()).filter(RequestMethod::idempotent))
+                .containsExactly(
+                        RequestMethod.GET,
+                        RequestMethod.HEAD,
+                        RequestMethod.PUT,
+                        RequestMethod.DELETE,
+                        RequestMethod.OPTIONS,
+                        RequestMethod.TRACE);
     }
 
     private static byte[] octets(String text) {

@@ -30,7 +30,7 @@ class RouteTableTest {
     @HegelTest(testCases = 1_000)
     void aShadowedRouteIsNeverChosenBesideWhatShadowsIt(TestCase tc) {
         List<RouteMatch> routes = tc.draw(HttpGenerators.routeTables(), "routes");
-        for (Shadowed shadow : RouteTable.shadowed(routes)) {
+        for (ShadowedRoute shadow : RouteTable.shadowed(routes)) {
             assertThat(shadow.by()).isNotEqualTo(shadow.index());
             boolean declaredFirst = shadow.by() < shadow.index();
             RouteMatch shadowed = routes.get(shadow.index());
@@ -50,11 +50,11 @@ class RouteTableTest {
         var sameApi = new RouteMatch(new PathMatch.Prefix("/api/"), Set.of(), List.of(), List.of());
         var get = new RouteMatch(new PathMatch.Prefix("/api"), Set.of("GET"), List.of(), List.of());
         var all = new RouteMatch(new PathMatch.Regex("/.*"), Set.of(), List.of(), List.of());
-        assertThat(RouteTable.shadowed(List.of(api, sameApi))).containsExactly(new Shadowed(1, 0));
+        assertThat(RouteTable.shadowed(List.of(api, sameApi))).containsExactly(new ShadowedRoute(1, 0));
         assertThat(RouteTable.shadowed(List.of(api, get))).isEmpty();
-        assertThat(RouteTable.shadowed(List.of(get, api, get))).containsExactly(new Shadowed(2, 0));
-        assertThat(RouteTable.shadowed(List.of(api, all))).containsExactly(new Shadowed(0, 1));
-        assertThat(RouteTable.shadowed(List.of(all, all))).containsExactly(new Shadowed(1, 0));
+        assertThat(RouteTable.shadowed(List.of(get, api, get))).containsExactly(new ShadowedRoute(2, 0));
+        assertThat(RouteTable.shadowed(List.of(api, all))).containsExactly(new ShadowedRoute(0, 1));
+        assertThat(RouteTable.shadowed(List.of(all, all))).containsExactly(new ShadowedRoute(1, 0));
     }
 
     @Test

@@ -11,31 +11,32 @@ import java.util.stream.LongStream;
  * may use them; a change of the quotas makes a new instance around the same buckets.
  */
 public final class QuotaBuckets {
-    private final Buckets common;
+    private final TokenBuckets common;
     /** Sorted. */
     private final long[] overridden;
 
-    private final Buckets[] overrides;
+    private final TokenBuckets[] overrides;
 
-    private QuotaBuckets(Buckets common, SortedMap<Long, Buckets> overrides) {
+    private QuotaBuckets(TokenBuckets common, SortedMap<Long, TokenBuckets> overrides) {
         this.common = common;
         overridden = overrides.keySet().stream().mapToLong(Long::longValue).toArray();
-        this.overrides = overrides.values().toArray(Buckets[]::new);
+        this.overrides = overrides.values().toArray(TokenBuckets[]::new);
     }
 
-    /** Returns full buckets; {@code keys} is the size of the table, as in {@link Buckets}. */
-    public static QuotaBuckets full(Share quota, Map<Long, Share> overrides, int keys, long nowNanos) {
-        return new QuotaBuckets(new Buckets(Allowance.full(quota, nowNanos), keys), new TreeMap<>())
+    /** Returns full buckets; {@code keys} is the size of the table, as in {@link TokenBuckets}. */
+    public static QuotaBuckets full(RateShare quota, Map<Long, RateShare> overrides, int keys, long nowNanos) {
+        return new QuotaBuckets(new TokenBuckets(BucketAllowance.full(quota, nowNanos), keys), new TreeMap<>())
                 .with(quota, overrides, keys, nowNanos);
     }
 
     /** Changes the quotas. Used tokens stay used, except that a new override starts full. */
-    public QuotaBuckets with(Share quota, Map<Long, Share> nextOverrides, int keys, long nowNanos) {
+    public QuotaBuckets with(RateShare quota, Map<Long, RateShare> nextOverrides, int keys, long nowNanos) {
         common.allowance().set(quota, nowNanos);
-        SortedMap<Long, Buckets> next = new TreeMap<>();
+        SortedMap<Long, TokenBuckets> next = new TreeMap<>();
         nextOverrides.forEach((key, share) -> {
             int index = Arrays.binarySearch(overridden, key);
-            Buckets buckets = index < 0 ? new Buckets(Allowance.full(share, nowNanos), 0) : overrides[index];
+            TokenBuckets buckets =
+                    index < 0 ? new TokenBuckets(BucketAllowance.full(share, nowNanos), 0) : overrides[index];
             buckets.allowance().set(share, nowNanos);
             next.put(key, buckets);
         });
@@ -43,12 +44,12 @@ public final class QuotaBuckets {
     }
 
     /** Returns the table of all keys without an override. */
-    public Buckets common() {
+    public TokenBuckets common() {
         return common;
     }
 
     /** Returns the table with a key's bucket. Takes no lock and allocates nothing. */
-    public Buckets of(long key) {
+    public TokenBuckets of(long key) {
         int index = Arrays.binarySearch(overridden, key);
         return index < 0 ? common : overrides[index];
     }
@@ -63,22 +64,23 @@ public final class QuotaBuckets {
 
     /** Returns the tokens that a key has used and that have not been refilled. */
     public double used(long key, long nowNanos) {
-        var balances = new Balances(of(key), nowNanos);
+        var balances = new BucketBalances(of(key), nowNanos);
         return balances.unused() - balances.of(key);
     }
 
     /** Returns the used tokens of all keys. */
-    public Tokens used(long nowNanos) {
-        LongStream keys = LongStream.concat(new Balances(common, nowNanos).all().keys(), Arrays.stream(overridden));
-        return Tokens.of(0, keys, key -> used(key, nowNanos));
+    public TokenAmounts used(long nowNanos) {
+        LongStream keys =
+                LongStream.concat(new BucketBalances(common, nowNanos).all().keys(), Arrays.stream(overridden));
+        return TokenAmounts.of(0, keys, key -> used(key, nowNanos));
     }
 
     /** Marks tokens as used that {@link #used} reported {@code ageNanos} ago, less what has been refilled since. */
-    public void restore(Tokens used, long ageNanos, long nowNanos) {
+    public void restore(TokenAmounts used, long ageNanos, long nowNanos) {
         used.keys().forEach(key -> {
             double refilled = of(key).allowance().share(nowNanos).perSecond() * ageNanos / 1e9;
             double missing = used.get(key) - refilled - used(key, nowNanos);
-            new Balances(of(key), nowNanos).add(key, -Math.max(0, missing));
+            new BucketBalances(of(key), nowNanos).add(key, -Math.max(0, missing));
         });
     }
 }

@@ -3,8 +3,8 @@
  * decision can be replayed.
  *
  * <pre>{@code
- * Allowance allowance = Allowance.full(new Share(100, 50), nowNanos);   // 100 a second, 50 at once, for each key
- * Buckets clients = new Buckets(allowance, 100_000);                    // shared by all threads
+ * BucketAllowance allowance = BucketAllowance.full(new RateShare(100, 50), nowNanos);   // 100 a second, 50 at once, for each key
+ * TokenBuckets clients = new TokenBuckets(allowance, 100_000);                    // shared by all threads
  *
  * long key = hash.begin().add(address).end();                           // hash and claims belong to one thread
  * claims.clear();
@@ -14,20 +14,21 @@
  * }
  * }</pre>
  *
- * <p>An {@link io.headgate.limit.Allowance} says what each bucket gets, and may be changed at any time; it explains how
- * a change leaves the sum of all nodes' shares within the limit. {@link io.headgate.limit.Buckets} has a bucket for
- * each key, {@link io.headgate.limit.Claims} take from several of them or from none, and a {@link
+ * <p>An {@link io.headgate.limit.BucketAllowance} says what each bucket gets, and may be changed at any time; it
+ * explains how a change leaves the sum of all nodes' shares within the limit. {@link io.headgate.limit.TokenBuckets}
+ * has a bucket for each key, {@link io.headgate.limit.TokenClaims} take from several of them or from none, and a {@link
  * io.headgate.limit.SecretHash} makes the keys.
  *
  * <p>Over any window, a bucket admits at most {@code rate * window + burst}.
  *
- * <p>{@link io.headgate.limit.Balances} reads and moves the {@link io.headgate.limit.Tokens} of all keys at once.
- * {@link io.headgate.limit.Bans} bans keys that have exceeded their whole quota.
+ * <p>{@link io.headgate.limit.BucketBalances} reads and moves the {@link io.headgate.limit.TokenAmounts} of all keys at
+ * once. {@link io.headgate.limit.KeyBans} bans keys that have exceeded their whole quota.
  *
  * <h2>So many at a time</h2>
  *
- * <p>A {@link io.headgate.limit.LiveLimit} bounds how many requests are under way, by a number or by what the latency
- * of a pool allows. Where there is too much to do for all, {@link io.headgate.limit.Precedence} says who goes first.
+ * <p>A {@link io.headgate.limit.ConcurrencyLimit} bounds how many requests are under way, by a number or by what the
+ * latency of a pool allows. Where there is too much to do for all, {@link io.headgate.limit.PriorityPolicy} says who
+ * goes first.
  *
  * <p>Apart from limits, a {@link io.headgate.limit.DeliveryPace} says how fast to deliver what is tried until it
  * succeeds to a service that may be ill.
@@ -35,9 +36,9 @@
  * <h2>A node's share of a limit that several nodes have</h2>
  *
  * <pre>{@code
- * Allowance share = Allowance.empty(nowNanos);             // a node that starts has nothing yet
- * Buckets clients = new Buckets(share, 100_000);
- * share.lease(new Share(40, 20), untilNanos, floor, now);  // from here on, until the lease ends: then the floor
+ * BucketAllowance share = BucketAllowance.empty(nowNanos);             // a node that starts has nothing yet
+ * TokenBuckets clients = new TokenBuckets(share, 100_000);
+ * share.lease(new RateShare(40, 20), untilNanos, floor, now);  // from here on, until the lease ends: then the floor
  * }</pre>
  */
 @NullMarked

@@ -162,9 +162,10 @@ public final class DecisionBench {
     }
 
     private static Subject headgate(int keys) {
-        Buckets buckets = new Buckets(Allowance.full(new Share(PER_SECOND, BURST), System.nanoTime()), keys);
+        TokenBuckets buckets =
+                new TokenBuckets(BucketAllowance.full(new RateShare(PER_SECOND, BURST), System.nanoTime()), keys);
         SecretHash hash = new SecretHash(new byte[SecretHash.SECRET_BYTES]);
-        Claims claims = new Claims();
+        TokenClaims claims = new TokenClaims();
         byte[] buffer = buffer();
         return (key, nowNanos) -> {
             long hashed = hash.begin().add(request(buffer, key)).end();
@@ -176,7 +177,7 @@ public final class DecisionBench {
 
     /** A limit on concurrency, and an answer that takes a millisecond. */
     private static Subject atATime() {
-        LiveLimit limit = new LiveLimit(5, 1_000, Precedence.NONE, System.nanoTime());
+        ConcurrencyLimit limit = new ConcurrencyLimit(5, 1_000, PriorityPolicy.NONE, System.nanoTime());
         return (_, nowNanos) -> {
             boolean isLive = limit.enter(/* rank= */ 0, /* isWaiting= */ false, nowNanos);
             limit.answered(/* latencyNanos= */ 1_000_000, /* restNanos= */ 0, nowNanos);

@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Test;
 /** What pools serve that get more requests than they can take. */
 class OverloadSimulationTest {
     private static final long MILLI = 1_000_000L;
-    private static final Precedence ALL = new Precedence(0b1111, 0.05);
+    private static final PriorityPolicy ALL = new PriorityPolicy(0b1111, 0.05);
 
-    private static LiveLimit adaptive(Precedence precedence) {
+    private static ConcurrencyLimit adaptive(PriorityPolicy precedence) {
         return adaptive(5, precedence);
     }
 
-    private static LiveLimit adaptive(int least, Precedence precedence) {
-        return new LiveLimit(least, 2_000, precedence, 0);
+    private static ConcurrencyLimit adaptive(int least, PriorityPolicy precedence) {
+        return new ConcurrencyLimit(least, 2_000, precedence, 0);
     }
 
     private static double mean(List<Second> seconds, int from, int to, ToDoubleFunction<Second> of) {
@@ -44,7 +44,7 @@ class OverloadSimulationTest {
                 new Phase(60, servers, 4 * workNanos, normal(load), 0),
                 new Phase(90, servers, workNanos, normal(load), 0));
         List<Second> seconds =
-                new SimulatedPool(adaptive(Precedence.NONE), phases, tc.draw(integers(0, 1_000), "seed")).run(120);
+                new SimulatedPool(adaptive(PriorityPolicy.NONE), phases, tc.draw(integers(0, 1_000), "seed")).run(120);
         for (Phase phase : phases) {
             int from = phase.fromSecond() + 10;
             int to = phase.fromSecond() + 30;
@@ -64,7 +64,7 @@ class OverloadSimulationTest {
         long workNanos = tc.draw(integers(5, 50), "workMillis") * MILLI;
         double capacity = servers * 1e9 / workNanos;
         double load = capacity * tc.draw(integers(5, 30), "loadTenths") / 10;
-        LiveLimit limit = adaptive(1, Precedence.NONE);
+        ConcurrencyLimit limit = adaptive(1, PriorityPolicy.NONE);
         List<Second> seconds = new SimulatedPool(
                         limit,
                         List.of(new Phase(0, servers, workNanos, normal(load), 0)),
@@ -82,7 +82,7 @@ class OverloadSimulationTest {
     @Test
     void withoutALimitTheSamePoolServesNobodyInTime() {
         List<Second> seconds = new SimulatedPool(
-                        new LiveLimit(LiveLimit.MOST, LiveLimit.MOST, Precedence.NONE, 0),
+                        new ConcurrencyLimit(ConcurrencyLimit.MOST, ConcurrencyLimit.MOST, PriorityPolicy.NONE, 0),
                         List.of(new Phase(0, 50, 20 * MILLI, normal(5_000), 0)),
                         /* seed= */ 1)
                 .run(30);
@@ -121,7 +121,7 @@ class OverloadSimulationTest {
         assertThat(mean(shared, 10, 40, second -> second.served[3]) / capacity).isBetween(0.01, 0.08);
         assertThat(mean(shared, 10, 40, second -> second.served[0]) / capacity).isGreaterThan(0.8);
 
-        var alone = new Precedence(0b1111, 0);
+        var alone = new PriorityPolicy(0b1111, 0);
         List<Second> starved = new SimulatedPool(adaptive(alone), phases, /* seed= */ 1).run(40);
         assertThat(mean(starved, 10, 40, second -> second.served[3]) / capacity).isLessThan(0.005);
     }
@@ -130,7 +130,7 @@ class OverloadSimulationTest {
     @Test
     void aPoolThatAsksForFewerRequestsGetsOneASecondUntilItServesAgain() {
         List<Second> seconds = new SimulatedPool(
-                        adaptive(Precedence.NONE),
+                        adaptive(PriorityPolicy.NONE),
                         List.of(
                                 new Phase(0, 50, 20 * MILLI, normal(1_000), 0),
                                 new Phase(10, 50, 20 * MILLI, normal(1_000), 30),

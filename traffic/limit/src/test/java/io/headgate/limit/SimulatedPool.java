@@ -9,10 +9,10 @@ import java.util.Queue;
 import java.util.SplittableRandom;
 
 /**
- * A pool behind a {@link LiveLimit}, and the clients of both, second by second. The pool works on so many requests at a
- * time and has the others wait in the order in which they came. Clients come by chance, give up after a second, and do
- * not come back; the pool works on what they have asked for all the same, which is why an overloaded pool without a
- * limit serves nobody.
+ * A pool behind a {@link ConcurrencyLimit}, and the clients of both, second by second. The pool works on so many
+ * requests at a time and has the others wait in the order in which they came. Clients come by chance, give up after a
+ * second, and do not come back; the pool works on what they have asked for all the same, which is why an overloaded
+ * pool without a limit serves nobody.
  */
 final class SimulatedPool {
     private static final long SECOND_NANOS = 1_000_000_000L;
@@ -35,8 +35,8 @@ final class SimulatedPool {
 
     /** What became of the requests of one second. */
     static final class Second {
-        final int[] came = new int[Precedence.RANKS];
-        final int[] served = new int[Precedence.RANKS];
+        final int[] came = new int[PriorityPolicy.RANKS];
+        final int[] served = new int[PriorityPolicy.RANKS];
         int forwarded;
         private final List<Long> latencies = new ArrayList<>();
 
@@ -50,7 +50,7 @@ final class SimulatedPool {
 
         long medianNanos() {
             return latencies.isEmpty()
-                    ? Latencies.NEVER
+                    ? LatencyWindows.NEVER
                     : latencies.stream().sorted().toList().get(latencies.size() / 2);
         }
     }
@@ -69,7 +69,7 @@ final class SimulatedPool {
     /** Something that happens at a time: a request comes, is done, or is given up. */
     private record Event(long atNanos, Runnable what) {}
 
-    private final LiveLimit limit;
+    private final ConcurrencyLimit limit;
     private final List<Phase> phases;
     private final SplittableRandom random;
     private final PriorityQueue<Event> events = new PriorityQueue<>(Comparator.comparingLong(Event::atNanos));
@@ -79,7 +79,7 @@ final class SimulatedPool {
     private long nowNanos;
     private int working;
 
-    SimulatedPool(LiveLimit limit, List<Phase> phases, long seed) {
+    SimulatedPool(ConcurrencyLimit limit, List<Phase> phases, long seed) {
         this.limit = limit;
         this.phases = phases;
         random = new SplittableRandom(seed);
@@ -96,7 +96,7 @@ final class SimulatedPool {
                 fillServers();
             });
         }
-        for (int rank = 0; rank < Precedence.RANKS; rank++) {
+        for (int rank = 0; rank < PriorityPolicy.RANKS; rank++) {
             int its = rank;
             at(0, () -> comeNext(its));
         }
@@ -173,7 +173,7 @@ final class SimulatedPool {
 
     private void giveUp(Request request) {
         if (!request.isAnswered) {
-            limit.answered(LiveLimit.NEVER, /* restNanos= */ 0, nowNanos);
+            limit.answered(ConcurrencyLimit.NEVER, /* restNanos= */ 0, nowNanos);
             limit.leave(request.rank);
         }
     }

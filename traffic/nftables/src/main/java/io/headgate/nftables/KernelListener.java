@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * An address whose connections the kernel forwards.
  *
  * @param name unique among the listeners of a node: letters, digits, {@code -}, {@code _} and {@code .}
- * @param bind what clients connect to; its address may be a wildcard, but not for {@link Forwarding.Direct}
+ * @param bind what clients connect to; its address may be a wildcard, but not for {@link ForwardingMode.Direct}
  * @param plan which endpoints there are, and which of them get new connections
  * @param endpoints their addresses, in the plan's order; of the family of {@code bind}
  */
@@ -19,7 +19,7 @@ public record KernelListener(
         String name,
         Protocol protocol,
         InetSocketAddress bind,
-        Forwarding forwarding,
+        ForwardingMode forwarding,
         ClientKey key,
         BalancerPlan plan,
         List<InetSocketAddress> endpoints) {
@@ -62,12 +62,12 @@ public record KernelListener(
                     "endpoints: " + endpoints.size() + " addresses (expected: one for each of "
                             + plan.endpoints().size() + ")");
         }
-        if (forwarding instanceof Forwarding.Direct && bind.getAddress().isAnyLocalAddress()) {
+        if (forwarding instanceof ForwardingMode.Direct && bind.getAddress().isAnyLocalAddress()) {
             throw new IllegalArgumentException("listeners." + name + ".bind: " + shown(bind)
                     + " (expected: the one address that endpoints have too, data-plane: direct)");
         }
         for (InetSocketAddress endpoint : endpoints) {
-            String expected = misfit(bind, forwarding instanceof Forwarding.Direct, endpoint);
+            String expected = misfit(bind, forwarding instanceof ForwardingMode.Direct, endpoint);
             if (expected != null) {
                 throw new IllegalArgumentException(
                         "listeners." + name + ": endpoint " + shown(endpoint) + " (expected: " + expected + ")");

@@ -3,10 +3,10 @@ package io.headgate.nftables;
 import io.headgate.balance.Balancer;
 import io.headgate.balance.BalancerConfig;
 import io.headgate.balance.BalancerPlan;
-import io.headgate.balance.Health;
+import io.headgate.balance.BalancingPolicy;
+import io.headgate.balance.EndpointHealth;
 import io.headgate.balance.MaglevTable;
-import io.headgate.balance.Policy;
-import io.headgate.balance.Tried;
+import io.headgate.balance.TriedEndpoints;
 import java.util.List;
 
 /**
@@ -28,12 +28,12 @@ final class SlotTable {
      * @param health by index in the plan; not looked at unless the plan is health-checked
      * @return by slot the index of an endpoint in the plan, or -1 if none is usable
      */
-    static int[] of(BalancerPlan plan, List<Health> health) {
+    static int[] of(BalancerPlan plan, List<EndpointHealth> health) {
         var balancer = new Balancer(hashed(plan), /* nowNanos= */ 0);
         for (int i = 0; i < balancer.size(); i++) {
             balancer.health(i, health.get(i), /* nowNanos= */ 0);
         }
-        var nothing = new Tried();
+        var nothing = new TriedEndpoints();
         int[] slots = new int[SIZE];
         for (int slot = 0; slot < SIZE; slot++) {
             long key = MaglevTable.keyOf(slot, SIZE);
@@ -44,13 +44,13 @@ final class SlotTable {
 
     /** Other policies draw; what is drawn from here is the slot. */
     private static BalancerPlan hashed(BalancerPlan plan) {
-        if (plan.config().policy().equals(new Policy.Maglev(SIZE))) {
+        if (plan.config().policy().equals(new BalancingPolicy.Maglev(SIZE))) {
             return plan;
         }
         BalancerConfig config = plan.config();
         return BalancerPlan.compile(
                 new BalancerConfig(
-                        new Policy.Maglev(SIZE),
+                        new BalancingPolicy.Maglev(SIZE),
                         config.ownSite(),
                         config.panicPercent(),
                         config.whenAllDown(),

@@ -31,7 +31,7 @@ final class TrackedConnections {
 
     /** From now on connections of {@code listener} are ours. */
     void add(KernelListener listener) {
-        if (listener.forwarding() instanceof Forwarding.Translated) {
+        if (listener.forwarding() instanceof ForwardingMode.Translated) {
             for (InetSocketAddress endpoint : listener.endpoints()) {
                 ours.add(new Translation(listener.bind().getPort(), endpoint));
             }

@@ -3,11 +3,11 @@
  * make. Control stays here, packets do not come by.
  *
  * <p>A {@link io.headgate.nftables.KernelListener} says what is forwarded and how ({@link
- * io.headgate.nftables.Forwarding}). The {@link io.headgate.nftables.KernelPlane} keeps the kernel's rules equal to a
- * list of them.
+ * io.headgate.nftables.ForwardingMode}). The {@link io.headgate.nftables.KernelDataPlane} keeps the kernel's rules
+ * equal to a list of them.
  *
  * <pre>{@code
- * try (var plane = new KernelPlane("headgate-front")) {
+ * try (var plane = new KernelDataPlane("headgate-front")) {
  *     plane.serve(listeners, listener -> healthOf(listener));      // all of it or an IOException and nothing
  *     // ... a health check changes its mind, or the configuration changes:
  *     plane.serve(listeners, listener -> healthOf(listener));      // writes what differs
@@ -31,7 +31,7 @@
  * for health, weights and sites. The price is a table of 65,537 slots per listener, which takes half a second to
  * install.
  *
- * <p>What is pure, {@link io.headgate.nftables.KernelPlane#plan} among it, needs neither rights nor Linux.
+ * <p>What is pure, {@link io.headgate.nftables.KernelDataPlane#plan} among it, needs neither rights nor Linux.
  */
 @NullMarked
 package io.headgate.nftables;

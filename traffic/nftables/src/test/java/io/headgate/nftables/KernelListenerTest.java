@@ -18,9 +18,9 @@ final class KernelListenerTest {
         "0.0.0.0, 192.0.2.2, true, the one address that endpoints have",
     })
     void whatTheKernelCouldNotForwardIsRefused(String bind, String endpoint, boolean direct, String expected) {
-        Forwarding forwarding = direct
-                ? new Forwarding.Direct(List.of("eth0"), List.of("eth0"))
-                : new Forwarding.Translated(/* keepsClientAddress= */ false);
+        ForwardingMode forwarding = direct
+                ? new ForwardingMode.Direct(List.of("eth0"), List.of("eth0"))
+                : new ForwardingMode.Translated(/* keepsClientAddress= */ false);
         assertThatThrownBy(() -> Listeners.listener(Protocol.TCP, forwarding, bind, 80, 9000, List.of(endpoint)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("listeners.tcp80")

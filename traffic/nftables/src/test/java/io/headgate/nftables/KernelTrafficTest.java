@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import io.headgate.balance.Health;
+import io.headgate.balance.EndpointHealth;
 import io.headgate.nftables.KernelListener.Protocol;
 import io.headgate.testkit.Counterparts;
 import java.io.BufferedReader;
@@ -82,14 +82,14 @@ final class KernelTrafficTest {
     private KernelListener translated(Protocol protocol, boolean keepsClientAddress, String... endpoints) {
         return Listeners.listener(
                 protocol,
-                new Forwarding.Translated(keepsClientAddress),
+                new ForwardingMode.Translated(keepsClientAddress),
                 network.address("balancer"),
                 PORT,
                 ENDPOINT_PORT,
                 List.of(endpoints).stream().map(network::address).toList());
     }
 
-    private void serve(KernelPlane plane, KernelListener... listeners) throws Exception {
+    private void serve(KernelDataPlane plane, KernelListener... listeners) throws Exception {
         network.in("balancer", () -> {
             plane.serve(List.of(listeners), Listeners::healthy);
             return plane;
@@ -132,24 +132,24 @@ final class KernelTrafficTest {
 
     @Test
     void everyClientGetsTheEndpointThatUserSpaceWouldChoose() throws Exception {
-        try (var plane = new KernelPlane("headgate-test")) {
+        try (var plane = new KernelDataPlane("headgate-test")) {
             KernelListener listener = translated(Protocol.TCP, false, "east", "west", "north");
             serve(plane, listener);
             for (int i = 0; i < CLIENTS; i++) {
                 assertThat(whoServes(client(i), network.address("balancer")))
                         .isEqualTo(names.get(Listeners.chosen(listener.plan(), client(i))));
             }
-            List<KernelPlane.Forwarded> forwarded = network.in("balancer", plane::forwarded);
+            List<KernelDataPlane.Forwarded> forwarded = network.in("balancer", plane::forwarded);
             assertThat(forwarded).hasSize(3).allMatch(endpoint -> endpoint.packets() > 0);
             assertThat(forwarded.stream()
-                            .mapToLong(KernelPlane.Forwarded::packets)
+                            .mapToLong(KernelDataPlane.Forwarded::packets)
                             .sum())
                     .isEqualTo(CLIENTS);
             closeThere(plane);
         }
     }
 
-    private void closeThere(KernelPlane plane) throws Exception {
+    private void closeThere(KernelDataPlane plane) throws Exception {
         network.in("balancer", () -> {
             plane.close();
             return plane;
@@ -159,7 +159,7 @@ final class KernelTrafficTest {
     @Test
     void aLivingConnectionStaysWhateverHappensToThePool() throws Exception {
         String balancer = network.address("balancer");
-        var plane = new KernelPlane("headgate-test");
+        var plane = new KernelDataPlane("headgate-test");
         serve(plane, translated(Protocol.TCP, false, "east", "west", "north"));
         try (var living = new Conversation(client(0), balancer, PORT)) {
             String endpoint = living.ask()[0];
@@ -180,7 +180,7 @@ final class KernelTrafficTest {
 
     @Test
     void anEndpointSeesTheClientIfItRoutesRepliesThroughTheBalancer() throws Exception {
-        var plane = new KernelPlane("headgate-test");
+        var plane = new KernelDataPlane("headgate-test");
         for (String endpoint : ENDPOINTS) {
             network.exec(endpoint, "ip", "route", "add", client(1), "via", network.address("balancer"));
         }
@@ -197,7 +197,7 @@ final class KernelTrafficTest {
 
     @Test
     void datagramsAreTranslatedToo() throws Exception {
-        var plane = new KernelPlane("headgate-test");
+        var plane = new KernelDataPlane("headgate-test");
         KernelListener listener = translated(Protocol.UDP, false, "east", "west", "north");
         serve(plane, listener);
         for (int i = 0; i < CLIENTS; i++) {
@@ -230,7 +230,7 @@ final class KernelTrafficTest {
 
     @Test
     void udpClientsLeaveAnEndpointThatGoesDownAndNoOther() throws Exception {
-        var plane = new KernelPlane("headgate-test");
+        var plane = new KernelDataPlane("headgate-test");
         KernelListener listener = Listeners.checked(translated(Protocol.UDP, false, "east", "west", "north"));
         serve(plane, listener);
         var sockets = new ArrayList<DatagramSocket>();
@@ -242,7 +242,9 @@ final class KernelTrafficTest {
         }
         assertThat(before).contains("east", "west");
         network.in("balancer", () -> {
-            plane.serve(List.of(listener), _ -> List.of(Health.UNHEALTHY, Health.HEALTHY, Health.HEALTHY));
+            plane.serve(
+                    List.of(listener),
+                    _ -> List.of(EndpointHealth.UNHEALTHY, EndpointHealth.HEALTHY, EndpointHealth.HEALTHY));
             return plane;
         });
         for (int i = 0; i < CLIENTS; i++) {
@@ -255,10 +257,10 @@ final class KernelTrafficTest {
 
     @Test
     void ipv6IsTranslatedAsIpv4Is() throws Exception {
-        var plane = new KernelPlane("headgate-test");
+        var plane = new KernelDataPlane("headgate-test");
         KernelListener listener = Listeners.listener(
                 Protocol.TCP,
-                new Forwarding.Translated(false),
+                new ForwardingMode.Translated(false),
                 network.address6("balancer"),
                 PORT,
                 ENDPOINT_PORT,
@@ -284,7 +286,7 @@ final class KernelTrafficTest {
                 List.of(endpoints).stream().map(network::address).toList();
         return Listeners.listener(
                 Protocol.TCP,
-                new Forwarding.Direct(
+                new ForwardingMode.Direct(
                         List.of("eth0"), addresses.stream().map(_ -> "eth0").toList()),
                 SHARED,
                 PORT,
@@ -296,7 +298,7 @@ final class KernelTrafficTest {
     void repliesOfADirectListenerDoNotPassTheBalancer() throws Exception {
         shareAddress();
         network.exec("balancer", "ip", "address", "add", SHARED + "/24", "dev", "eth0");
-        var plane = new KernelPlane("headgate-test");
+        var plane = new KernelDataPlane("headgate-test");
         serve(plane, direct("east", "west", "north"));
         int replyBytes = 4 << 20;
         long before = received("balancer");
@@ -309,7 +311,7 @@ final class KernelTrafficTest {
         // Only the client's requests and acknowledgements.
         assertThat(received("balancer") - before).isLessThan(replyBytes / 4);
         assertThat(network.in("balancer", plane::forwarded).stream()
-                        .mapToLong(KernelPlane.Forwarded::packets)
+                        .mapToLong(KernelDataPlane.Forwarded::packets)
                         .sum())
                 .isPositive();
         closeThere(plane);
@@ -319,7 +321,7 @@ final class KernelTrafficTest {
     void aDrainedEndpointOfADirectListenerKeepsItsConnectionsAndARemovedOneDoesNot() throws Exception {
         shareAddress();
         network.exec("balancer", "ip", "address", "add", SHARED + "/24", "dev", "eth0");
-        var plane = new KernelPlane("headgate-test");
+        var plane = new KernelDataPlane("headgate-test");
         KernelListener listener = direct("east", "west", "north");
         serve(plane, listener);
         try (var living = new Conversation(client(0), SHARED, PORT)) {
@@ -362,8 +364,8 @@ final class KernelTrafficTest {
     void aConnectionSurvivesItsBalancerIfListenersAreDirect() throws Exception {
         shareAddress();
         KernelListener listener = direct("east", "west", "north");
-        var first = new KernelPlane("headgate-test");
-        var second = new KernelPlane("headgate-test");
+        var first = new KernelDataPlane("headgate-test");
+        var second = new KernelDataPlane("headgate-test");
         serve(first, listener);
         network.in("other", () -> {
             second.serve(List.of(listener), Listeners::healthy);
@@ -379,7 +381,7 @@ final class KernelTrafficTest {
             }
         }
         assertThat(network.in("other", second::forwarded).stream()
-                        .mapToLong(KernelPlane.Forwarded::packets)
+                        .mapToLong(KernelDataPlane.Forwarded::packets)
                         .sum())
                 .isGreaterThanOrEqualTo(CLIENTS);
     }
@@ -388,25 +390,25 @@ final class KernelTrafficTest {
     void whatAKilledProcessLeftGoesOnAndIsTakenOver() throws Exception {
         network.exec("balancer", "nft", "add", "table", "inet", "somebody");
         String others = network.exec("balancer", "nft", "list", "ruleset");
-        serve(new KernelPlane("headgate-test"), translated(Protocol.TCP, false, "east"));
+        serve(new KernelDataPlane("headgate-test"), translated(Protocol.TCP, false, "east"));
         try (var living = new Conversation(client(0), network.address("balancer"), PORT)) {
             assertThat(living.ask()[0]).isEqualTo("east");
-            var next = new KernelPlane("headgate-test");
+            var next = new KernelDataPlane("headgate-test");
             serve(next, translated(Protocol.TCP, false, "west"));
             assertThat(living.ask()[0]).isEqualTo("east");
             assertThat(whoServes(client(0), network.address("balancer"))).isEqualTo("west");
             closeThere(next);
         }
         assertThat(network.exec("balancer", "nft", "list", "ruleset")).isEqualTo(others);
-        serve(new KernelPlane("headgate-test"), translated(Protocol.TCP, false, "east"));
-        serve(new KernelPlane("headgate-test"));
+        serve(new KernelDataPlane("headgate-test"), translated(Protocol.TCP, false, "east"));
+        serve(new KernelDataPlane("headgate-test"));
         assertThat(network.exec("balancer", "nft", "list", "ruleset")).isEqualTo(others);
     }
 
     @Test
     void aMachineThatDoesNotForwardIsRefusedAndUnchanged() throws Exception {
         network.exec("balancer", "sysctl", "-qw", "net.ipv4.ip_forward=0");
-        var plane = new KernelPlane("headgate-test");
+        var plane = new KernelDataPlane("headgate-test");
         assertThatThrownBy(() -> serve(plane, translated(Protocol.TCP, false, "east")))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("net.ipv4.ip_forward is 0 (expected: 1");

@@ -3,12 +3,12 @@ package io.headgate.nftables;
 import io.headgate.balance.Balancer;
 import io.headgate.balance.BalancerConfig;
 import io.headgate.balance.BalancerPlan;
+import io.headgate.balance.BalancingPolicy;
+import io.headgate.balance.EndpointHealth;
 import io.headgate.balance.EndpointSpec;
-import io.headgate.balance.Health;
 import io.headgate.balance.KeyHash;
-import io.headgate.balance.NewWork;
-import io.headgate.balance.Policy;
-import io.headgate.balance.Tried;
+import io.headgate.balance.NewWorkPolicy;
+import io.headgate.balance.TriedEndpoints;
 import io.headgate.nftables.KernelListener.ClientKey;
 import io.headgate.nftables.KernelListener.Protocol;
 import java.net.InetAddress;
@@ -24,20 +24,20 @@ final class Listeners {
     /** A pool of endpoints that are all alike but for the drained ones, chosen by the client's address. */
     static BalancerPlan plan(List<String> ids, String... drained) {
         return BalancerPlan.compile(
-                BalancerConfig.of(new Policy.Maglev(SlotTable.SIZE)),
+                BalancerConfig.of(new BalancingPolicy.Maglev(SlotTable.SIZE)),
                 ids.stream()
                         .map(id -> new EndpointSpec(
                                 id,
                                 /* site= */ "",
                                 /* weight= */ 1,
-                                List.of(drained).contains(id) ? NewWork.NEVER : NewWork.ALWAYS))
+                                List.of(drained).contains(id) ? NewWorkPolicy.NEVER : NewWorkPolicy.ALWAYS))
                         .toList());
     }
 
     /** A listener whose endpoints are named by their addresses. */
     static KernelListener listener(
             Protocol protocol,
-            Forwarding forwarding,
+            ForwardingMode forwarding,
             String address,
             int port,
             int endpointPort,
@@ -77,15 +77,15 @@ final class Listeners {
                 listener.endpoints());
     }
 
-    static List<Health> healthy(KernelListener listener) {
-        return listener.endpoints().stream().map(_ -> Health.HEALTHY).toList();
+    static List<EndpointHealth> healthy(KernelListener listener) {
+        return listener.endpoints().stream().map(_ -> EndpointHealth.HEALTHY).toList();
     }
 
     /** The endpoint that a balancer in user space chooses for a client. */
     static String chosen(BalancerPlan plan, String client) {
         byte[] address = InetAddress.ofLiteral(client).getAddress();
         long hash = KeyHash.ofNetwork(address, address.length * 8);
-        int index = new Balancer(plan, 0).pick(hash, /* randomBits= */ 0, new Tried(), 0);
+        int index = new Balancer(plan, 0).pick(hash, /* randomBits= */ 0, new TriedEndpoints(), 0);
         return plan.endpoints().get(index).id();
     }
 }

@@ -5,18 +5,18 @@ import static io.headgate.property.Generators.integers;
 import static io.headgate.property.Generators.sampledFrom;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.balance.AllDownPolicy;
 import io.headgate.balance.Balancer;
 import io.headgate.balance.BalancerConfig;
 import io.headgate.balance.BalancerPlan;
-import io.headgate.balance.Ejection;
+import io.headgate.balance.BalancingPolicy;
+import io.headgate.balance.EjectionPolicy;
+import io.headgate.balance.EndpointHealth;
 import io.headgate.balance.EndpointLimits;
 import io.headgate.balance.EndpointSpec;
-import io.headgate.balance.Health;
 import io.headgate.balance.KeyHash;
-import io.headgate.balance.NewWork;
-import io.headgate.balance.Policy;
-import io.headgate.balance.Tried;
-import io.headgate.balance.WhenAllDown;
+import io.headgate.balance.NewWorkPolicy;
+import io.headgate.balance.TriedEndpoints;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import java.time.Duration;
@@ -32,19 +32,22 @@ final class SlotTableTest {
     void aClientsSlotLeadsWhereUserSpaceWouldSendIt(TestCase tc) {
         int count = tc.draw(integers(0, 12), "endpoints");
         List<EndpointSpec> specs = new ArrayList<>();
-        List<Health> health = new ArrayList<>();
+        List<EndpointHealth> health = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             specs.add(new EndpointSpec(
-                    "e" + i, "", tc.draw(integers(0, 3), "weight"), tc.draw(sampledFrom(NewWork.values()), "newWork")));
-            health.add(tc.draw(sampledFrom(Health.values()), "health"));
+                    "e" + i,
+                    "",
+                    tc.draw(integers(0, 3), "weight"),
+                    tc.draw(sampledFrom(NewWorkPolicy.values()), "newWork")));
+            health.add(tc.draw(sampledFrom(EndpointHealth.values()), "health"));
         }
         var plan = BalancerPlan.compile(
                 new BalancerConfig(
-                        new Policy.Maglev(SlotTable.SIZE),
+                        new BalancingPolicy.Maglev(SlotTable.SIZE),
                         /* ownSite= */ "",
                         tc.draw(sampledFrom(0, 50, 100), "panicPercent"),
-                        tc.draw(sampledFrom(WhenAllDown.values()), "whenAllDown"),
-                        (Ejection) null,
+                        tc.draw(sampledFrom(AllDownPolicy.values()), "whenAllDown"),
+                        (EjectionPolicy) null,
                         Duration.ZERO,
                         EndpointLimits.UNLIMITED,
                         /* spillOverPercent= */ 140,
@@ -63,7 +66,7 @@ final class SlotTableTest {
             long hash = KeyHash.ofNetwork(address, address.length * 8);
             // The slot as the kernel computes it.
             int slot = (int) Math.unsignedMultiplyHigh(KeyHash.mix(hash), SlotTable.SIZE);
-            assertThat(slots[slot]).isEqualTo(balancer.pick(hash, 0, new Tried(), 0));
+            assertThat(slots[slot]).isEqualTo(balancer.pick(hash, 0, new TriedEndpoints(), 0));
         }
     }
 }

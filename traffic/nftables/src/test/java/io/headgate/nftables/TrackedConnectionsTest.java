@@ -22,7 +22,7 @@ final class TrackedConnectionsTest {
             boolean ours, String state, int port, String endpoint, int endpointPort) {
         var tracked = new TrackedConnections();
         tracked.add(Listeners.listener(
-                Protocol.TCP, new Forwarding.Translated(false), "10.77.0.2", 5432, 9000, List.of("10.77.0.4")));
+                Protocol.TCP, new ForwardingMode.Translated(false), "10.77.0.2", 5432, 9000, List.of("10.77.0.4")));
         assertThat(tracked.isOurs("ipv4     2 tcp      6 431999 " + state
                         + " src=10.77.0.100 dst=10.77.0.2 sport=41000 dport=" + port + " src=" + endpoint
                         + " dst=10.77.0.2 sport=" + endpointPort

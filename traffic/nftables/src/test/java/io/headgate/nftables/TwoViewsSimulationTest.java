@@ -2,15 +2,15 @@ package io.headgate.nftables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.balance.AllDownPolicy;
 import io.headgate.balance.BalancerConfig;
 import io.headgate.balance.BalancerPlan;
+import io.headgate.balance.BalancingPolicy;
+import io.headgate.balance.EndpointHealth;
 import io.headgate.balance.EndpointLimits;
 import io.headgate.balance.EndpointSpec;
-import io.headgate.balance.Health;
 import io.headgate.balance.KeyHash;
-import io.headgate.balance.NewWork;
-import io.headgate.balance.Policy;
-import io.headgate.balance.WhenAllDown;
+import io.headgate.balance.NewWorkPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,20 +98,23 @@ final class TwoViewsSimulationTest {
 
         private static View of(int endpoints, Fate fate) {
             List<EndpointSpec> specs = new ArrayList<>();
-            List<Health> health = new ArrayList<>();
+            List<EndpointHealth> health = new ArrayList<>();
             for (int i = 0; i < endpoints; i++) {
                 boolean hit = i % 10 == 3;
                 if (!hit || fate != Fate.REMOVED) {
                     specs.add(new EndpointSpec(
-                            "10.0.1." + i + ":443", "", 1, hit && fate == Fate.DRAIN ? NewWork.NEVER : NewWork.ALWAYS));
-                    health.add(hit && fate == Fate.FAIL ? Health.UNHEALTHY : Health.HEALTHY);
+                            "10.0.1." + i + ":443",
+                            "",
+                            1,
+                            hit && fate == Fate.DRAIN ? NewWorkPolicy.NEVER : NewWorkPolicy.ALWAYS));
+                    health.add(hit && fate == Fate.FAIL ? EndpointHealth.UNHEALTHY : EndpointHealth.HEALTHY);
                 }
             }
             var config = new BalancerConfig(
-                    new Policy.Maglev(SlotTable.SIZE),
+                    new BalancingPolicy.Maglev(SlotTable.SIZE),
                     /* ownSite= */ "",
                     /* panicPercent= */ 50,
-                    WhenAllDown.USE_ALL,
+                    AllDownPolicy.USE_ALL,
                     /* ejection= */ null,
                     Duration.ZERO,
                     EndpointLimits.UNLIMITED,

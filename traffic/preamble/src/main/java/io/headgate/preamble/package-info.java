@@ -1,7 +1,7 @@
 /**
- * What a connection says before its own protocol begins: who it is from ({@link io.headgate.preamble.ProxyHeader}) and
- * which name it asks for ({@link io.headgate.preamble.ClientHello}). Bytes in, facts out; no socket, no clock, nothing
- * kept between two calls.
+ * What a connection says before its own protocol begins: who it is from ({@link
+ * io.headgate.preamble.ProxyProtocolHeader}) and which name it asks for ({@link io.headgate.preamble.ClientHello}).
+ * Bytes in, facts out; no socket, no clock, nothing kept between two calls.
  *
  * <h2>What the caller does</h2>
  *

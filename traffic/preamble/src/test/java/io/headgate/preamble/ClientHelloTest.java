@@ -13,7 +13,7 @@ import io.headgate.preamble.ClientHello.Complete;
 import io.headgate.preamble.ClientHello.Fault;
 import io.headgate.preamble.ClientHello.Incomplete;
 import io.headgate.preamble.ClientHello.Malformed;
-import io.headgate.preamble.Hello.Extension;
+import io.headgate.preamble.ClientHelloBuilder.Extension;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import java.nio.ByteBuffer;
@@ -43,16 +43,16 @@ class ClientHelloTest {
             extensions.add(new Extension(other.value1(), other.value2()));
         }
         if (named) {
-            extensions.add(tc.draw(integers(0, extensions.size()), "place"), Hello.serverName(name));
+            extensions.add(tc.draw(integers(0, extensions.size()), "place"), ClientHelloBuilder.serverName(name));
         }
-        byte[] message =
-                Hello.message(tc.draw(integers(0, 32), "sessionId"), tc.draw(integers(1, 40), "suites"), extensions);
-        byte[] received = Hello.records(message, tc.draw(integers(1, message.length), "recordBytes"));
+        byte[] message = ClientHelloBuilder.message(
+                tc.draw(integers(0, 32), "sessionId"), tc.draw(integers(1, 40), "suites"), extensions);
+        byte[] received = ClientHelloBuilder.records(message, tc.draw(integers(1, message.length), "recordBytes"));
 
         assertThat(ClientHello.read(received, 0, received.length)).isEqualTo(new Complete(named ? name : ""));
         int part = tc.draw(integers(0, received.length - 1), "part");
         assertThat(ClientHello.read(received, 0, part)).isEqualTo(new Incomplete());
-        byte[] moved = Hello.join(new byte[7], received, new byte[3]);
+        byte[] moved = ClientHelloBuilder.join(new byte[7], received, new byte[3]);
         assertThat(ClientHello.read(moved, 7, moved.length)).isEqualTo(new Complete(named ? name : ""));
     }
 
@@ -81,20 +81,23 @@ class ClientHelloTest {
 
     @Test
     void twoNamesAreRefusedBecauseTheEndpointMightTakeTheOther() {
-        byte[] twice = Hello.message(0, 1, List.of(Hello.serverName("a.example"), Hello.serverName("b.example")));
-        assertThat(read(Hello.records(twice, 16_384))).isEqualTo(new Malformed(Fault.BROKEN));
+        byte[] twice = ClientHelloBuilder.message(
+                0, 1, List.of(ClientHelloBuilder.serverName("a.example"), ClientHelloBuilder.serverName("b.example")));
+        assertThat(read(ClientHelloBuilder.records(twice, 16_384))).isEqualTo(new Malformed(Fault.BROKEN));
 
-        byte[] entry = Hello.join(new byte[] {0}, Hello.u16(1), new byte[] {'a'});
-        var list = new Extension(0, Hello.join(Hello.u16(2 * entry.length), entry, entry));
-        assertThat(read(Hello.records(Hello.message(0, 1, List.of(list)), 16_384)))
+        byte[] entry = ClientHelloBuilder.join(new byte[] {0}, ClientHelloBuilder.u16(1), new byte[] {'a'});
+        var list = new Extension(0, ClientHelloBuilder.join(ClientHelloBuilder.u16(2 * entry.length), entry, entry));
+        assertThat(read(ClientHelloBuilder.records(ClientHelloBuilder.message(0, 1, List.of(list)), 16_384)))
                 .isEqualTo(new Malformed(Fault.BROKEN));
     }
 
     @Test
     void aNameThatNoHostHasIsRefused() {
         for (String name : List.of("", "a b", "a\0.example", "shop.example/", "[::1]", "x".repeat(256))) {
-            byte[] message = Hello.message(0, 1, List.of(Hello.serverName(name)));
-            assertThat(read(Hello.records(message, 16_384))).as(name).isEqualTo(new Malformed(Fault.BAD_NAME));
+            byte[] message = ClientHelloBuilder.message(0, 1, List.of(ClientHelloBuilder.serverName(name)));
+            assertThat(read(ClientHelloBuilder.records(message, 16_384)))
+                    .as(name)
+                    .isEqualTo(new Malformed(Fault.BAD_NAME));
         }
     }
 
@@ -104,8 +107,8 @@ class ClientHelloTest {
         assertThat(read(announced)).isEqualTo(new Malformed(Fault.TOO_LONG));
 
         // One byte a record: the records are longer than the limit, the message is not.
-        byte[] message = Hello.message(0, 1, List.of(new Extension(1, new byte[3_000])));
-        byte[] received = Hello.records(message, 1);
+        byte[] message = ClientHelloBuilder.message(0, 1, List.of(new Extension(1, new byte[3_000])));
+        byte[] received = ClientHelloBuilder.records(message, 1);
         assertThat(ClientHello.read(received, 0, ClientHello.MAX_BYTES - 1)).isEqualTo(new Incomplete());
         assertThat(ClientHello.read(received, 0, ClientHello.MAX_BYTES)).isEqualTo(new Malformed(Fault.TOO_LONG));
     }

@@ -1,26 +1,26 @@
 package io.headgate.proxy;
 
 import io.headgate.balance.BalanceEvent;
-import io.headgate.balance.Health;
-import io.headgate.handover.BoundSockets;
+import io.headgate.balance.EndpointHealth;
+import io.headgate.handover.InheritedSockets;
 import io.headgate.proxy.accesslog.AccessLog;
-import io.headgate.proxy.accesslog.ExchangeWatch;
+import io.headgate.proxy.accesslog.ExchangeObserver;
 import io.headgate.proxy.health.HealthFeed;
 import io.headgate.proxy.health.HealthPeers;
 import io.headgate.proxy.health.HealthProber;
-import io.headgate.proxy.health.Verdict;
-import io.headgate.proxy.io.Descriptors;
-import io.headgate.proxy.io.Transport;
+import io.headgate.proxy.health.HealthUpdate;
+import io.headgate.proxy.io.FileDescriptorGuard;
+import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.l4.Layer4Listeners;
-import io.headgate.proxy.l4.UdpClient;
+import io.headgate.proxy.l4.UdpSessionHandover;
 import io.headgate.proxy.route.Listener;
-import io.headgate.proxy.route.Snapshot;
+import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.route.UdpListener;
-import io.headgate.proxy.stats.HandshakeTimes;
 import io.headgate.proxy.stats.ProxyEvent;
 import io.headgate.proxy.stats.ProxyStats;
+import io.headgate.proxy.stats.RoundTripObserver;
 import io.headgate.proxy.upstream.WorkerPool;
-import io.headgate.proxy.worker.Worker;
+import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.unix.FileDescriptor;
@@ -55,33 +55,33 @@ public final class Proxy implements AutoCloseable {
     /** For the rest of a frame and a round trip; well within the six seconds that a process has after its drain. */
     private static final Duration CLOSE_HANDSHAKE_TIMEOUT = Duration.ofSeconds(2);
 
-    private final Transport transport;
+    private final IoTransport transport;
     private final MultiThreadIoEventLoopGroup group;
-    private final List<Worker> workers = new ArrayList<>();
+    private final List<ProxyWorker> workers = new ArrayList<>();
     /** By worker index. */
     private final List<Layer4Listeners> layer4;
 
     private final ProxyEvent.Sink events;
     private final HealthFeed health = new HealthFeed();
     private final HealthProber prober;
-    private final OncePerMinute<HealthPeers.Endpoint> tlsFailures = new OncePerMinute<>();
-    private final OncePerMinute<ProxyEvent.DatagramsDropped> drops = new OncePerMinute<>();
+    private final EventThrottle<HealthPeers.Endpoint> tlsFailures = new EventThrottle<>();
+    private final EventThrottle<ProxyEvent.DatagramsDropped> drops = new EventThrottle<>();
     /** Guarded by this object's lock. */
-    private final ListenerSockets sockets;
+    private final ListenSocketFactory sockets;
 
     /** Written under this object's lock, read by any thread. */
-    private volatile Snapshot snapshot = new Snapshot(0, List.of(), List.of());
+    private volatile ProxySnapshot snapshot = new ProxySnapshot(0, List.of(), List.of());
 
     /**
      * @param workers event loops, {@code 1..}; each is one thread
      * @param events receives what an operator wants to read about; called on any thread
      * @throws IllegalStateException if the transport cannot be used on this machine
      */
-    public Proxy(int workers, Transport transport, ProxyEvent.Sink events) {
+    public Proxy(int workers, IoTransport transport, ProxyEvent.Sink events) {
         if (workers < 1) {
             throw new IllegalArgumentException("workers: " + workers + " (expected: 1..)");
         }
-        synchronized (Transport.BEGINNING) {
+        synchronized (IoTransport.BEGINNING) {
             String unavailability = transport.unavailability();
             if (!unavailability.isEmpty()) {
                 throw new IllegalStateException("transport " + transport + ": " + unavailability);
@@ -91,10 +91,10 @@ public final class Proxy implements AutoCloseable {
             group = new MultiThreadIoEventLoopGroup(
                     workers, new DefaultThreadFactory("headgate-worker"), this.transport.ioHandlerFactory());
             SecureRandom seeds = new SecureRandom();
-            Descriptors descriptors = new Descriptors(Descriptors.allowed(), events);
+            FileDescriptorGuard descriptors = new FileDescriptorGuard(FileDescriptorGuard.allowed(), events);
             for (int i = 0; i < workers; i++) {
                 EventLoop loop = group.next();
-                this.workers.add(new Worker(
+                this.workers.add(new ProxyWorker(
                         i,
                         workers,
                         loop,
@@ -105,18 +105,18 @@ public final class Proxy implements AutoCloseable {
                         seeds.nextLong()));
             }
             layer4 = this.workers.stream().map(Layer4Listeners::new).toList();
-            sockets = new ListenerSockets(this.workers, layer4, this.transport, group);
+            sockets = new ListenSocketFactory(this.workers, layer4, this.transport, group);
             health.listen(Runnable::run, this::tellWorkers);
             prober = new HealthProber(health, this::acquitted, this.transport);
         }
     }
 
-    public Transport transport() {
+    public IoTransport transport() {
         return transport;
     }
 
     /** The snapshot that every worker serves. */
-    public Snapshot snapshot() {
+    public ProxySnapshot snapshot() {
         return snapshot;
     }
 
@@ -126,8 +126,8 @@ public final class Proxy implements AutoCloseable {
      *
      * @param sockets stay the caller's, who closes those that nobody has taken
      */
-    public synchronized void succeed(BoundSockets sockets, Map<HealthPeers.Endpoint, Health> found) {
-        if (transport != Transport.EPOLL) {
+    public synchronized void succeed(InheritedSockets sockets, Map<HealthPeers.Endpoint, EndpointHealth> found) {
+        if (transport != IoTransport.EPOLL) {
             throw new IllegalStateException("transport " + transport + " (expected: epoll, to take sockets over)");
         }
         this.sockets.succeed(sockets);
@@ -135,7 +135,7 @@ public final class Proxy implements AutoCloseable {
     }
 
     /** What the health checks have found of each endpoint, for the process that comes after this one. */
-    public Map<HealthPeers.Endpoint, Health> foundHealth() {
+    public Map<HealthPeers.Endpoint, EndpointHealth> foundHealth() {
         return prober.found();
     }
 
@@ -145,7 +145,7 @@ public final class Proxy implements AutoCloseable {
      *
      * @throws IOException if a new listener cannot be bound; then nothing has changed
      */
-    public void swap(Snapshot next) throws IOException {
+    public void swap(ProxySnapshot next) throws IOException {
         refill(next);
         events.accept(new ProxyEvent.Swapped(next.revision()));
     }
@@ -155,18 +155,18 @@ public final class Proxy implements AutoCloseable {
      *
      * @throws IOException as there
      */
-    public void refill(Snapshot next) throws IOException {
+    public void refill(ProxySnapshot next) throws IOException {
         adopt(next);
         // Every worker has to know an endpoint before it is told of it.
         health.cover(next.pools());
         prober.adopt(next);
     }
 
-    private synchronized void adopt(Snapshot next) throws IOException {
-        Snapshot before = snapshot;
+    private synchronized void adopt(ProxySnapshot next) throws IOException {
+        ProxySnapshot before = snapshot;
         int listeners = next.listeners().size();
-        String shortage = Descriptors.shortage(
-                listeners, listeners * (transport.sharesPorts() ? workers.size() : 1), Descriptors.allowed());
+        String shortage = FileDescriptorGuard.shortage(
+                listeners, listeners * (transport.sharesPorts() ? workers.size() : 1), FileDescriptorGuard.allowed());
         if (shortage != null) {
             throw new IOException("listeners: " + shortage);
         }
@@ -187,7 +187,7 @@ public final class Proxy implements AutoCloseable {
                 sockets.requireFree(listener);
             }
         }
-        List<ListenerSockets.Bound> bound = new ArrayList<>();
+        List<ListenSocketFactory.Bound> bound = new ArrayList<>();
         // A listener that moves keeps its name, so its old sockets are remembered before the new ones take their place.
         try {
             for (Listener listener : opened) {
@@ -204,7 +204,7 @@ public final class Proxy implements AutoCloseable {
         for (Listener listener : closed) {
             onEachWorker(worker -> worker.stopListening(listener.name()));
         }
-        for (ListenerSockets.Bound socket : bound) {
+        for (ListenSocketFactory.Bound socket : bound) {
             await(socket.worker().loop().submit(() -> socket.worker().open(socket.listener(), socket.entrance())));
         }
         snapshot = next;
@@ -286,10 +286,10 @@ public final class Proxy implements AutoCloseable {
     }
 
     /** In the order in which they are found: each loop takes its tasks in turn. */
-    private void tellWorkers(List<Verdict> verdicts) {
-        for (Worker worker : workers) {
+    private void tellWorkers(List<HealthUpdate> verdicts) {
+        for (ProxyWorker worker : workers) {
             worker.loop().execute(() -> {
-                for (Verdict verdict : verdicts) {
+                for (HealthUpdate verdict : verdicts) {
                     HealthPeers.Endpoint endpoint = verdict.endpoint();
                     worker.pools().healthChecked(endpoint.pool(), endpoint.id(), verdict.to());
                 }
@@ -306,7 +306,7 @@ public final class Proxy implements AutoCloseable {
     }
 
     private void acquitted(HealthPeers.Endpoint endpoint, long begunNanos) {
-        for (Worker worker : workers) {
+        for (ProxyWorker worker : workers) {
             worker.loop().execute(() -> {
                 WorkerPool pool = worker.findPool(endpoint.pool());
                 if (pool != null) {
@@ -325,15 +325,15 @@ public final class Proxy implements AutoCloseable {
     }
 
     /** Has each event loop tell a watch of its own how requests end, from now on. */
-    public synchronized void watchExchanges(Supplier<ExchangeWatch> each) {
+    public synchronized void watchExchanges(Supplier<ExchangeObserver> each) {
         onEachWorker(worker -> worker.watchExchanges(each.get()));
     }
 
     /**
-     * Tells {@code times} of one in {@value HandshakeTimes#SAMPLED} connections from now on, or nobody. Needs epoll:
+     * Tells {@code times} of one in {@value RoundTripObserver#SAMPLED} connections from now on, or nobody. Needs epoll:
      * the others do not say.
      */
-    public synchronized void measureHandshakes(@Nullable HandshakeTimes times) {
+    public synchronized void measureHandshakes(@Nullable RoundTripObserver times) {
         onEachWorker(worker -> worker.measureHandshakes(times));
     }
 
@@ -348,8 +348,8 @@ public final class Proxy implements AutoCloseable {
      * Reads no datagrams of UDP listeners any more, nor of their endpoints, until {@link #resumeDatagrams}. Gives their
      * clients, whose sockets stay this process's.
      */
-    public synchronized List<UdpClient> pauseDatagrams() {
-        List<UdpClient> clients = new ArrayList<>();
+    public synchronized List<UdpSessionHandover> pauseDatagrams() {
+        List<UdpSessionHandover> clients = new ArrayList<>();
         onEachWorker(worker -> layer4(worker).pauseDatagrams(clients));
         return List.copyOf(clients);
     }
@@ -360,12 +360,12 @@ public final class Proxy implements AutoCloseable {
      * @param clients of another process, whose sockets are owned from now on; a client whose endpoint is not there any
      *     more gets another one with its next datagram
      */
-    public synchronized void resumeDatagrams(List<UdpClient> clients) {
-        List<UdpClient> left = new ArrayList<>(clients);
+    public synchronized void resumeDatagrams(List<UdpSessionHandover> clients) {
+        List<UdpSessionHandover> left = new ArrayList<>(clients);
         // As they were heard of, whichever worker had them.
-        left.sort(Comparator.comparingLong(UdpClient::idleMillis).reversed());
+        left.sort(Comparator.comparingLong(UdpSessionHandover::idleMillis).reversed());
         onEachWorker(worker -> layer4(worker).resumeDatagrams(left));
-        for (UdpClient client : left) {
+        for (UdpSessionHandover client : left) {
             try {
                 new FileDescriptor(client.descriptor()).close();
             } catch (IOException _) {
@@ -399,8 +399,8 @@ public final class Proxy implements AutoCloseable {
 
     /** Like {@link #drain}, but leaves WebSockets and other tunnels open for {@link #drainTunnels}. */
     public synchronized boolean drainRequests(Duration timeout) throws InterruptedException {
-        onEachWorker(Worker::closeEntrances);
-        onEachWorker(Worker::drain);
+        onEachWorker(ProxyWorker::closeEntrances);
+        onEachWorker(ProxyWorker::drain);
         return awaitDrained(timeout) || !goAway(connection -> !connection.isTunnel());
     }
 
@@ -415,11 +415,11 @@ public final class Proxy implements AutoCloseable {
     }
 
     synchronized boolean drainTunnels(Duration timeout, Duration handshakeTimeout) throws InterruptedException {
-        boolean ended = awaitDrained(timeout) || !goAway(Worker.Drainable::isTunnel);
+        boolean ended = awaitDrained(timeout) || !goAway(ProxyWorker.Drainable::isTunnel);
         if (!ended) {
             awaitDrained(handshakeTimeout);
         }
-        onEachWorker(Worker::closeConnections);
+        onEachWorker(ProxyWorker::closeConnections);
         return ended;
     }
 
@@ -431,7 +431,7 @@ public final class Proxy implements AutoCloseable {
     }
 
     /** Returns whether any of the selected connections was busy. */
-    private boolean goAway(Predicate<Worker.Drainable> selected) {
+    private boolean goAway(Predicate<ProxyWorker.Drainable> selected) {
         AtomicBoolean anyBusy = new AtomicBoolean();
         onEachWorker(worker -> {
             if (worker.goAway(selected)) {
@@ -454,13 +454,13 @@ public final class Proxy implements AutoCloseable {
         group.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly(10, TimeUnit.SECONDS);
     }
 
-    private Layer4Listeners layer4(Worker worker) {
+    private Layer4Listeners layer4(ProxyWorker worker) {
         return layer4.get(worker.index());
     }
 
     /** Runs on each worker's loop, one after another, and waits. */
-    private void onEachWorker(Consumer<Worker> task) {
-        for (Worker worker : workers) {
+    private void onEachWorker(Consumer<ProxyWorker> task) {
+        for (ProxyWorker worker : workers) {
             await(worker.loop().submit(() -> task.accept(worker)));
         }
     }

@@ -1,13 +1,13 @@
 /**
  * The data plane at layers 4 and 7: event loops, connections of clients and to endpoints, TLS, health probes.
  *
- * <p>A {@code Worker} is one event loop with everything that it owns: listeners, pools, connections, timers, counters.
- * Workers share nothing that changes. What they serve is a {@link io.headgate.proxy.route.Snapshot}, a whole compiled
- * configuration; {@link io.headgate.proxy.Proxy#swap} hands it to each loop as a task, so that it changes between two
- * events.
+ * <p>A {@code ProxyWorker} is one event loop with everything that it owns: listeners, pools, connections, timers,
+ * counters. Workers share nothing that changes. What they serve is a {@link io.headgate.proxy.route.ProxySnapshot}, a
+ * whole compiled configuration; {@link io.headgate.proxy.Proxy#swap} hands it to each loop as a task, so that it
+ * changes between two events.
  *
  * <pre>{@code
- * Proxy proxy = new Proxy(workers, Transport.EPOLL, events);
+ * Proxy proxy = new Proxy(workers, IoTransport.EPOLL, events);
  * proxy.swap(snapshot);                     // throws, and changes nothing, if an address cannot be had
  * proxy.awaitFirstHealth(patience);         // before anybody is told that this node is ready
  * ...
@@ -19,18 +19,18 @@
  *
  * <h2>How an exchange passes</h2>
  *
- * <p>A {@code Front} is the client's side, one HTTP/1 connection or one stream of HTTP/2; a {@code Back} is the
- * endpoint's. Between them:
+ * <p>A {@code Downstream} is the client's side, one HTTP/1 connection or one stream of HTTP/2; an {@code
+ * UpstreamStream} is the endpoint's. Between them:
  *
  * <ol>
  *   <li>{@code Exchange} takes a request whose head has been parsed. The head's octets belong to the loop, and the next
  *       head overwrites them.
- *   <li>{@code Routing} finds the route by host and path, or responds locally.
+ *   <li>{@code Router} finds the route by host and path, or responds locally.
  *   <li>{@code FilterChain} runs the route's filters, if it has any: see {@link io.headgate.proxy.filter}. They may
  *       respond, or suspend or hold the request. A route that redirects or responds does so after them.
  *   <li>{@code RequestHeadWriter} makes the head for the endpoint, which is all that is kept of the client's.
- *   <li>{@code Forwarding} tries one endpoint after another. {@code EndpointChoice} picks each, {@code Tries} says how
- *       often and how long, and the endpoint's {@code Upstream} gives a connection.
+ *   <li>{@code RequestForwarder} tries one endpoint after another. {@code EndpointSelector} picks each, {@code
+ *       RetryState} says how often and how long, and the endpoint's {@code ConnectionPool} gives a connection.
  *   <li>The response passes through {@code Exchange} and the filters' listeners to the front; then it is counted and
  *       logged.
  * </ol>
@@ -40,9 +40,10 @@
  *
  * <h2>Requests without a client</h2>
  *
- * <p>Connections to endpoints know no exchange. They serve a {@code Caller}, and {@code Forwarding} is one. Whoever
- * else has a request to send is another: {@code EndpointChoice} picks the endpoint, {@code Upstream.acquire} gives the
- * connection, and {@code EndpointChoice.end} tells the balancer how it went. {@code CallerTest} shows the whole of it.
+ * <p>Connections to endpoints know no exchange. They serve an {@code UpstreamCallback}, and {@code RequestForwarder} is
+ * one. Whoever else has a request to send is another: {@code EndpointSelector} picks the endpoint, {@code
+ * ConnectionPool.acquire} gives the connection, and {@code EndpointSelector.end} tells the balancer how it went. {@code
+ * UpstreamCallbackTest} shows the whole of it.
  *
  * <h2>Who learns how endpoints stand</h2>
  *
@@ -59,8 +60,8 @@
  *   <li>A listener is first told all verdicts that stand, and then each change. Those on endpoints that it does not
  *       know are of a configuration that it has not adopted yet: when it does, it asks {@link
  *       io.headgate.proxy.health.HealthFeed#health}, on the same thread.
- *   <li>It may be told what it knows. Only a {@linkplain io.headgate.proxy.health.Verdict#isNews verdict that is news}
- *       is worth an event.
+ *   <li>It may be told what it knows. Only a {@linkplain io.headgate.proxy.health.HealthUpdate#isNews verdict that is
+ *       news} is worth an event.
  *   <li>It hears nothing old after something new. One that is slow hears only the newest of each endpoint, so nothing
  *       piles up for it.
  *   <li>{@link io.headgate.proxy.Proxy#awaitFirstHealth} and {@link io.headgate.proxy.health.HealthFeed#awaitHeard}
@@ -82,8 +83,8 @@
  *       epoll.
  *   <li><b>Epoll is the default transport.</b> io_uring wins some rows of {@code bench/l7} and loses more, and many
  *       container runtimes forbid it.
- *   <li><b>Half-closed connections are served</b>, which takes {@code LastingEpoll}: clients that end their side still
- *       get their response.
+ *   <li><b>Half-closed connections are served</b>, which takes {@code PersistentEpollHandler}: clients that end their
+ *       side still get their response.
  * </ul>
  */
 @NullMarked

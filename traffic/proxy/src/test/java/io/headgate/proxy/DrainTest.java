@@ -2,10 +2,10 @@ package io.headgate.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
-import io.headgate.proxy.testing.Wire;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -32,15 +32,16 @@ class DrainTest {
     @Test
     void everyConnectionGetsOneMoreAnswerAndNewOnesAreRefused() throws Exception {
         CountDownLatch go = new CountDownLatch(1);
-        List<Wire> idle = new ArrayList<>();
+        List<RawHttp1Connection> idle = new ArrayList<>();
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.answering(request -> {
                     awaitIf(request.head().startsWith("GET /slow "), go);
                     return ScriptedEndpoint.ok("done");
                 });
-                Wire busy = proxy.serve(SnapshotBuilder.to(endpoint)).connect();
-                Wire begun = proxy.connect()) {
+                RawHttp1Connection busy =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect();
+                RawHttp1Connection begun = proxy.connect()) {
             for (int i = 0; i < 8; i++) {
-                Wire client = proxy.connect();
+                RawHttp1Connection client = proxy.connect();
                 client.send(GET).read();
                 idle.add(client);
             }
@@ -55,8 +56,8 @@ class DrainTest {
             InetSocketAddress address = proxy.proxy().localAddress(SnapshotBuilder.LISTENER);
             Future<Boolean> drained = control.submit(() -> proxy.proxy().drain(Duration.ofSeconds(20)));
             RunningProxy.await("nobody to be let in", () -> isRefused(address));
-            for (Wire client : idle) {
-                Wire.Message last = client.send(GET).read();
+            for (RawHttp1Connection client : idle) {
+                RawHttp1Connection.Message last = client.send(GET).read();
                 while (last.field("connection").isEmpty()) {
                     // Entrances close before connections are told.
                     last = client.send(GET).read();
@@ -68,11 +69,11 @@ class DrainTest {
             }
             assertThat(drained.isDone()).isFalse();
             begun.send("un HTTP/1.1\r\nHost: a\r\n\r\n");
-            Wire.Message answered = begun.read();
+            RawHttp1Connection.Message answered = begun.read();
             assertThat(answered.body()).isEqualTo("done");
             assertThat(answered.field("connection")).contains("close");
             go.countDown();
-            Wire.Message finished = busy.read();
+            RawHttp1Connection.Message finished = busy.read();
             assertThat(finished.body()).isEqualTo("done");
             assertThat(finished.field("connection")).contains("close");
             assertThat(busy.ended()).isTrue();
@@ -87,7 +88,8 @@ class DrainTest {
                     awaitIf(true, never);
                     return "";
                 });
-                Wire busy = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection busy =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             busy.send(GET);
             endpoint.awaitRequest();
             assertThat(proxy.proxy().drain(Duration.ofMillis(100))).isFalse();
@@ -99,7 +101,8 @@ class DrainTest {
     @Test
     void aClientThatStaysIdleIsNotCutOffWhenTheTimeIsOver() throws Exception {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.saying("done");
-                Wire idle = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection idle =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             idle.send(GET).read();
             assertThat(proxy.proxy().drain(Duration.ofMillis(100))).isTrue();
             assertThat(idle.ended()).isTrue();
@@ -121,7 +124,7 @@ class DrainTest {
             socket.setReceiveBufferSize(64 << 10);
             proxy.serve(SnapshotBuilder.to(endpoint));
             socket.connect(proxy.proxy().localAddress(SnapshotBuilder.LISTENER));
-            var client = new Wire(socket);
+            var client = new RawHttp1Connection(socket);
             client.send(GET);
             String head = client.readHead();
             // All but what the kernel and the proxy's write buffer still hold.
@@ -136,7 +139,7 @@ class DrainTest {
 
     private static boolean isRefused(InetSocketAddress address) {
         try {
-            Wire.to(address).close();
+            RawHttp1Connection.to(address).close();
             return false;
         } catch (IOException _) {
             return true;

@@ -2,11 +2,11 @@ package io.headgate.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.balance.Ejection;
+import io.headgate.balance.EjectionPolicy;
+import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
-import io.headgate.proxy.testing.Wire;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ class FailoverUnderLoadTest {
         try (ScriptedEndpoint one = ScriptedEndpoint.saying("one");
                 ScriptedEndpoint two = ScriptedEndpoint.saying("two")) {
             proxy.serve(SnapshotBuilder.to(one, mortal, two)
-                    .ejection(new Ejection(5, Duration.ofMillis(200), /* maxEjectedPercent= */ 50)));
+                    .ejection(new EjectionPolicy(5, Duration.ofMillis(200), /* maxEjectedPercent= */ 50)));
             List<Future<Integer>> failures = startClients();
             awaitAnswers(REQUESTS / 4);
             assertThat(mortal.requests()).isNotEmpty();
@@ -95,7 +95,7 @@ class FailoverUnderLoadTest {
         for (int i = 0; i < CLIENTS; i++) {
             failures.add(clients.submit(() -> {
                 int failed = 0;
-                try (Wire wire = proxy.connect()) {
+                try (RawHttp1Connection wire = proxy.connect()) {
                     for (int request = 0; request < REQUESTS_PER_CLIENT; request++) {
                         wire.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
                         failed += wire.read().status() == 200 ? 0 : 1;

@@ -6,26 +6,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.headgate.balance.AllDownPolicy;
 import io.headgate.balance.BalancerConfig;
 import io.headgate.balance.BalancerPlan;
-import io.headgate.balance.Ejection;
+import io.headgate.balance.BalancingPolicy;
+import io.headgate.balance.EjectionPolicy;
 import io.headgate.balance.EndpointLimits;
 import io.headgate.balance.EndpointSpec;
-import io.headgate.balance.NewWork;
-import io.headgate.balance.Policy;
-import io.headgate.balance.WhenAllDown;
+import io.headgate.balance.NewWorkPolicy;
 import io.headgate.http.HeadLimits;
 import io.headgate.http.HostTable;
 import io.headgate.http.PathMatch;
 import io.headgate.http.RouteMatch;
 import io.headgate.http.RouteTable;
-import io.headgate.proxy.io.Transport;
+import io.headgate.proxy.io.IoTransport;
+import io.headgate.proxy.message.CidrSet;
 import io.headgate.proxy.message.HeaderEdits;
-import io.headgate.proxy.message.Networks;
-import io.headgate.proxy.route.Action;
 import io.headgate.proxy.route.HttpListener;
+import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.route.Route;
-import io.headgate.proxy.route.Snapshot;
+import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.route.VirtualHost;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.testkit.FreePorts;
@@ -51,18 +51,18 @@ import org.junit.jupiter.api.Test;
 /** The data plane with real sockets: clients and endpoints are the JDK's. */
 class ProxyTest {
     private static final BalancerConfig BALANCER = new BalancerConfig(
-            new Policy.RoundRobin(),
+            new BalancingPolicy.RoundRobin(),
             "",
             50,
-            WhenAllDown.USE_ALL,
-            new Ejection(5, Duration.ofSeconds(30), 50),
+            AllDownPolicy.USE_ALL,
+            new EjectionPolicy(5, Duration.ofSeconds(30), 50),
             Duration.ZERO,
             EndpointLimits.UNLIMITED,
             140,
             false);
 
     private final List<HttpServer> servers = new ArrayList<>();
-    private final Proxy proxy = new Proxy(2, Transport.AUTO, _ -> {});
+    private final Proxy proxy = new Proxy(2, IoTransport.AUTO, _ -> {});
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -183,7 +183,7 @@ class ProxyTest {
     @Test
     void anAddressThatAnotherProxyServesIsRefused() throws Exception {
         serve(endpoint("one"));
-        try (Proxy second = new Proxy(1, Transport.AUTO, _ -> {})) {
+        try (Proxy second = new Proxy(1, IoTransport.AUTO, _ -> {})) {
             int taken = proxy.localAddress("web").getPort();
 
             assertThatThrownBy(() -> second.swap(snapshot(1, servers, taken)))
@@ -238,17 +238,17 @@ class ProxyTest {
         proxy.swap(snapshot(1, List.of(endpoints)));
     }
 
-    private static Snapshot snapshot(long revision, List<HttpServer> servers) {
+    private static ProxySnapshot snapshot(long revision, List<HttpServer> servers) {
         return snapshot(revision, servers, /* port= */ 0);
     }
 
     @SuppressWarnings("NullAway") // it does not see @Nullable on a nested type that it reads from a class file
-    private static Snapshot snapshot(long revision, List<HttpServer> servers, int port) {
+    private static ProxySnapshot snapshot(long revision, List<HttpServer> servers, int port) {
         List<EndpointSpec> specs = new ArrayList<>();
         List<Pool.Endpoint> endpoints = new ArrayList<>();
         for (HttpServer server : servers) {
             String id = "127.0.0.1:" + server.getAddress().getPort();
-            specs.add(new EndpointSpec(id, "", 1, NewWork.ALWAYS));
+            specs.add(new EndpointSpec(id, "", 1, NewWorkPolicy.ALWAYS));
             endpoints.add(new Pool.Endpoint(id, "", server.getAddress()));
         }
         Pool pool = new Pool(
@@ -266,7 +266,7 @@ class ProxyTest {
         Route route = new Route(
                 "*",
                 "all",
-                new Action.ToPool(pool),
+                new RouteAction.ToPool(pool),
                 0,
                 null,
                 HeaderEdits.NONE,
@@ -284,11 +284,11 @@ class ProxyTest {
                 1000,
                 100,
                 HttpListener.Timeouts.DEFAULT,
-                Networks.NONE,
+                CidrSet.NONE,
                 /* proxyProtocol= */ false,
                 null,
                 HostTable.of(Map.of("*", host)));
-        return new Snapshot(revision, List.of(listener), List.of(pool));
+        return new ProxySnapshot(revision, List.of(listener), List.of(pool));
     }
 
     private HttpServer endpoint(String name) throws IOException {

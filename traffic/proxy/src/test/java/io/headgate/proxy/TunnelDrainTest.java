@@ -3,11 +3,11 @@ package io.headgate.proxy;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
 import io.headgate.proxy.testing.TestClient;
-import io.headgate.proxy.testing.Wire;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
@@ -39,7 +39,7 @@ class TunnelDrainTest {
     /** Echoes the tunnel's bytes, so that a client chooses what the endpoint sends. */
     @AutoClose
     private final ScriptedEndpoint endpoint = new ScriptedEndpoint((self, wire) -> {
-        String protocol = Wire.field(wire.readHead(), "upgrade").orElseThrow();
+        String protocol = RawHttp1Connection.field(wire.readHead(), "upgrade").orElseThrow();
         wire.send("HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: " + protocol + "\r\n\r\n");
         StringBuilder received = new StringBuilder();
         try {
@@ -60,8 +60,8 @@ class TunnelDrainTest {
         proxy.serve(SnapshotBuilder.to(endpoint));
     }
 
-    private Wire open(String protocol, String echoed) throws IOException {
-        Wire client = proxy.connect();
+    private RawHttp1Connection open(String protocol, String echoed) throws IOException {
+        RawHttp1Connection client = proxy.connect();
         client.send("GET / HTTP/1.1\r\nHost: a\r\nConnection: upgrade\r\nUpgrade: " + protocol + "\r\n\r\n");
         client.readHead();
         assertThat(client.send(echoed).read(echoed.length())).isEqualTo(echoed);
@@ -70,10 +70,10 @@ class TunnelDrainTest {
 
     @Test
     void aWebSocketGetsOneCloseFrameAtAFrameBoundary() throws Exception {
-        try (Wire idle = open("websocket", TEXT);
-                Wire inFrame = open("websocket", TEXT.substring(0, 4));
-                Wire closing = open("websocket", NORMAL_CLOSURE);
-                Wire other = open("tcp", TEXT)) {
+        try (RawHttp1Connection idle = open("websocket", TEXT);
+                RawHttp1Connection inFrame = open("websocket", TEXT.substring(0, 4));
+                RawHttp1Connection closing = open("websocket", NORMAL_CLOSURE);
+                RawHttp1Connection other = open("tcp", TEXT)) {
             proxy.proxy().drainRequests(Duration.ZERO);
             Future<Boolean> drained = control.submit(() -> proxy.proxy().drainTunnels(Duration.ZERO, LONG));
             assertThat(other.readRest()).isEmpty();
@@ -109,7 +109,7 @@ class TunnelDrainTest {
     @ValueSource(strings = {"tcp", "websocket"})
     void aTunnelThatTheDrainEndsIsLoggedWithThatReason(String protocol) throws Exception {
         BlockingQueue<byte[]> log = accessLog();
-        try (Wire _ = open(protocol, TEXT)) {
+        try (RawHttp1Connection _ = open(protocol, TEXT)) {
             assertDrainIsLogged(log);
         }
     }
@@ -132,7 +132,7 @@ class TunnelDrainTest {
 
     @Test
     void aFrameThatDoesNotEndIsCutWithoutACloseFrameInsideIt() throws Exception {
-        try (Wire inFrame = open("websocket", TEXT.substring(0, 4))) {
+        try (RawHttp1Connection inFrame = open("websocket", TEXT.substring(0, 4))) {
             proxy.proxy().drainRequests(Duration.ZERO);
             assertThat(proxy.proxy().drainTunnels(Duration.ZERO, Duration.ZERO)).isFalse();
             assertThat(inFrame.readRest()).isEmpty();
@@ -141,8 +141,8 @@ class TunnelDrainTest {
 
     @Test
     void tunnelsOutliveTheDrainOfRequestsAndEndTheirOwnByClosing() throws Exception {
-        try (Wire tunnel = open("websocket", TEXT);
-                Wire plain = proxy.connect()) {
+        try (RawHttp1Connection tunnel = open("websocket", TEXT);
+                RawHttp1Connection plain = proxy.connect()) {
             RunningProxy.await("both to be open", () -> proxy.listenerStats().open() == 2);
             assertThat(proxy.proxy().drainRequests(Duration.ZERO)).isTrue();
             assertThat(plain.ended()).isTrue();

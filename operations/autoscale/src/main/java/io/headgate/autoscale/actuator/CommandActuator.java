@@ -1,10 +1,10 @@
 package io.headgate.autoscale.actuator;
 
+import io.headgate.autoscale.control.ActuationStatus;
 import io.headgate.autoscale.control.Actuator;
-import io.headgate.autoscale.control.Order;
-import io.headgate.autoscale.control.Order.Stage;
-import io.headgate.autoscale.control.Plan;
-import io.headgate.autoscale.control.Standing;
+import io.headgate.autoscale.control.ScalingDecision;
+import io.headgate.autoscale.control.ScalingDecision.Stage;
+import io.headgate.autoscale.control.ScalingPlan;
 import io.headgate.configuration.model.ScalingConfig.Actuator.Exec;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommandActuator implements Actuator {
     private final Path folder;
-    private final BiPredicate<Plan, Order> isReady;
+    private final BiPredicate<ScalingPlan, ScalingDecision> isReady;
     private final Runnable changed;
-    private Plan plan;
+    private ScalingPlan plan;
     private Exec command;
     /** The order that {@link #run} is for; -1 before the first. */
     private long begun = -1;
 
-    private @Nullable CommandRun run;
+    private @Nullable ScalingCommandRun run;
 
     /**
      * Does nothing yet.
@@ -34,7 +34,12 @@ public final class CommandActuator implements Actuator {
      * @param isReady whether the replicas of an order serve, as far as anybody can tell
      * @param changed told when a command has ended; must not wait
      */
-    public CommandActuator(Plan plan, Exec command, Path folder, BiPredicate<Plan, Order> isReady, Runnable changed) {
+    public CommandActuator(
+            ScalingPlan plan,
+            Exec command,
+            Path folder,
+            BiPredicate<ScalingPlan, ScalingDecision> isReady,
+            Runnable changed) {
         this.plan = plan;
         this.command = command;
         this.folder = folder;
@@ -43,7 +48,7 @@ public final class CommandActuator implements Actuator {
     }
 
     @Override
-    public boolean become(Plan next) {
+    public boolean become(ScalingPlan next) {
         if (next.config().actuator() instanceof Exec its) {
             plan = next;
             command = its;
@@ -53,35 +58,37 @@ public final class CommandActuator implements Actuator {
     }
 
     @Override
-    public Standing follow(Order order) {
+    public ActuationStatus follow(ScalingDecision order) {
         if (!order.isUnderWay()) {
-            return Standing.DONE;
+            return ActuationStatus.DONE;
         }
-        CommandRun its = run;
+        ScalingCommandRun its = run;
         if (its == null || order.number() > begun) {
             close();
             begun = order.number();
             its = begin(order);
             run = its;
         }
-        CommandRun.Result result = its.result();
+        ScalingCommandRun.Result result = its.result();
         if (result == null) {
-            return Standing.WORKING;
+            return ActuationStatus.WORKING;
         }
         if (result.problem() != null) {
-            return new Standing.Failed(result.problem());
+            return new ActuationStatus.Failed(result.problem());
         }
-        return order.stage() != Stage.GROWING || isReady.test(plan, order) ? Standing.DONE : Standing.WORKING;
+        return order.stage() != Stage.GROWING || isReady.test(plan, order)
+                ? ActuationStatus.DONE
+                : ActuationStatus.WORKING;
     }
 
-    private CommandRun begin(Order order) {
+    private ScalingCommandRun begin(ScalingDecision order) {
         String from = Integer.toString(order.before());
         String to = Integer.toString(order.size());
         List<String> words = command.command().stream()
                 .map(word -> word.replace("{from}", from).replace("{to}", to))
                 .toList();
-        return new CommandRun(
-                LocalPlace.program(words, folder),
+        return new ScalingCommandRun(
+                LocalReplicaHost.program(words, folder),
                 folder,
                 Map.of(
                         "HEADGATE_SCALING",

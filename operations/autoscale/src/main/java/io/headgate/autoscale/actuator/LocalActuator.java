@@ -1,17 +1,17 @@
 package io.headgate.autoscale.actuator;
 
-import io.headgate.autoscale.actuator.LocalPlace.Running;
-import io.headgate.autoscale.actuator.ProcessPolicy.Wish;
+import io.headgate.autoscale.actuator.LocalReplicaHost.Running;
+import io.headgate.autoscale.actuator.ReplicaProcessPolicy.Goal;
+import io.headgate.autoscale.control.ActuationStatus;
 import io.headgate.autoscale.control.Actuator;
-import io.headgate.autoscale.control.Order;
-import io.headgate.autoscale.control.Order.Stage;
-import io.headgate.autoscale.control.Plan;
-import io.headgate.autoscale.control.Replica;
-import io.headgate.autoscale.control.Standing;
+import io.headgate.autoscale.control.ReplicaEndpoint;
+import io.headgate.autoscale.control.ScalingDecision;
+import io.headgate.autoscale.control.ScalingDecision.Stage;
+import io.headgate.autoscale.control.ScalingPlan;
 import io.headgate.autoscale.metrics.LocalReplica;
-import io.headgate.autoscale.metrics.LocalUsage;
+import io.headgate.autoscale.metrics.LocalUsageSource;
 import io.headgate.autoscale.metrics.UsageSource;
-import io.headgate.configuration.model.Address;
+import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.model.EndpointConfig;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.configuration.model.ScalingConfig.Actuator.Local;
@@ -32,12 +32,12 @@ import java.util.function.BiPredicate;
  * <p>Processes whose command is no longer the configured one go on until as many new ones serve.
  */
 final class LocalActuator implements Actuator {
-    private final LocalPlace place;
+    private final LocalReplicaHost place;
     private final Duration grace;
     private final BiPredicate<String, String> isUsed;
     private final Runnable changed;
-    private final List<LocalProcess> processes = new ArrayList<>();
-    private Plan plan;
+    private final List<ReplicaProcess> processes = new ArrayList<>();
+    private ScalingPlan plan;
     private Local config;
     /** The newest that it was told; -1 before the first. */
     private long newest = -1;
@@ -52,9 +52,9 @@ final class LocalActuator implements Actuator {
      * @param changed told when replicas come or go; must not wait
      */
     LocalActuator(
-            Plan plan,
+            ScalingPlan plan,
             Local config,
-            LocalPlace place,
+            LocalReplicaHost place,
             Duration grace,
             BiPredicate<String, String> isUsed,
             Runnable changed) {
@@ -65,21 +65,21 @@ final class LocalActuator implements Actuator {
         this.isUsed = isUsed;
         this.changed = changed;
         for (Running left : place.of(plan.name())) {
-            processes.add(new LocalProcess(new Owner(), place, plan.name(), left.slot(), left.command(), left));
+            processes.add(new ReplicaProcess(new Owner(), place, plan.name(), left.slot(), left.command(), left));
         }
     }
 
     /** What a process asks. */
-    private final class Owner implements LocalProcess.Owner {
+    private final class Owner implements ReplicaProcess.Owner {
         @Override
         public boolean answers(InetSocketAddress address) {
-            return ReadyProbe.answers(pool(), address);
+            return ReplicaReadinessProbe.answers(pool(), address);
         }
 
         @Override
         public boolean isUsed(InetSocketAddress address) {
             String at = EndpointConfig.id(
-                    new Address(AddressText.expanded(address.getAddress()), address.getPort()),
+                    new EndpointAddress(AddressText.expanded(address.getAddress()), address.getPort()),
                     plan().config().site());
             return isUsed.test(pool().name(), at);
         }
@@ -100,7 +100,7 @@ final class LocalActuator implements Actuator {
         }
     }
 
-    private synchronized Plan plan() {
+    private synchronized ScalingPlan plan() {
         return plan;
     }
 
@@ -109,7 +109,7 @@ final class LocalActuator implements Actuator {
     }
 
     @Override
-    public synchronized boolean become(Plan next) {
+    public synchronized boolean become(ScalingPlan next) {
         if (next.config().actuator() instanceof Local its) {
             plan = next;
             config = its;
@@ -119,7 +119,7 @@ final class LocalActuator implements Actuator {
     }
 
     /** The target was no longer scaled in this way, and is again: what has not ended yet may go on. */
-    synchronized void resume(Plan next, Local its) {
+    synchronized void resume(ScalingPlan next, Local its) {
         plan = next;
         config = its;
         newest = -1;
@@ -128,7 +128,7 @@ final class LocalActuator implements Actuator {
 
     /** Whether nobody wants it any more, and nothing is left of it. */
     synchronized boolean isOver() {
-        return isClosed && processes.stream().allMatch(LocalProcess::isGone);
+        return isClosed && processes.stream().allMatch(ReplicaProcess::isGone);
     }
 
     /** What an earlier process of the node has left. */
@@ -138,33 +138,33 @@ final class LocalActuator implements Actuator {
     }
 
     @Override
-    public synchronized Standing follow(Order order) {
+    public synchronized ActuationStatus follow(ScalingDecision order) {
         if (isClosed || order.number() < newest) {
-            return Standing.WORKING;
+            return ActuationStatus.WORKING;
         }
         newest = order.number();
-        processes.removeIf(LocalProcess::isGone);
-        List<LocalProcess> current = current();
+        processes.removeIf(ReplicaProcess::isGone);
+        List<ReplicaProcess> current = current();
         while (current.size() < order.inUse()) {
             current.add(start());
         }
         int serving = 0;
         for (int i = 0; i < current.size(); i++) {
             boolean stays = i < order.size();
-            current.get(i).want(stays ? Wish.SERVE : order.stage() == Stage.DRAINING ? Wish.DRAIN : Wish.END);
+            current.get(i).want(stays ? Goal.SERVE : order.stage() == Stage.DRAINING ? Goal.DRAIN : Goal.END);
             serving += stays && current.get(i).isServing() ? 1 : 0;
         }
         boolean isReady = serving == order.size();
         if (isReady) {
-            processes.stream().filter(each -> !isCurrent(each)).forEach(each -> each.want(Wish.END));
+            processes.stream().filter(each -> !isCurrent(each)).forEach(each -> each.want(Goal.END));
         }
         boolean isStopping = order.stage() == Stage.SHRINKING || order.stage() == Stage.UNDOING;
         boolean isDone = isStopping ? processes.size() == order.size() : isReady;
-        return isDone ? Standing.DONE : new Standing.Working(obstacle());
+        return isDone ? ActuationStatus.DONE : new ActuationStatus.Working(obstacle());
     }
 
     private String obstacle() {
-        for (LocalProcess each : processes) {
+        for (ReplicaProcess each : processes) {
             String its = each.problem();
             if (its != null) {
                 return its;
@@ -174,23 +174,23 @@ final class LocalActuator implements Actuator {
     }
 
     /** Those that serve first, so that others leave before them. */
-    private List<LocalProcess> current() {
-        List<LocalProcess> current =
+    private List<ReplicaProcess> current() {
+        List<ReplicaProcess> current =
                 new ArrayList<>(processes.stream().filter(this::isCurrent).toList());
-        current.sort(Comparator.comparing(LocalProcess::isServing).reversed().thenComparingInt(LocalProcess::slot));
+        current.sort(Comparator.comparing(ReplicaProcess::isServing).reversed().thenComparingInt(ReplicaProcess::slot));
         return current;
     }
 
-    private boolean isCurrent(LocalProcess process) {
+    private boolean isCurrent(ReplicaProcess process) {
         return process.command().equals(config.command());
     }
 
-    private LocalProcess start() {
+    private ReplicaProcess start() {
         int slot = 1;
         while (isTaken(slot)) {
             slot++;
         }
-        var next = new LocalProcess(new Owner(), place, plan.name(), slot, config.command(), /* left= */ null);
+        var next = new ReplicaProcess(new Owner(), place, plan.name(), slot, config.command(), /* left= */ null);
         processes.add(next);
         return next;
     }
@@ -200,10 +200,10 @@ final class LocalActuator implements Actuator {
     }
 
     /** Where clients may be sent. */
-    synchronized List<Replica> replicas() {
-        List<Replica> replicas = new ArrayList<>();
-        for (LocalProcess each : processes) {
-            Replica its = each.replica();
+    synchronized List<ReplicaEndpoint> replicas() {
+        List<ReplicaEndpoint> replicas = new ArrayList<>();
+        for (ReplicaProcess each : processes) {
+            ReplicaEndpoint its = each.replica();
             if (its != null) {
                 replicas.add(its);
             }
@@ -213,12 +213,12 @@ final class LocalActuator implements Actuator {
 
     @Override
     public UsageSource usage() {
-        return new LocalUsage(this::measured, InstantSource.system());
+        return new LocalUsageSource(this::measured, InstantSource.system());
     }
 
     private synchronized Map<String, LocalReplica> measured() {
         Map<String, LocalReplica> measured = new TreeMap<>();
-        for (LocalProcess each : processes) {
+        for (ReplicaProcess each : processes) {
             Long process = each.process();
             if (process != null && each.isServing()) {
                 measured.put(plan.name() + "-" + each.slot(), new LocalReplica.Processes(process));
@@ -229,24 +229,24 @@ final class LocalActuator implements Actuator {
 
     @Override
     public synchronized void rest() {
-        processes.removeIf(LocalProcess::isGone);
-        processes.forEach(each -> each.want(Wish.END));
+        processes.removeIf(ReplicaProcess::isGone);
+        processes.forEach(each -> each.want(Goal.END));
     }
 
     /** Leaves all processes to the next process of the node. */
     void letGo() {
-        ended().forEach(LocalProcess::letGo);
+        ended().forEach(ReplicaProcess::letGo);
     }
 
     /** Ends all processes, and waits for that. */
     void end() {
-        List<LocalProcess> all = ended();
-        all.forEach(each -> each.want(Wish.END));
+        List<ReplicaProcess> all = ended();
+        all.forEach(each -> each.want(Goal.END));
         Duration patience = grace.plus(config.stopTimeout()).plus(Duration.ofSeconds(2));
         all.forEach(each -> each.join(patience));
     }
 
-    private synchronized List<LocalProcess> ended() {
+    private synchronized List<ReplicaProcess> ended() {
         isClosed = true;
         return List.copyOf(processes);
     }
@@ -254,6 +254,6 @@ final class LocalActuator implements Actuator {
     /** They end by themselves, when their clients have left. */
     @Override
     public void close() {
-        ended().forEach(each -> each.want(Wish.END));
+        ended().forEach(each -> each.want(Goal.END));
     }
 }

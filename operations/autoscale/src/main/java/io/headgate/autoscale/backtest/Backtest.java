@@ -30,9 +30,9 @@ public final class Backtest {
 
     private final BacktestOptions options;
     private final List<Service> services = new ArrayList<>();
-    private final List<Recording> recordings = new ArrayList<>();
-    private final Map<Way, List<String>> settings = new EnumMap<>(Way.class);
-    private final Map<Way, Standing[]> standings = new EnumMap<>(Way.class);
+    private final List<PlotRecorder> recordings = new ArrayList<>();
+    private final Map<PolicyKind, List<String>> settings = new EnumMap<>(PolicyKind.class);
+    private final Map<PolicyKind, PolicyScore[]> standings = new EnumMap<>(PolicyKind.class);
     private final AtomicLong minutes = new AtomicLong();
 
     public Backtest(BacktestOptions options) {
@@ -51,22 +51,22 @@ public final class Backtest {
      */
     public void read(Path trace) throws IOException {
         TraceFormat format = TraceFormat.of(trace, options.decimal());
-        var players = new ArrayList<Player>();
+        var players = new ArrayList<ServiceReplay>();
         TraceReader.read(trace, format, name -> {
             if (services.size() + players.size() == MOST_SERVICES) {
                 throw new IllegalArgumentException(
                         trace + ": more than " + MOST_SERVICES + " services (expected: less at once)");
             }
-            Player player = player(name, format.everyMinutes(), players.size());
+            ServiceReplay player = player(name, format.everyMinutes(), players.size());
             players.add(player);
             return player.timeline;
         });
         players.forEach(this::judge);
     }
 
-    private void judge(Player player) {
+    private void judge(ServiceReplay player) {
         player.timeline.end();
-        Contest contest = player.contest;
+        PolicyComparison contest = player.contest;
         services.add(contest.service(player.name, player.everyMinutes));
         if (contest.problem() != null) {
             return;
@@ -74,11 +74,11 @@ public final class Backtest {
         if (player.recording != null) {
             recordings.add(player.recording);
         }
-        for (Way way : Way.values()) {
+        for (PolicyKind way : PolicyKind.values()) {
             List<String> its = settings.computeIfAbsent(way, contest::settings);
-            Standing[] standing = standings.computeIfAbsent(way, _ -> {
-                var all = new Standing[its.size()];
-                Arrays.setAll(all, _ -> new Standing());
+            PolicyScore[] standing = standings.computeIfAbsent(way, _ -> {
+                var all = new PolicyScore[its.size()];
+                Arrays.setAll(all, _ -> new PolicyScore());
                 return all;
             });
             contest.addTo(way, standing);
@@ -100,11 +100,11 @@ public final class Backtest {
         }
         var all = new ArrayList<Outcome>();
         var best = new ArrayList<Outcome>();
-        var bestSettings = new EnumMap<Way, Integer>(Way.class);
+        var bestSettings = new EnumMap<PolicyKind, Integer>(PolicyKind.class);
         double mostLostPercent = 100 * options.mostLost();
         settings.forEach((way, names) -> {
             var its = new ArrayList<Outcome>();
-            Standing[] reached = Objects.requireNonNull(standings.get(way));
+            PolicyScore[] reached = Objects.requireNonNull(standings.get(way));
             for (int i = 0; i < names.size(); i++) {
                 its.add(reached[i].outcome(way, names.get(i)));
             }
@@ -125,24 +125,24 @@ public final class Backtest {
                         .toList());
     }
 
-    private Player player(String name, int everyMinutes, int others) {
-        var contest = new Contest(options);
-        Recording recording = recordings.size() + others < MOST_PLOTS ? new Recording(name) : null;
-        var timeline = new Timeline(everyMinutes, (first, demand, count) -> {
+    private ServiceReplay player(String name, int everyMinutes, int others) {
+        var contest = new PolicyComparison(options);
+        PlotRecorder recording = recordings.size() + others < MOST_PLOTS ? new PlotRecorder(name) : null;
+        var timeline = new TraceResampler(everyMinutes, (first, demand, count) -> {
             contest.read(first, demand, count);
             if (recording != null) {
                 recording.read(first, demand, count);
             }
             minutes.addAndGet(count);
         });
-        return new Player(name, everyMinutes, contest, timeline, recording);
+        return new ServiceReplay(name, everyMinutes, contest, timeline, recording);
     }
 
     /** A service while its trace is read. */
-    private record Player(
+    private record ServiceReplay(
             String name,
             int everyMinutes,
-            Contest contest,
-            Timeline timeline,
-            @Nullable Recording recording) {}
+            PolicyComparison contest,
+            TraceResampler timeline,
+            @Nullable PlotRecorder recording) {}
 }

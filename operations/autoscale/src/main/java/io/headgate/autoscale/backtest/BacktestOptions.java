@@ -1,6 +1,6 @@
 package io.headgate.autoscale.backtest;
 
-import io.headgate.autoscale.recommend.Settings;
+import io.headgate.autoscale.recommend.RecommenderSettings;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param decimal the mark before a fraction; null to find out
  */
 public record BacktestOptions(
-        Settings settings,
+        RecommenderSettings settings,
         Duration startUp,
         Duration warmUp,
         @Nullable Double step,
@@ -25,12 +25,12 @@ public record BacktestOptions(
     private static final Duration LONGEST_START = Duration.ofHours(6);
     private static final Duration LONGEST_WARM_UP = Duration.ofDays(8);
 
-    public static final BacktestOptions DEFAULT =
-            new BacktestOptions(Settings.DEFAULT, Duration.ofMinutes(3), Duration.ofHours(30), null, 0.001, null);
+    public static final BacktestOptions DEFAULT = new BacktestOptions(
+            RecommenderSettings.DEFAULT, Duration.ofMinutes(3), Duration.ofHours(30), null, 0.001, null);
 
     public BacktestOptions {
-        Settings.check("start-up time", startUp, Duration.ZERO, LONGEST_START);
-        Settings.check("warm-up", warmUp, Duration.ofMinutes(1), LONGEST_WARM_UP);
+        RecommenderSettings.check("start-up time", startUp, Duration.ZERO, LONGEST_START);
+        RecommenderSettings.check("warm-up", warmUp, Duration.ofMinutes(1), LONGEST_WARM_UP);
         if (step != null && !(step > 0 && step < Double.POSITIVE_INFINITY)) {
             throw new IllegalArgumentException("step: " + step + " (expected: more than 0)");
         }

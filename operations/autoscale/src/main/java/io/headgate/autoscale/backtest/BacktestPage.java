@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /** A report as one HTML page, which needs nothing else: it can be sent by mail. Stateless. */
 public final class BacktestPage {
-    /** In the order of {@link Way}. */
+    /** In the order of {@link PolicyKind}. */
     private static final List<String> COLORS =
             List.of(Chart.BLUE, Chart.ORANGE, Chart.YELLOW, Chart.VERMILION, Chart.GREEN, Chart.SKY_BLUE, Chart.PURPLE);
 
@@ -120,7 +120,7 @@ public final class BacktestPage {
     }
 
     private static String color(String way) {
-        Way[] ways = Way.values();
+        PolicyKind[] ways = PolicyKind.values();
         for (int i = 0; i < ways.length; i++) {
             if (ways[i].toString().equals(way)) {
                 return COLORS.get(i);

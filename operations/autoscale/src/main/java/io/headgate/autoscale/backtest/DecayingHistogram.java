@@ -49,7 +49,7 @@ final class DecayingHistogram {
     }
 
     /** Adds a minute of a chunk, if it is known. */
-    void add(Chunk chunk, int index) {
+    void add(DemandChunk chunk, int index) {
         double value = chunk.demand()[index];
         if (!(value >= 0)) {
             return;

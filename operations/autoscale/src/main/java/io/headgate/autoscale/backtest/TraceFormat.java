@@ -54,8 +54,8 @@ record TraceFormat(
 
     /** @param decimal the mark before a fraction; null to find out */
     static TraceFormat of(Path path, @Nullable Character decimal) throws IOException {
-        try (CsvRows rows = CsvRows.open(path)) {
-            var time = new TraceTime();
+        try (CsvReader rows = CsvReader.open(path)) {
+            var time = new TraceTimeParser();
             List<String> heads = List.of();
             TraceException refusal = null;
             for (int titles = 0; titles <= MOST_TITLES && rows.next(); titles++) {
@@ -71,10 +71,10 @@ record TraceFormat(
         }
     }
 
-    private static TraceException noTime(CsvRows rows) {
+    private static TraceException noTime(CsvReader rows) {
         return rows.refusal(
                 0,
-                "no time in any cell (expected: a column with times such as " + TraceTime.EXPECTED
+                "no time in any cell (expected: a column with times such as " + TraceTimeParser.EXPECTED
                         + ", and one with numbers)");
     }
 
@@ -82,16 +82,16 @@ record TraceFormat(
      * The column that has dates. Numbers may be times as well as bytes: of several such columns it is the one that is
      * called a time.
      */
-    private static int timeColumn(CsvRows rows, TraceTime time, List<String> heads) throws TraceException {
+    private static int timeColumn(CsvReader rows, TraceTimeParser time, List<String> heads) throws TraceException {
         int found = -1;
         int another = -1;
         for (int i = 0; i < rows.cells(); i++) {
-            if (time.parse(rows.text(), rows.start(i), rows.end(i)) == TraceTime.NONE) {
+            if (time.parse(rows.text(), rows.start(i), rows.end(i)) == TraceTimeParser.NONE) {
                 continue;
             }
             boolean isNamed =
                     i < heads.size() && TIME_HEAD.matcher(heads.get(i)).matches();
-            if (isNamed || !TraceNumber.isNumber(rows.cell(i))) {
+            if (isNamed || !TraceNumberParser.isNumber(rows.cell(i))) {
                 return i;
             }
             another = found < 0 ? another : i;
@@ -106,7 +106,7 @@ record TraceFormat(
         return found;
     }
 
-    private static List<String> cells(CsvRows rows) {
+    private static List<String> cells(CsvReader rows) {
         var cells = new ArrayList<String>();
         for (int i = 0; i < rows.cells(); i++) {
             cells.add(rows.cell(i));
@@ -116,8 +116,8 @@ record TraceFormat(
 
     /** Looks at the first rows of data. */
     private static final class Finder {
-        private final CsvRows rows;
-        private final TraceTime time;
+        private final CsvReader rows;
+        private final TraceTimeParser time;
         private final int timeColumn;
         private final List<String> heads;
         private final int columns;
@@ -136,7 +136,7 @@ record TraceFormat(
         private final Map<String, Long> lastTimes = new HashMap<>();
         private final Map<Long, Integer> distances = new TreeMap<>();
 
-        Finder(CsvRows rows, TraceTime time, int timeColumn, List<String> heads, @Nullable Character decimal) {
+        Finder(CsvReader rows, TraceTimeParser time, int timeColumn, List<String> heads, @Nullable Character decimal) {
             this.rows = rows;
             this.time = time;
             this.timeColumn = timeColumn;
@@ -190,13 +190,13 @@ record TraceFormat(
                     name.append(cell).append('/');
                     continue;
                 }
-                if (i == timeColumn || TraceNumber.isUnknown(cell)) {
+                if (i == timeColumn || TraceNumberParser.isUnknown(cell)) {
                     continue;
                 }
                 if (TIME_OF_DAY.matcher(cell).matches()) {
                     throw rows.refusal(i, cell + " (expected: date and time of day in one cell)");
                 }
-                if (TraceNumber.isNumber(cell)) {
+                if (TraceNumberParser.isNumber(cell)) {
                     numbers.set(i);
                     if (decimal == 0) {
                         lookForMark(i);
@@ -208,8 +208,8 @@ record TraceFormat(
             }
             long millis = timeColumn < rows.cells()
                     ? time.parse(rows.text(), rows.start(timeColumn), rows.end(timeColumn))
-                    : TraceTime.NONE;
-            Long before = millis == TraceTime.NONE ? null : lastTimes.put(name.toString(), millis);
+                    : TraceTimeParser.NONE;
+            Long before = millis == TraceTimeParser.NONE ? null : lastTimes.put(name.toString(), millis);
             if (before != null && millis > before) {
                 distances.merge(millis - before, 1, Integer::sum);
             }
@@ -223,7 +223,7 @@ record TraceFormat(
             }
             // Who separates cells with commas has points in numbers, unless they are in quotes.
             boolean isSure = mark == '.' && rows.separator() == ',';
-            if (isSure || !TraceNumber.isAmbiguous(text)) {
+            if (isSure || !TraceNumberParser.isAmbiguous(text)) {
                 decimal = mark;
             } else if (ambiguity == null) {
                 ambiguity = rows.refusal(

@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
 final class TraceReader {
     private final String file;
     private final TraceFormat format;
-    private final Function<String, Timeline> timelines;
+    private final Function<String, TraceResampler> timelines;
 
     private final Map<String, Service> byName = new HashMap<>();
 
     /** Of the row before. */
     private @Nullable Service last;
 
-    private final TraceTime time = new TraceTime();
+    private final TraceTimeParser time = new TraceTimeParser();
 
-    private TraceReader(String file, TraceFormat format, Function<String, Timeline> timelines) {
+    private TraceReader(String file, TraceFormat format, Function<String, TraceResampler> timelines) {
         this.file = file;
         this.format = format;
         this.timelines = timelines;
@@ -35,22 +35,22 @@ final class TraceReader {
         private final List<String> names;
 
         /** One for each value column. */
-        private final Timeline[] timelines;
+        private final TraceResampler[] timelines;
 
         /** Whose row came after one of this service last time, and mostly does again. */
         private @Nullable Service next;
 
-        Service(List<String> names, Timeline[] timelines) {
+        Service(List<String> names, TraceResampler[] timelines) {
             this.names = names;
             this.timelines = timelines;
         }
     }
 
     /** @param timelines makes the one of a service that was not seen yet */
-    static void read(Path path, TraceFormat format, Function<String, Timeline> timelines) throws IOException {
+    static void read(Path path, TraceFormat format, Function<String, TraceResampler> timelines) throws IOException {
         String name = String.valueOf(path.getFileName()).replaceFirst("\\.[A-Za-z]{1,4}$", "");
         var reader = new TraceReader(name, format, timelines);
-        try (CsvRows rows = CsvRows.open(path)) {
+        try (CsvReader rows = CsvReader.open(path)) {
             while (rows.next()) {
                 if (rows.line() >= format.firstLine()) {
                     reader.read(rows);
@@ -59,7 +59,7 @@ final class TraceReader {
         }
     }
 
-    private void read(CsvRows rows) throws TraceException {
+    private void read(CsvReader rows) throws TraceException {
         int cells = rows.cells();
         while (cells > format.columns() && rows.start(cells - 1) == rows.end(cells - 1)) {
             cells--;
@@ -71,14 +71,14 @@ final class TraceReader {
         }
         int timeColumn = format.timeColumn();
         long millis = time.parse(rows.text(), rows.start(timeColumn), rows.end(timeColumn));
-        if (millis == TraceTime.NONE) {
+        if (millis == TraceTimeParser.NONE) {
             throw rows.refusal(
-                    timeColumn, rows.cell(timeColumn) + " is no time (expected: " + TraceTime.EXPECTED + ")");
+                    timeColumn, rows.cell(timeColumn) + " is no time (expected: " + TraceTimeParser.EXPECTED + ")");
         }
-        Timeline[] its = service(rows).timelines;
+        TraceResampler[] its = service(rows).timelines;
         for (int i = 0; i < its.length; i++) {
             int column = format.valueColumns().get(i);
-            double value = TraceNumber.parse(rows.text(), rows.start(column), rows.end(column), format.decimal());
+            double value = TraceNumberParser.parse(rows.text(), rows.start(column), rows.end(column), format.decimal());
             if (value < 0) {
                 throw rows.refusal(
                         column,
@@ -96,7 +96,7 @@ final class TraceReader {
     }
 
     /** Rows come in the same order again and again, so that names have to be compared and not to be looked up. */
-    private Service service(CsvRows rows) {
+    private Service service(CsvReader rows) {
         Service before = last;
         if (before != null && isOf(before, rows)) {
             return before;
@@ -113,7 +113,7 @@ final class TraceReader {
         return next;
     }
 
-    private boolean isOf(Service service, CsvRows rows) {
+    private boolean isOf(Service service, CsvReader rows) {
         for (int i = 0; i < service.names.size(); i++) {
             if (!rows.isCell(format.nameColumns().get(i), service.names.get(i))) {
                 return false;
@@ -122,8 +122,8 @@ final class TraceReader {
         return true;
     }
 
-    private Timeline[] timelines(String names) {
-        var its = new Timeline[format.valueColumns().size()];
+    private TraceResampler[] timelines(String names) {
+        var its = new TraceResampler[format.valueColumns().size()];
         boolean isNamed = !format.nameColumns().isEmpty();
         for (int i = 0; i < its.length; i++) {
             String whole = isNamed ? names : file;

@@ -1,22 +1,22 @@
 package io.headgate.autoscale.backtest;
 
-import io.headgate.autoscale.recommend.Extremes;
 import io.headgate.autoscale.recommend.Minutes;
-import io.headgate.autoscale.recommend.Presence;
+import io.headgate.autoscale.recommend.MonotonicQueue;
 import io.headgate.autoscale.recommend.Recommender;
-import io.headgate.autoscale.recommend.Settings;
+import io.headgate.autoscale.recommend.RecommenderSettings;
+import io.headgate.autoscale.recommend.SampleCoverage;
 
 /**
- * What the two windows see of one service's demand whenever they are looked at. {@code Demand} would say the same, but
- * it has several replicas, and samples that come late. Confined to its owner.
+ * What the two windows see of one service's demand whenever they are looked at. {@code ResourceDemand} would say the
+ * same, but it has several replicas, and samples that come late. Confined to its owner.
  */
 final class WindowPeaks {
     private final int everyMinutes;
     private final int small;
     private final int large;
     private final RunningMedian median;
-    private final Extremes peaks = Extremes.greatest();
-    private final Presence presence;
+    private final MonotonicQueue peaks = MonotonicQueue.greatest();
+    private final SampleCoverage presence;
     private View smallView = new View(0);
     private View largeView = new View(0);
 
@@ -41,12 +41,12 @@ final class WindowPeaks {
         }
     }
 
-    WindowPeaks(Settings settings) {
+    WindowPeaks(RecommenderSettings settings) {
         everyMinutes = Minutes.in(settings.pace().evaluation());
         small = Minutes.in(settings.windows().small());
         large = Minutes.in(settings.windows().large());
         median = new RunningMedian(Minutes.in(settings.windows().median()));
-        presence = new Presence(large);
+        presence = new SampleCoverage(large);
     }
 
     int everyMinutes() {
@@ -54,7 +54,7 @@ final class WindowPeaks {
     }
 
     /** Hears the next minutes. */
-    void read(Chunk chunk) {
+    void read(DemandChunk chunk) {
         int looks = chunk.looks(everyMinutes);
         smallView = new View(looks);
         largeView = new View(looks);

@@ -19,8 +19,8 @@
  *   <li>{@code Demand} makes one number of each minute: what the replicas used, smoothed by a median.
  *   <li>{@code Demands} asks for the greatest within the small window and within the large one, and {@link
  *       io.headgate.autoscale.recommend.Watermarks} say which size that wants.
- *   <li>{@link io.headgate.autoscale.recommend.Row} says whose wish is taken, {@code TwoWindows} whether the small
- *       one's rises.
+ *   <li>{@link io.headgate.autoscale.recommend.WindowMergeRule} says whose wish is taken, {@code TwoWindowMerger}
+ *       whether the small one's rises.
  *   <li>{@link io.headgate.autoscale.recommend.Recommender} keeps to the bounds, the reserve, the pace, and to what
  *       people have ordered. Refusals and kills do not wait for the next look at the windows.
  * </ol>
@@ -29,8 +29,8 @@
  *
  * <ul>
  *   <li>Usage is absolute, never a part of what there is.
- *   <li>{@link io.headgate.autoscale.recommend.Input.Resized} is said when the target has a size, not when it was
- *       ordered.
+ *   <li>{@link io.headgate.autoscale.recommend.RecommenderInput.Resized} is said when the target has a size, not when
+ *       it was ordered.
  *   <li>{@link io.headgate.autoscale.recommend.Recommender#state} is stored now and then: without it a day passes until
  *       the large window is full again.
  * </ul>

@@ -14,14 +14,14 @@ public interface Actuator extends AutoCloseable {
      * @param order with a smaller number than one before it changes nothing
      * @return how it stands
      */
-    Standing follow(Order order);
+    ActuationStatus follow(ScalingDecision order);
 
     /**
      * The target has another configuration.
      *
      * @return false if that takes another actuator; this one is to be closed then
      */
-    boolean become(Plan plan);
+    boolean become(ScalingPlan plan);
 
     /** Another node has the turn, and has carried its order out: what this one keeps for the target ends. */
     default void rest() {}
@@ -42,6 +42,6 @@ public interface Actuator extends AutoCloseable {
     /** Gives a target somebody who scales it. */
     @FunctionalInterface
     interface Factory {
-        Actuator of(Plan plan);
+        Actuator of(ScalingPlan plan);
     }
 }

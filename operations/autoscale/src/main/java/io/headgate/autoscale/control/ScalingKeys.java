@@ -1,6 +1,6 @@
 package io.headgate.autoscale.control;
 
-import io.headgate.autoscale.recommend.State;
+import io.headgate.autoscale.recommend.RecommenderState;
 import io.headgate.configuration.error.Attempt;
 import io.headgate.configuration.yaml.Json;
 import io.headgate.store.Bytes;
@@ -17,11 +17,12 @@ import java.util.function.Consumer;
  * Where it all is in the store. Stateless.
  *
  * <ul>
- *   <li>{@code /headgate/scaling/sizes/orders/TARGET}: the {@link Order} in force, written by whoever has the turn.
- *   <li>{@code /headgate/scaling/sizes/wishes/TARGET}: a {@link Wish}, written by whoever was asked.
+ *   <li>{@code /headgate/scaling/sizes/orders/TARGET}: the {@link ScalingDecision} in force, written by whoever has the
+ *       turn.
+ *   <li>{@code /headgate/scaling/sizes/wishes/TARGET}: a {@link ManualOverride}, written by whoever was asked.
  *   <li>{@code /headgate/scaling/sizes/replicas/TARGET/NODE}: where a node runs replicas, under its lease.
  *   <li>{@code /headgate/scaling/sizes/calls/NODE}: since when requests wait there for a pool to wake, under its lease.
- *   <li>{@code /headgate/scaling/demand/nodes/NODE}: a {@link NodeUse}, under the node's lease.
+ *   <li>{@code /headgate/scaling/demand/nodes/NODE}: a {@link NodeLoad}, under the node's lease.
  *   <li>{@code /headgate/scaling/demand/targets/TARGET}: what the recommender knows, written by whoever has the turn.
  * </ul>
  */
@@ -77,27 +78,27 @@ public final class ScalingKeys {
     }
 
     /** Replicas of a node. */
-    record NodeReplicas(List<Replica> replicas) {
+    record NodeReplicas(List<ReplicaEndpoint> replicas) {
         NodeReplicas {
             replicas = List.copyOf(replicas);
         }
     }
 
     /** What the recommender of a target knew, and in which measure. */
-    record Known(String measure, State state) {}
+    record SavedRecommender(String measure, RecommenderState state) {}
 
     /** All that every node goes by. */
-    static Sizes sizes(Store store, Consumer<String> problems) {
-        Map<String, Order> orders = new TreeMap<>();
-        Map<String, Wish> wishes = new TreeMap<>();
-        Map<String, Map<String, List<Replica>>> replicas = new TreeMap<>();
+    static ScalingSnapshot sizes(Store store, Consumer<String> problems) {
+        Map<String, ScalingDecision> orders = new TreeMap<>();
+        Map<String, ManualOverride> wishes = new TreeMap<>();
+        Map<String, Map<String, List<ReplicaEndpoint>>> replicas = new TreeMap<>();
         for (KeyValue found : store.range(SIZES, 0)) {
             String key = found.key().text();
             if (key.startsWith(ORDERS_ROOT)) {
-                read(found, Order.class, problems)
+                read(found, ScalingDecision.class, problems)
                         .ifPresent(order -> orders.put(key.substring(ORDERS_ROOT.length()), order));
             } else if (key.startsWith(WISHES_ROOT)) {
-                read(found, Wish.class, problems)
+                read(found, ManualOverride.class, problems)
                         .ifPresent(wish -> wishes.put(key.substring(WISHES_ROOT.length()), wish));
             } else if (key.startsWith(REPLICAS_ROOT)) {
                 String[] names = key.substring(REPLICAS_ROOT.length()).split("/", 2);
@@ -106,7 +107,7 @@ public final class ScalingKeys {
                                 .put(names[1], its.replicas()));
             }
         }
-        return new Sizes(orders, wishes, replicas);
+        return new ScalingSnapshot(orders, wishes, replicas);
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.headgate.autoscale.control;
 
-import io.headgate.autoscale.recommend.Reserve;
-import io.headgate.autoscale.recommend.Resource;
+import io.headgate.autoscale.recommend.FailoverReserve;
+import io.headgate.autoscale.recommend.ScalingResource;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,11 +14,11 @@ final class SiteReserve {
     private SiteReserve() {}
 
     /** @param targets of all pools */
-    static void tell(List<TargetDemand> targets, long nowMillis) {
-        Map<String, Map<String, TargetDemand>> pools = new TreeMap<>();
+    static void tell(List<TargetSizer> targets, long nowMillis) {
+        Map<String, Map<String, TargetSizer>> pools = new TreeMap<>();
         targets.forEach(target -> pools.computeIfAbsent(target.plan().config().pool(), _ -> new TreeMap<>())
                 .put(target.plan().name(), target));
-        for (Map<String, TargetDemand> pool : pools.values()) {
+        for (Map<String, TargetSizer> pool : pools.values()) {
             // While a site is drained the others have its load already: what is kept for it stays as it was.
             boolean isUsual =
                     pool.values().stream().allMatch(each -> each.plan().held() == null);
@@ -28,18 +28,18 @@ final class SiteReserve {
         }
     }
 
-    private static void share(Map<String, TargetDemand> pool, long nowMillis) {
-        Map<Resource, Map<String, Double>> peaks = new TreeMap<>();
+    private static void share(Map<String, TargetSizer> pool, long nowMillis) {
+        Map<ScalingResource, Map<String, Double>> peaks = new TreeMap<>();
         pool.forEach((name, target) -> target.peaks(nowMillis)
                 .forEach((resource, peak) ->
                         peaks.computeIfAbsent(resource, _ -> new TreeMap<>()).put(name, peak)));
         // Of a site whose load is not known nobody can say what would come from there.
         peaks.values().removeIf(its -> its.size() < pool.size());
-        Map<Resource, Map<String, Double>> loads = new TreeMap<>();
-        peaks.forEach((resource, its) -> loads.put(resource, Reserve.loads(its)));
+        Map<ScalingResource, Map<String, Double>> loads = new TreeMap<>();
+        peaks.forEach((resource, its) -> loads.put(resource, FailoverReserve.loads(its)));
         pool.forEach((name, target) -> {
             double most = 0;
-            for (Map.Entry<Resource, Map<String, Double>> each : loads.entrySet()) {
+            for (Map.Entry<ScalingResource, Map<String, Double>> each : loads.entrySet()) {
                 most = Math.max(most, each.getValue().getOrDefault(name, 0.0) / target.unit(each.getKey()));
             }
             if (target.plan().config().reserve() && !loads.isEmpty()) {

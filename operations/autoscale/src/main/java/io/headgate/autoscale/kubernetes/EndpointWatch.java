@@ -1,7 +1,7 @@
 package io.headgate.autoscale.kubernetes;
 
-import io.headgate.autoscale.metrics.RemoteAnswer;
-import io.headgate.autoscale.metrics.RemoteException;
+import io.headgate.autoscale.metrics.RemoteApiException;
+import io.headgate.autoscale.metrics.RemoteResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,10 +20,10 @@ public final class EndpointWatch {
     private static final int NOT_FOUND = 404;
     private static final int GONE = 410;
 
-    private final Kubernetes cluster;
+    private final KubernetesClient cluster;
     private final String path;
     private final String selector;
-    private final Slices slices;
+    private final EndpointSlices slices;
     private final Listener listener;
 
     /** How long nobody is asked after so many watches in a row that have failed. */
@@ -46,12 +46,12 @@ public final class EndpointWatch {
 
     /** @param port by its name in the service; null if that has but one */
     public EndpointWatch(
-            Kubernetes cluster, String namespace, String service, @Nullable String port, Listener listener) {
+            KubernetesClient cluster, String namespace, String service, @Nullable String port, Listener listener) {
         this(cluster, namespace, service, port, listener, EndpointWatch::pause);
     }
 
     EndpointWatch(
-            Kubernetes cluster,
+            KubernetesClient cluster,
             String namespace,
             String service,
             @Nullable String port,
@@ -64,7 +64,7 @@ public final class EndpointWatch {
         this.pause = pause;
         path = "/apis/discovery.k8s.io/v1/namespaces/" + namespace + "/endpointslices";
         selector = "kubernetes.io/service-name=" + service;
-        slices = new Slices(port);
+        slices = new EndpointSlices(port);
     }
 
     /** Twice as long each time, up to a bound, and anywhere in its second half: nodes must not ask all at once. */
@@ -85,7 +85,7 @@ public final class EndpointWatch {
                     tell();
                 }
                 isWell = follow();
-            } catch (RemoteException e) {
+            } catch (RemoteApiException e) {
                 if (e.status() == GONE) {
                     isListed = false;
                 } else {
@@ -100,7 +100,7 @@ public final class EndpointWatch {
 
     /** Hears what happens until the cluster ends the watch. False if everything has to be listed anew. */
     private boolean follow() throws InterruptedException {
-        try (RemoteAnswer events = cluster.watch(path, selector, slices.version())) {
+        try (RemoteResponse events = cluster.watch(path, selector, slices.version())) {
             for (Optional<JsonNode> event = events.next(); event.isPresent(); event = events.next()) {
                 switch (slices.step(event.get())) {
                     case CHANGE -> tell();

@@ -1,11 +1,11 @@
 package io.headgate.autoscale.kubernetes;
 
-import io.headgate.autoscale.metrics.Login;
-import io.headgate.autoscale.metrics.RemoteTls;
-import io.headgate.pki.Authorities;
+import io.headgate.autoscale.metrics.ApiCredentials;
+import io.headgate.autoscale.metrics.RemoteApiTls;
 import io.headgate.pki.CertifiedKey;
-import io.headgate.pki.ClientTls;
+import io.headgate.pki.JdkClientTls;
 import io.headgate.pki.PemFile;
+import io.headgate.pki.TrustedCas;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -97,15 +97,15 @@ public final class Kubeconfig {
         }
     }
 
-    private Login login(JsonNode user) {
+    private ApiCredentials login(JsonNode user) {
         String token = text(user, "token");
         Path tokenFile = path(user, "tokenFile");
         return tokenFile != null
-                ? new Login.TokenFile(tokenFile)
-                : token != null ? new Login.Token(token) : new Login.Nobody();
+                ? new ApiCredentials.TokenFile(tokenFile)
+                : token != null ? new ApiCredentials.Token(token) : new ApiCredentials.Anonymous();
     }
 
-    private RemoteTls tls(JsonNode cluster, JsonNode user) {
+    private RemoteApiTls tls(JsonNode cluster, JsonNode user) {
         Pem authority = pem(cluster, "certificate-authority");
         Pem certificate = pem(user, "client-certificate");
         Pem key = pem(user, "client-key");
@@ -115,11 +115,11 @@ public final class Kubeconfig {
                 files.add(pem.file());
             }
         }
-        return new RemoteTls(() -> files, () -> {
+        return new RemoteApiTls(() -> files, () -> {
             PemFile authorities = authority.read();
             PemFile shown = certificate.read();
-            return ClientTls.context(
-                    authorities == null ? Authorities.read(Authorities.SYSTEM) : authorities,
+            return JdkClientTls.context(
+                    authorities == null ? TrustedCas.read(TrustedCas.SYSTEM) : authorities,
                     shown == null ? null : certified(shown, key.read()));
         });
     }

@@ -1,7 +1,7 @@
 package io.headgate.autoscale.kubernetes;
 
-import io.headgate.autoscale.metrics.Login;
-import io.headgate.autoscale.metrics.RemoteTls;
+import io.headgate.autoscale.metrics.ApiCredentials;
+import io.headgate.autoscale.metrics.RemoteApiTls;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,7 +14,7 @@ import java.util.Map;
  * @param address such as {@code https://10.0.0.1:6443}
  * @param namespace that is meant where none is named
  */
-public record KubernetesAccess(String address, Login login, RemoteTls tls, String namespace) {
+public record KubernetesAccess(String address, ApiCredentials login, RemoteApiTls tls, String namespace) {
     /** Where Kubernetes puts what a pod may show. */
     private static final Path OF_POD = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
 
@@ -39,8 +39,8 @@ public record KubernetesAccess(String address, Login login, RemoteTls tls, Strin
         Path namespace = folder.resolve("namespace");
         return new KubernetesAccess(
                 "https://" + (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port,
-                new Login.TokenFile(token),
-                RemoteTls.ofFiles(folder.resolve("ca.crt"), /* certificate= */ null, /* key= */ null),
+                new ApiCredentials.TokenFile(token),
+                RemoteApiTls.ofFiles(folder.resolve("ca.crt"), /* certificate= */ null, /* key= */ null),
                 Files.exists(namespace)
                         ? Files.readString(namespace, StandardCharsets.UTF_8).strip()
                         : "default");

@@ -7,7 +7,7 @@
  *     Workload api = Workload.deployment("shop", "api");
  *     List<Steerer> others = workloads.steerers(api); // with any of them, leave it alone
  *     Scale scale = workloads.scale(api);
- *     UsageSource usage = new PodUsage(cluster, "shop", scale.selector(), InstantSource.system());
+ *     UsageSource usage = new PodUsageSource(cluster, "shop", scale.selector(), InstantSource.system());
  *     switch (workloads.scale(api, Set.of(scale.wanted()), 5)) {
  *         case Scale.Outcome.Ordered(Scale now) -> {} // until now.present() is 5, pods come and go
  *         case Scale.Outcome.Changed(Scale now) -> {} // somebody else wants now.wanted()
@@ -16,9 +16,10 @@
  * }
  *
  * <ul>
- *   <li>{@link io.headgate.autoscale.kubernetes.Workloads}: how many replicas there are, and who else decides that.
- *   <li>{@link io.headgate.autoscale.kubernetes.PodSizes}: how large each one is, while it runs.
- *   <li>{@link io.headgate.autoscale.kubernetes.PodUsage}: what they use, and who ran out of memory.
+ *   <li>{@link io.headgate.autoscale.kubernetes.WorkloadScaler}: how many replicas there are, and who else decides
+ *       that.
+ *   <li>{@link io.headgate.autoscale.kubernetes.PodResizer}: how large each one is, while it runs.
+ *   <li>{@link io.headgate.autoscale.kubernetes.PodUsageSource}: what they use, and who ran out of memory.
  *   <li>{@link io.headgate.autoscale.kubernetes.EndpointWatch}: where a service's pods answer, as it changes.
  *   <li>{@link io.headgate.autoscale.kubernetes.Kubeconfig}, {@link io.headgate.autoscale.kubernetes.KubernetesAccess}:
  *       how a cluster is reached.
@@ -26,7 +27,7 @@
  *
  * <h2>What the caller has to keep to</h2>
  *
- * <p>A {@link io.headgate.autoscale.metrics.RemoteException} with the outcome {@code UNKNOWN} may have been carried
+ * <p>A {@link io.headgate.autoscale.metrics.RemoteApiException} with the outcome {@code UNKNOWN} may have been carried
  * out. Give the same order again: all of them may be given twice.
  *
  * <h2>Why it is so</h2>

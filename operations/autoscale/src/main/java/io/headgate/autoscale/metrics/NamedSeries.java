@@ -1,6 +1,6 @@
 package io.headgate.autoscale.metrics;
 
-import io.headgate.autoscale.metrics.Matrix.Series;
+import io.headgate.autoscale.metrics.PrometheusMatrix.Series;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -25,19 +25,19 @@ final class NamedSeries {
         this.problems = problems;
     }
 
-    Map<String, Series> of(Matrix part) {
+    Map<String, Series> of(PrometheusMatrix part) {
         Map<String, Series> named = new LinkedHashMap<>();
         Set<String> twice = new HashSet<>();
         for (Series series : part.series()) {
             String name = name(series);
             if (name == null) {
                 problems.add(expression.text() + ": a series has no label " + expression.label() + ", only "
-                        + RemoteApi.clipped(series.labels().keySet().toString()) + expected());
+                        + JsonApiClient.clipped(series.labels().keySet().toString()) + expected());
                 continue;
             }
             Series other = named.putIfAbsent(name, series);
             if (other != null && twice.add(name)) {
-                problems.add(expression.text() + ": several series for " + RemoteApi.clipped(name)
+                problems.add(expression.text() + ": several series for " + JsonApiClient.clipped(name)
                         + ", which differ in " + differences(series, other) + expected());
             }
         }
@@ -61,6 +61,6 @@ final class NamedSeries {
         labels.addAll(other.labels().keySet());
         labels.removeIf(label -> String.valueOf(one.labels().get(label))
                 .equals(String.valueOf(other.labels().get(label))));
-        return RemoteApi.clipped(String.join(", ", labels));
+        return JsonApiClient.clipped(String.join(", ", labels));
     }
 }

@@ -1,8 +1,8 @@
 package io.headgate.autoscale.metrics;
 
-import io.headgate.autoscale.metrics.Matrix.Series;
-import io.headgate.autoscale.recommend.Input.Usage;
-import io.headgate.autoscale.recommend.Resource;
+import io.headgate.autoscale.metrics.PrometheusMatrix.Series;
+import io.headgate.autoscale.recommend.RecommenderInput.Usage;
+import io.headgate.autoscale.recommend.ScalingResource;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -18,12 +18,13 @@ public final class PrometheusSource implements UsageSource {
     /** Some 100 MB: a thousand replicas for a day, and a half. */
     private static final int MOST_SAMPLES = 2_000_000;
 
-    private final RemoteApi api;
+    private final JsonApiClient api;
     private final PrometheusExpression expression;
-    private final Resource resource;
+    private final ScalingResource resource;
     private final InstantSource clock;
 
-    public PrometheusSource(RemoteApi api, PrometheusExpression expression, Resource resource, InstantSource clock) {
+    public PrometheusSource(
+            JsonApiClient api, PrometheusExpression expression, ScalingResource resource, InstantSource clock) {
         this.api = api;
         this.expression = expression;
         this.resource = resource;
@@ -31,10 +32,11 @@ public final class PrometheusSource implements UsageSource {
     }
 
     @Override
-    public Reading read(Instant since, Instant until) throws InterruptedException {
+    public UsageReading read(Instant since, Instant until) throws InterruptedException {
         var samples = new ArrayList<Usage>();
         Set<String> problems = new LinkedHashSet<>();
-        var range = new PrometheusRange(api, expression, PrometheusRange.minute(since), PrometheusRange.minute(until));
+        var range = new PrometheusRangeQuery(
+                api, expression, PrometheusRangeQuery.minute(since), PrometheusRangeQuery.minute(until));
         try {
             while (range.hasNext()) {
                 add(range.read(), samples, problems);
@@ -43,16 +45,16 @@ public final class PrometheusSource implements UsageSource {
             if (!missing.isEmpty()) {
                 problems.add(missing);
             }
-        } catch (RemoteException e) {
+        } catch (RemoteApiException e) {
             problems.add(e.getMessage());
         }
-        return new Reading(samples, List.copyOf(problems));
+        return new UsageReading(samples, List.copyOf(problems));
     }
 
-    private void add(Matrix part, List<Usage> samples, Set<String> problems) {
+    private void add(PrometheusMatrix part, List<Usage> samples, Set<String> problems) {
         if (!part.warnings().isEmpty()) {
             problems.add(api.address() + " warns that something is missing: "
-                    + RemoteApi.clipped(String.join("; ", part.warnings())));
+                    + JsonApiClient.clipped(String.join("; ", part.warnings())));
             return;
         }
         new NamedSeries(expression, problems).of(part).forEach((name, series) -> {

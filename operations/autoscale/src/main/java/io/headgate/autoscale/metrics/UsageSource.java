@@ -8,5 +8,5 @@ public interface UsageSource {
      * What is known of the time from {@code since} to before {@code until}; what is missing is not there. Samples come
      * late, some by a minute: ask for the last minutes again each time. One that comes twice counts once.
      */
-    Reading read(Instant since, Instant until) throws InterruptedException;
+    UsageReading read(Instant since, Instant until) throws InterruptedException;
 }

@@ -2,7 +2,8 @@
  * What services use: samples for {@link io.headgate.autoscale.recommend.Recommender}, from whoever measures them.
  *
  * {@snippet lang=java :
- * try (RemoteApi prometheus = RemoteApi.of("https://prometheus:9090", new Login.Nobody(), RemoteTls.ofMachine())) {
+ * try (JsonApiClient prometheus = JsonApiClient.of("https://prometheus:9090", new Login.Nobody(),
+ * RemoteApiTls.ofMachine())) {
  *     var cores = new PrometheusExpression("sum by (pod) (rate(cpu_seconds_total[2m]))", "pod", INTERVAL);
  *     var source = new PrometheusSource(prometheus, cores, Resource.CPU, InstantSource.system());
  *     Reading reading = source.read(now.minus(lateness), now); // every minute
@@ -15,11 +16,11 @@
  * <ul>
  *   <li>{@link io.headgate.autoscale.metrics.PrometheusSource}: an expression of the user's, with a sample for each
  *       minute.
- *   <li>{@link io.headgate.autoscale.metrics.LocalUsage}: processes and control groups on this machine.
- *   <li>{@code PodUsage} of {@code operations/autoscale}: a cluster's metrics API.
+ *   <li>{@link io.headgate.autoscale.metrics.LocalUsageSource}: processes and control groups on this machine.
+ *   <li>{@code PodUsageSource} of {@code operations/autoscale}: a cluster's metrics API.
  * </ul>
  *
- * <p>{@link io.headgate.autoscale.metrics.PrometheusTrace} writes a long time as a trace for {@link
+ * <p>{@link io.headgate.autoscale.metrics.PrometheusTraceExporter} writes a long time as a trace for {@link
  * io.headgate.autoscale.backtest.Backtest}.
  *
  * <h2>What a source promises</h2>
@@ -32,7 +33,7 @@
  *
  * <p>HTTP is spoken by the JDK's own client. Netty's event loops serve requests, and no control loop is to wait on
  * them; {@code HttpURLConnection} has no PATCH, which Kubernetes wants. Its class is loaded with the first {@link
- * io.headgate.autoscale.metrics.RemoteApi}, so a node that scales nothing does without.
+ * io.headgate.autoscale.metrics.JsonApiClient}, so a node that scales nothing does without.
  */
 @NullMarked
 package io.headgate.autoscale.metrics;

@@ -22,9 +22,9 @@ public record Recommendation(
         double size,
         double before,
         Cause cause,
-        @Nullable Wish small,
-        @Nullable Wish large,
-        @Nullable Row row,
+        @Nullable WindowProposal small,
+        @Nullable WindowProposal large,
+        @Nullable WindowMergeRule row,
         boolean isRising,
         List<Limit> limits) {
     /** What decides about a size. */
@@ -68,7 +68,7 @@ public record Recommendation(
      * @param resource that asks for most
      * @param peak its greatest use
      */
-    public record Wish(double size, double need, Resource resource, Peak peak) {
+    public record WindowProposal(double size, double need, ScalingResource resource, DemandPeak peak) {
         @Override
         public String toString() {
             return String.format(
@@ -91,7 +91,8 @@ public record Recommendation(
     }
 
     /** The same, with what the windows asked for. */
-    Recommendation by(Wish largeWish, @Nullable Wish smallWish, Row itsRow, boolean rising) {
+    Recommendation by(
+            WindowProposal largeWish, @Nullable WindowProposal smallWish, WindowMergeRule itsRow, boolean rising) {
         return new Recommendation(size, before, cause, smallWish, largeWish, itsRow, rising, limits);
     }
 

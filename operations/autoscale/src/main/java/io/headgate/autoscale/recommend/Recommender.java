@@ -2,7 +2,7 @@ package io.headgate.autoscale.recommend;
 
 import io.headgate.autoscale.recommend.Recommendation.Cause;
 import io.headgate.autoscale.recommend.Recommendation.Limit;
-import io.headgate.autoscale.recommend.Recommendation.Wish;
+import io.headgate.autoscale.recommend.Recommendation.WindowProposal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Says how large one target should be. It changes nothing itself: it recommends the same again until it hears by {@link
- * Input.Resized} that the target has that size, so an order that got lost is repeated and never doubled.
+ * RecommenderInput.Resized} that the target has that size, so an order that got lost is repeated and never doubled.
  *
  * <p>Confined to its owner. The same inputs at the same times always give the same recommendations. Cost: constant time
  * for a sample; for an evaluation, as many steps as there are replicas, times the minutes of median and lateness.
@@ -24,10 +24,10 @@ public final class Recommender {
     /** Early enough for every cool-down to be over, and late enough to compute with. */
     private static final long NEVER = Long.MIN_VALUE / 2;
 
-    private final Target target;
-    private final Settings settings;
-    private final Demands demands;
-    private final TwoWindows windows;
+    private final ScalingTarget target;
+    private final RecommenderSettings settings;
+    private final DemandHistory demands;
+    private final TwoWindowMerger windows;
 
     /** More than 0. */
     private double size;
@@ -38,7 +38,7 @@ public final class Recommender {
     /** The size that is needed when another site is lost; 0 for none. */
     private double reserved;
 
-    private Input.@Nullable Manual manual;
+    private RecommenderInput.@Nullable Manual manual;
 
     /** Why the size is held; null if it is not. */
     private @Nullable String held;
@@ -47,16 +47,16 @@ public final class Recommender {
     private @Nullable Long heldUntilMillis;
 
     /** @param size that the target has, more than 0 */
-    public Recommender(Target target, Settings settings, double size) {
+    public Recommender(ScalingTarget target, RecommenderSettings settings, double size) {
         this.target = target;
         this.settings = settings;
         this.size = checkSize(size);
-        demands = new Demands(target, settings);
-        windows = new TwoWindows(Minutes.in(settings.windows().small()));
+        demands = new DemandHistory(target, settings);
+        windows = new TwoWindowMerger(Minutes.in(settings.windows().small()));
     }
 
     /** One that goes on where another one was. */
-    public Recommender(Target target, Settings settings, State state) {
+    public Recommender(ScalingTarget target, RecommenderSettings settings, RecommenderState state) {
         this(target, settings, state.size());
         changedAtMillis = state.changedAtMillis();
         evaluatedAtMillis = state.evaluatedAtMillis();
@@ -77,8 +77,8 @@ public final class Recommender {
     }
 
     /** What has to be stored so that another one can go on. */
-    public State state() {
-        return new State(
+    public RecommenderState state() {
+        return new RecommenderState(
                 size,
                 changedAtMillis,
                 evaluatedAtMillis,
@@ -94,10 +94,10 @@ public final class Recommender {
     }
 
     /**
-     * The greatest load of the large window, in cores and requests: what {@link Reserve} shares out among other sites.
-     * Of a resource of which nothing is known there is nothing.
+     * The greatest load of the large window, in cores and requests: what {@link FailoverReserve} shares out among other
+     * sites. Of a resource of which nothing is known there is nothing.
      */
-    public Map<Resource, Double> peaks(long nowMillis) {
+    public Map<ScalingResource, Double> peaks(long nowMillis) {
         long minute = Minutes.at(nowMillis);
         return demands.peaks(minute - Minutes.in(settings.windows().large()), minute, target.unit());
     }
@@ -108,44 +108,44 @@ public final class Recommender {
      * @param nowMillis milliseconds since 1970
      * @return a recommendation when the size was looked at, be it that nothing is to change
      */
-    public Optional<Recommendation> step(Input input, long nowMillis) {
+    public Optional<Recommendation> step(RecommenderInput input, long nowMillis) {
         demands.settle(Minutes.at(nowMillis));
         return switch (input) {
-            case Input.Fact fact -> {
+            case RecommenderInput.Fact fact -> {
                 learn(fact, nowMillis);
                 yield Optional.empty();
             }
-            case Input.Tick _ -> isDue(nowMillis) ? Optional.of(evaluate(nowMillis)) : Optional.empty();
-            case Input.Manual wish -> {
+            case RecommenderInput.Tick _ -> isDue(nowMillis) ? Optional.of(evaluate(nowMillis)) : Optional.empty();
+            case RecommenderInput.Manual wish -> {
                 manual = wish;
                 yield Optional.of(evaluate(nowMillis));
             }
-            case Input.ManualEnd _ -> {
+            case RecommenderInput.ManualEnd _ -> {
                 manual = null;
                 yield Optional.of(evaluate(nowMillis));
             }
-            case Input.Shortage(var requests) ->
+            case RecommenderInput.Shortage(var requests) ->
                 requests.isShort() ? Optional.of(answerShortage(requests, nowMillis)) : Optional.empty();
-            case Input.Kill _ -> Optional.of(answerKill(nowMillis));
+            case RecommenderInput.Kill _ -> Optional.of(answerKill(nowMillis));
         };
     }
 
-    private void learn(Input.Fact fact, long nowMillis) {
+    private void learn(RecommenderInput.Fact fact, long nowMillis) {
         switch (fact) {
-            case Input.Usage usage -> {
+            case RecommenderInput.Usage usage -> {
                 if (held == null && (heldUntilMillis == null || usage.atMillis() >= heldUntilMillis)) {
                     demands.add(usage);
                 }
             }
-            case Input.Resized(var now) -> {
+            case RecommenderInput.Resized(var now) -> {
                 if (now != size) {
                     size = checkSize(now);
                     changedAtMillis = nowMillis;
                 }
             }
-            case Input.Reserved(var floor) -> reserved = floor;
-            case Input.Hold(var reason) -> held = reason;
-            case Input.HoldEnd _ -> {
+            case RecommenderInput.Reserved(var floor) -> reserved = floor;
+            case RecommenderInput.Hold(var reason) -> held = reason;
+            case RecommenderInput.HoldEnd _ -> {
                 heldUntilMillis = held == null ? heldUntilMillis : (Long) nowMillis;
                 held = null;
             }
@@ -186,15 +186,16 @@ public final class Recommender {
     private Recommendation merged(long nowMillis) {
         long minute = Minutes.at(nowMillis);
         long from = minute - Minutes.in(settings.windows().small());
-        Wish large = demands.wish(minute - Minutes.in(settings.windows().large()), minute, size);
-        Wish small = demands.wish(from, minute, size);
+        WindowProposal large =
+                demands.wish(minute - Minutes.in(settings.windows().large()), minute, size);
+        WindowProposal small = demands.wish(from, minute, size);
         if (large == null) {
             return settled(Cause.NOTHING_KNOWN, size, new ArrayList<>());
         }
         double wantedSmall = small == null ? size : small.size();
         boolean isRising = small != null && windows.isRising(small.need(), minute);
-        Row row = Row.of(fit(large.size()), fit(wantedSmall), size);
-        double picked = TwoWindows.pick(row, isRising, large.size(), wantedSmall, size);
+        WindowMergeRule row = WindowMergeRule.of(fit(large.size()), fit(wantedSmall), size);
+        double picked = TwoWindowMerger.pick(row, isRising, large.size(), wantedSmall, size);
         var limits = new ArrayList<Limit>();
         if (fit(picked) < size) {
             if (demands.known(from, minute) < ENOUGH_KNOWN) {
@@ -211,7 +212,7 @@ public final class Recommender {
      * and clients that are refused come again, so it asks for one step only, and for no other until that can have
      * helped.
      */
-    private Recommendation answerShortage(Requests requests, long nowMillis) {
+    private Recommendation answerShortage(RequestCounts requests, long nowMillis) {
         Recommendation ordered = ordered(nowMillis);
         if (ordered != null) {
             return ordered;
@@ -232,7 +233,7 @@ public final class Recommender {
             return ordered;
         }
         long minute = Minutes.at(nowMillis);
-        if (target.shape() == Target.Shape.REPLICAS) {
+        if (target.shape() == ScalingTarget.Shape.REPLICAS) {
             return upwards(Cause.KILL, target.sizes().above(size), minute);
         }
         demands.addKill(size, minute);

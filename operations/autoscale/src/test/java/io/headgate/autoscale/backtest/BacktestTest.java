@@ -7,15 +7,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import io.headgate.autoscale.backtest.BacktestReport.Outcome;
-import io.headgate.autoscale.recommend.Extremes;
-import io.headgate.autoscale.recommend.Input;
+import io.headgate.autoscale.recommend.AllowedSizes;
 import io.headgate.autoscale.recommend.Minutes;
+import io.headgate.autoscale.recommend.MonotonicQueue;
 import io.headgate.autoscale.recommend.Recommendation;
 import io.headgate.autoscale.recommend.Recommender;
-import io.headgate.autoscale.recommend.Resource;
-import io.headgate.autoscale.recommend.Settings;
-import io.headgate.autoscale.recommend.Sizes;
-import io.headgate.autoscale.recommend.Target;
+import io.headgate.autoscale.recommend.RecommenderInput;
+import io.headgate.autoscale.recommend.RecommenderSettings;
+import io.headgate.autoscale.recommend.ScalingResource;
+import io.headgate.autoscale.recommend.ScalingTarget;
 import io.headgate.autoscale.recommend.Watermarks;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
@@ -53,7 +53,7 @@ final class BacktestTest {
         return backtest.report();
     }
 
-    private static Outcome of(List<Outcome> outcomes, Way way) {
+    private static Outcome of(List<Outcome> outcomes, PolicyKind way) {
         return outcomes.stream()
                 .filter(outcome -> outcome.way().equals(way.toString()))
                 .findFirst()
@@ -67,9 +67,9 @@ final class BacktestTest {
         assertThat(report.all())
                 .allSatisfy(outcome -> assertThat(outcome.changesPerDay()).isZero());
         // With the highest watermarks 0.5 and 1 a new size is used to 71%.
-        assertThat(of(report.best(), Way.TWO_WINDOWS).cost()).isBetween(1.0, 1.6);
-        assertThat(of(report.best(), Way.STATIC).cost()).isEqualTo(1);
-        assertThat(of(report.best(), Way.STATIC).lostPercent()).isZero();
+        assertThat(of(report.best(), PolicyKind.TWO_WINDOWS).cost()).isBetween(1.0, 1.6);
+        assertThat(of(report.best(), PolicyKind.STATIC).cost()).isEqualTo(1);
+        assertThat(of(report.best(), PolicyKind.STATIC).lostPercent()).isZero();
     }
 
     /** From the third noon on it is twice the size: half of it is lost until new capacity serves. */
@@ -78,7 +78,7 @@ final class BacktestTest {
         IntToDoubleFunction step = minute -> minute < 2.5 * DAY ? 10 : 40;
         for (int minutes : new int[] {0, 7, 60}) {
             var options = new BacktestOptions(
-                    Settings.DEFAULT, Duration.ofMinutes(minutes), Duration.ofHours(30), 1.0, 0.5, null);
+                    RecommenderSettings.DEFAULT, Duration.ofMinutes(minutes), Duration.ofHours(30), 1.0, 0.5, null);
             Outcome hpa = replay(options, 4, step).all().stream()
                     .filter(outcome -> outcome.setting().equals("target 50%"))
                     .findFirst()
@@ -122,11 +122,16 @@ final class BacktestTest {
                 tc.draw(lists(integers(-9, 160)).minSize(1).maxSize(60), "quarters used in each half hour");
         int setting = tc.draw(integers(0, 14), "setting");
         int together = tc.draw(integers(1, 90), "minutes replayed at once");
-        Settings base = Settings.DEFAULT.with(Duration.ofHours(2), Duration.ofHours(10));
+        RecommenderSettings base = RecommenderSettings.DEFAULT.with(Duration.ofHours(2), Duration.ofHours(10));
         var watermarks = new Watermarks((6 + setting) / 40.0, (6 + setting) / 20.0);
-        var settings = new Settings(base.windows(), watermarks, base.memory(), base.pace());
-        var target = new Target(
-                "", Target.Shape.REPLICA_SIZE, Map.of(Resource.REQUESTS, 1.0), new Sizes.Steps(1), 1, 1_000_000);
+        var settings = new RecommenderSettings(base.windows(), watermarks, base.memory(), base.pace());
+        var target = new ScalingTarget(
+                "",
+                ScalingTarget.Shape.REPLICA_SIZE,
+                Map.of(ScalingResource.REQUESTS, 1.0),
+                new AllowedSizes.Steps(1),
+                1,
+                1_000_000);
         var recommender = new Recommender(target, settings, 1);
         var replay = new Replay(settings);
 
@@ -139,14 +144,14 @@ final class BacktestTest {
         for (int minute = 0; minute < loads.length; minute++) {
             long now = minute * Minutes.MILLIS;
             if (loads[minute] >= 0) {
-                recommender.step(new Input.Usage("", Resource.REQUESTS, loads[minute], now), now);
+                recommender.step(new RecommenderInput.Usage("", ScalingResource.REQUESTS, loads[minute], now), now);
             }
             if (minute % Minutes.in(settings.pace().evaluation()) == 0) {
                 size = recommender
-                        .step(new Input.Tick(), now)
+                        .step(new RecommenderInput.Tick(), now)
                         .map(Recommendation::size)
                         .orElse(size);
-                recommender.step(new Input.Resized(size), now);
+                recommender.step(new RecommenderInput.Resized(size), now);
             }
             if ((minute + 1) % together == 0) {
                 double replayed = replay.size(minute + 1 - together, loads, together, setting);
@@ -161,21 +166,21 @@ final class BacktestTest {
     /** The two windows alone. */
     private static final class Replay {
         private final WindowPeaks peaks;
-        private final Rival rival;
-        private final Run[] runs;
+        private final SimulatedPolicy rival;
+        private final PolicyRun[] runs;
 
-        Replay(Settings settings) {
+        Replay(RecommenderSettings settings) {
             peaks = new WindowPeaks(settings);
-            rival = Way.TWO_WINDOWS.rival(peaks, settings, /* judgedFrom= */ 0);
-            runs = rival.settings().stream().map(_ -> new Run(0, 0)).toArray(Run[]::new);
+            rival = PolicyKind.TWO_WINDOWS.rival(peaks, settings, /* judgedFrom= */ 0);
+            runs = rival.settings().stream().map(_ -> new PolicyRun(0, 0)).toArray(PolicyRun[]::new);
         }
 
         /** What a setting has ordered at the end of these minutes, which follow those of the call before. */
         double size(int first, double[] loads, int count, int setting) {
-            Chunk chunk = Chunk.of(first, loads, first, first + count, 1, Extremes.greatest());
+            DemandChunk chunk = DemandChunk.of(first, loads, first, first + count, 1, MonotonicQueue.greatest());
             peaks.read(chunk);
             rival.play(chunk, runs);
-            for (Run run : runs) {
+            for (PolicyRun run : runs) {
                 run.count(chunk, chunk.end());
             }
             return runs[setting].size();

@@ -27,12 +27,12 @@ final class TraceReaderTest {
         Path file = folder.resolve("web.csv");
         Files.write(file, bytes);
         Map<String, List<Double>> services = new LinkedHashMap<>();
-        var timelines = new ArrayList<Timeline>();
+        var timelines = new ArrayList<TraceResampler>();
         TraceFormat format = TraceFormat.of(file, null);
         TraceReader.read(file, format, name -> {
             var minutes = new ArrayList<Double>();
             services.put(name, minutes);
-            var timeline = new Timeline(format.everyMinutes(), (_, demand, count) -> {
+            var timeline = new TraceResampler(format.everyMinutes(), (_, demand, count) -> {
                 for (int i = 0; i < count; i++) {
                     minutes.add(demand[i]);
                 }
@@ -40,7 +40,7 @@ final class TraceReaderTest {
             timelines.add(timeline);
             return timeline;
         });
-        timelines.forEach(Timeline::end);
+        timelines.forEach(TraceResampler::end);
         return services;
     }
 

@@ -7,19 +7,19 @@ import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.model.SiteDrain;
 import io.headgate.configuration.objects.ConfigFiles;
 import io.headgate.configuration.objects.ConfigObjects;
-import io.headgate.configuration.yaml.Problems;
+import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlReader;
-import io.headgate.fleet.StoreVisit;
+import io.headgate.fleet.ConfigSync;
 import io.headgate.fleet.config.ConfigChange;
 import io.headgate.fleet.config.ConfigEditor;
-import io.headgate.fleet.config.ConfigEditor.Signature;
-import io.headgate.fleet.config.ConfigEditor.Wish;
-import io.headgate.fleet.config.SharedConfiguration;
-import io.headgate.fleet.leader.FleetLoop;
-import io.headgate.fleet.leader.SiteKeeper;
+import io.headgate.fleet.config.ConfigEditor.Attribution;
+import io.headgate.fleet.config.ConfigEditor.EditRequest;
+import io.headgate.fleet.config.ConfigRepository;
+import io.headgate.fleet.leader.SingletonController;
+import io.headgate.fleet.leader.SiteFailoverController;
+import io.headgate.fleet.membership.LocalConfigCopy;
 import io.headgate.fleet.membership.NodeReport;
-import io.headgate.fleet.membership.SharedCopy;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
 import io.headgate.store.Store;
@@ -55,12 +55,12 @@ class HeldSiteTest {
     @AutoClose
     private final MemberStore store = new MemberStore(member, Duration.ofSeconds(20));
 
-    private final ConfigEditor editor = new ConfigEditor(new SharedConfiguration(store), ConfigFiles.elsewhere(HERE));
+    private final ConfigEditor editor = new ConfigEditor(new ConfigRepository(store), ConfigFiles.elsewhere(HERE));
 
     private final Map<String, Map<Long, Integer>> loads = new HashMap<>();
     private Map<String, String> rehearsing = Map.of();
     private Instant now = Instant.parse("2030-01-01T00:00:00Z");
-    private List<Plan> plans = List.of();
+    private List<ScalingPlan> plans = List.of();
     private boolean isWanted = true;
 
     private Node east = new Node("e1", "east");
@@ -68,8 +68,8 @@ class HeldSiteTest {
 
     @BeforeEach
     void share() {
-        var document =
-                (Mapping) Objects.requireNonNull(YamlReader.read("front.yaml", """
+        var document = (Mapping)
+                Objects.requireNonNull(YamlReader.read("front.yaml", """
                 sites: { east: {}, west: {} }
                 listeners: { web: { bind: "127.0.0.1:80" } }
                 hosts: { "*": { routes: [{ pool: api }] } }
@@ -80,12 +80,12 @@ class HeldSiteTest {
                 """.formatted("""
                         reserve: false, max-replicas: 20, replica: { requests: 10 },
                         behavior: { small-window: 1m, large-window: 1m, evaluate: 5s, cool-down: 0s, drain: 0s },
-                        actuator: { exec: { command: [machines] } }"""), new Problems()));
-        editor.apply(new Wish(ConfigObjects.split(document), Set.of(), false, null, false), by("me"));
+                        actuator: { exec: { command: [machines] } }"""), new ProblemCollector()));
+        editor.apply(new EditRequest(ConfigObjects.split(document), Set.of(), false, null, false), by("me"));
     }
 
-    private static Signature by(String author) {
-        return new Signature("", author, "");
+    private static Attribution by(String author) {
+        return new Attribution("", author, "");
     }
 
     private boolean serves(String site) {
@@ -99,7 +99,7 @@ class HeldSiteTest {
         for (Instant end = now.plus(time); now.isBefore(end); now = now.plus(LOOK)) {
             plans = switch (ConfigReader.read(
                     editor.document(editor.newest(), Set.of()), ConfigFiles.elsewhere(HERE))) {
-                case ConfigResult.Valid(var frontDoor, var _) -> Plan.of(frontDoor);
+                case ConfigResult.Valid(var frontDoor, var _) -> ScalingPlan.of(frontDoor);
                 case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
             };
             for (String site : List.of("east", "west")) {
@@ -113,8 +113,8 @@ class HeldSiteTest {
         return sizes;
     }
 
-    private Order order() {
-        return Objects.requireNonNull(ScalingLoop.orders(store).get("east"));
+    private ScalingDecision order() {
+        return Objects.requireNonNull(ScalingController.orders(store).get("east"));
     }
 
     /** It stays while the site is away, and also when it is back, as what was then is no demand. */
@@ -156,19 +156,20 @@ class HeldSiteTest {
                 () -> rehearsing = Map.of());
     }
 
-    private final class Node extends TestNode {
+    private final class Node extends ScalingTestNode {
         private final String name;
         private final String site;
-        private final StoreVisit visit;
-        private @Nullable SharedCopy newest;
+        private final ConfigSync visit;
+        private @Nullable LocalConfigCopy newest;
         private boolean isThere = true;
 
         Node(String name, String site) {
             super(/* found= */ 1);
             this.name = name;
             this.site = site;
-            List<FleetLoop<?>> loops = List.of(new SiteKeeper(_ -> {}), new ScalingLoop(name, this));
-            visit = new StoreVisit(name, store, loops, new Random(1));
+            List<SingletonController<?>> loops =
+                    List.of(new SiteFailoverController(_ -> {}), new ScalingController(name, this));
+            visit = new ConfigSync(name, store, loops, new Random(1));
         }
 
         /** As if its lease had run out. */
@@ -188,19 +189,19 @@ class HeldSiteTest {
         }
 
         @Override
-        public List<Plan> plans() {
+        public List<ScalingPlan> plans() {
             return plans;
         }
 
         @Override
-        public Map<String, PoolUse> uses() {
+        public Map<String, PoolLoad> uses() {
             Map<Long, Integer> its = loads.getOrDefault(site, Map.of());
             long minute = now.getEpochSecond() / 60;
-            List<PoolUse.Minute> last = LongStream.range(minute - 10, minute)
+            List<PoolLoad.Minute> last = LongStream.range(minute - 10, minute)
                     .filter(its::containsKey)
-                    .mapToObj(each -> new PoolUse.Minute(each, its.getOrDefault(each, 0)))
+                    .mapToObj(each -> new PoolLoad.Minute(each, its.getOrDefault(each, 0)))
                     .toList();
-            return Map.of("api", new PoolUse(0, last, its.getOrDefault(minute, 0), now.toEpochMilli(), 0, 0, 0, 0));
+            return Map.of("api", new PoolLoad(0, last, its.getOrDefault(minute, 0), now.toEpochMilli(), 0, 0, 0, 0));
         }
 
         @Override

@@ -26,10 +26,10 @@ final class EndpointWatchTest {
     private static final class Followed implements EndpointWatch.Listener, AutoCloseable {
         private final BlockingQueue<List<PodEndpoint>> changes = new LinkedBlockingQueue<>();
         private final BlockingQueue<String> reasons = new LinkedBlockingQueue<>();
-        private final Kubernetes client;
+        private final KubernetesClient client;
         private final Thread thread;
 
-        Followed(FakeCluster cluster) throws IOException {
+        Followed(FakeKubernetesApi cluster) throws IOException {
             client = cluster.client();
             var watch = new EndpointWatch(client, "shop", "api", null, this, _ -> Duration.ZERO);
             thread = Thread.ofVirtual().start(() -> {
@@ -65,7 +65,7 @@ final class EndpointWatchTest {
         }
     }
 
-    private static void put(FakeCluster cluster, int slice, List<Integer> pods) {
+    private static void put(FakeKubernetesApi cluster, int slice, List<Integer> pods) {
         List<String> endpoints = pods.stream()
                 .map(pod -> "{\"addresses\":[\"10.0.0." + pod + "\"],\"targetRef\":{\"name\":\"api-" + pod + "\"}}")
                 .toList();
@@ -86,7 +86,7 @@ final class EndpointWatchTest {
     @HegelTest(testCases = 40)
     void whateverHappensToWatchesTheEndpointsAreThoseOfTheCluster(TestCase tc) throws Exception {
         Map<Integer, List<Integer>> slices = new TreeMap<>();
-        try (var cluster = new FakeCluster();
+        try (var cluster = new FakeKubernetesApi();
                 var followed = new Followed(cluster)) {
             followed.await(List.of());
             int steps = tc.draw(integers(1, 20), "steps");
@@ -121,7 +121,7 @@ final class EndpointWatchTest {
 
     @Test
     void aListWhosePastIsForgottenHalfWayIsReadFromItsBeginning() throws Exception {
-        try (var cluster = new FakeCluster()) {
+        try (var cluster = new FakeKubernetesApi()) {
             for (int slice = 1; slice <= 5; slice++) {
                 put(cluster, slice, List.of(slice));
             }
@@ -142,7 +142,7 @@ final class EndpointWatchTest {
 
     @Test
     void aClusterThatIsTooOldIsNamedAsThat() throws Exception {
-        try (var cluster = new FakeCluster()) {
+        try (var cluster = new FakeKubernetesApi()) {
             cluster.age();
             try (var followed = new Followed(cluster)) {
                 assertThat(followed.reasons.take())
@@ -154,7 +154,7 @@ final class EndpointWatchTest {
 
     @Test
     void aWatchEndsWithTheClientOfItsCluster() throws Exception {
-        try (var cluster = new FakeCluster();
+        try (var cluster = new FakeKubernetesApi();
                 var followed = new Followed(cluster)) {
             followed.await(List.of());
             followed.client.close();
@@ -165,7 +165,7 @@ final class EndpointWatchTest {
 
     @Test
     void conditionsAndPortsAreReadAsKubernetesMeansThem() {
-        var slices = new Slices("web");
+        var slices = new EndpointSlices("web");
         slices.step(new JsonMapper().readTree("""
                 {"type": "ADDED", "object": {
                   "metadata": {"name": "a", "resourceVersion": "5"},

@@ -7,9 +7,9 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
-import io.headgate.autoscale.metrics.Login;
+import io.headgate.autoscale.metrics.ApiCredentials;
 import io.headgate.pki.CertifiedKey;
-import io.headgate.pki.ClientTls;
+import io.headgate.pki.JdkClientTls;
 import io.headgate.pki.PemFile;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -75,7 +75,8 @@ final class KubeconfigTest {
         BlockingQueue<String> seen = new ArrayBlockingQueue<>(10);
         HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(
-                new HttpsConfigurator(ClientTls.context(PemFile.read(LOCALHOST), CertifiedKey.read(LOCALHOST, null))) {
+                new HttpsConfigurator(
+                        JdkClientTls.context(PemFile.read(LOCALHOST), CertifiedKey.read(LOCALHOST, null))) {
                     @Override
                     public void configure(HttpsParameters parameters) {
                         var wanted = getSSLContext().getDefaultSSLParameters();
@@ -99,8 +100,8 @@ final class KubeconfigTest {
         server.start();
         try {
             Path config = config(server.getAddress().getPort());
-            try (Kubernetes byCertificate = Kubernetes.of(Kubeconfig.read(config, null));
-                    Kubernetes byToken = Kubernetes.of(Kubeconfig.read(config, "other"))) {
+            try (KubernetesClient byCertificate = KubernetesClient.of(Kubeconfig.read(config, null));
+                    KubernetesClient byToken = KubernetesClient.of(Kubeconfig.read(config, "other"))) {
                 byCertificate.get("/version");
                 byToken.get("/version");
                 assertThat(byCertificate.namespace()).isEqualTo("shop");
@@ -152,7 +153,7 @@ final class KubeconfigTest {
         Files.writeString(folder.resolve("namespace"), "shop");
         KubernetesAccess access = KubernetesAccess.ofPod(environment, folder);
         assertThat(access.address()).isEqualTo("https://[fd00::1]:443");
-        assertThat(access.login()).isEqualTo(new Login.TokenFile(token));
+        assertThat(access.login()).isEqualTo(new ApiCredentials.TokenFile(token));
         assertThat(access.namespace()).isEqualTo("shop");
         assertThat(access.tls().files().make()).containsExactly(folder.resolve("ca.crt"));
         assertThatIOException()

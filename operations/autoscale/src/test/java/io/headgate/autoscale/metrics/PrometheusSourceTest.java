@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.sun.net.httpserver.HttpServer;
-import io.headgate.autoscale.recommend.Input.Usage;
-import io.headgate.autoscale.recommend.Resource;
+import io.headgate.autoscale.recommend.RecommenderInput.Usage;
+import io.headgate.autoscale.recommend.ScalingResource;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import java.io.IOException;
@@ -30,7 +30,7 @@ final class PrometheusSourceTest {
     private HttpServer server;
 
     @SuppressWarnings("NullAway.Init") // before each test
-    private RemoteApi api;
+    private JsonApiClient api;
 
     /** More minutes than this are too much at once. */
     private volatile int mostPoints;
@@ -55,8 +55,10 @@ final class PrometheusSourceTest {
             exchange.close();
         });
         server.start();
-        api = RemoteApi.of(
-                "http://127.0.0.1:" + server.getAddress().getPort(), new Login.Nobody(), RemoteTls.ofMachine());
+        api = JsonApiClient.of(
+                "http://127.0.0.1:" + server.getAddress().getPort(),
+                new ApiCredentials.Anonymous(),
+                RemoteApiTls.ofMachine());
     }
 
     private static Map<String, String> form(String body) {
@@ -85,14 +87,14 @@ final class PrometheusSourceTest {
         server.stop(0);
     }
 
-    private Reading read(long first, long end) {
+    private UsageReading read(long first, long end) {
         try {
             return new PrometheusSource(
                             api,
                             new PrometheusExpression("x", "pod", PrometheusExpression.INTERVAL),
-                            Resource.REQUESTS,
-                            () -> PrometheusRange.time(end))
-                    .read(PrometheusRange.time(first), PrometheusRange.time(end));
+                            ScalingResource.REQUESTS,
+                            () -> PrometheusRangeQuery.time(end))
+                    .read(PrometheusRangeQuery.time(first), PrometheusRangeQuery.time(end));
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
@@ -103,11 +105,11 @@ final class PrometheusSourceTest {
         long first = tc.draw(integers(0, 1_000_000), "first");
         int count = tc.draw(integers(1, 30_000), "minutes");
         mostPoints = tc.draw(integers(10, 20_000), "most points");
-        Reading reading = read(first, first + count);
+        UsageReading reading = read(first, first + count);
         assertThat(reading.problems()).isEmpty();
         assertThat(reading.samples())
                 .isEqualTo(LongStream.range(first, first + count)
-                        .mapToObj(minute -> new Usage("a", Resource.REQUESTS, minute, 60_000 * minute))
+                        .mapToObj(minute -> new Usage("a", ScalingResource.REQUESTS, minute, 60_000 * minute))
                         .toList());
     }
 
@@ -127,7 +129,7 @@ final class PrometheusSourceTest {
     void whatIsNotSurelyLoadIsNoSample(String said, String problem) {
         mostPoints = 100;
         answer = said;
-        Reading reading = read(1, 2);
+        UsageReading reading = read(1, 2);
         assertThat(reading.samples()).isEmpty();
         assertThat(reading.problems()).anyMatch(each -> each.contains(problem));
     }
@@ -143,8 +145,8 @@ final class PrometheusSourceTest {
     @ParameterizedTest
     @CsvSource({"2026-01-01T00:00:00Z, 0", "2026-01-01T00:00:00.001Z, 1", "2026-01-01T00:01:00Z, 1"})
     void aTimeBeginsAtItsFirstWholeMinute(Instant time, int after) {
-        assertThat(PrometheusRange.minute(time))
-                .isEqualTo(PrometheusRange.minute(Instant.parse("2026-01-01T00:00:00Z")) + after);
+        assertThat(PrometheusRangeQuery.minute(time))
+                .isEqualTo(PrometheusRangeQuery.minute(Instant.parse("2026-01-01T00:00:00Z")) + after);
     }
 
     @ParameterizedTest

@@ -3,8 +3,8 @@ package io.headgate.autoscale.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.headgate.autoscale.recommend.Input.Usage;
-import io.headgate.autoscale.recommend.Resource;
+import io.headgate.autoscale.recommend.RecommenderInput.Usage;
+import io.headgate.autoscale.recommend.ScalingResource;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,12 +84,12 @@ final class PrometheusTest {
         prometheus.close();
     }
 
-    private static Reading read(String expression, @Nullable String label, Instant since, Instant until)
+    private static UsageReading read(String expression, @Nullable String label, Instant since, Instant until)
             throws InterruptedException {
         return new PrometheusSource(
                         prometheus.api(),
                         new PrometheusExpression(expression, label, PrometheusExpression.INTERVAL),
-                        Resource.CPU,
+                        ScalingResource.CPU,
                         () -> at(MINUTES))
                 .read(since, until);
     }
@@ -99,7 +99,7 @@ final class PrometheusTest {
         for (String pod : List.of("a", "b")) {
             for (int minute = first; minute < end; minute++) {
                 if (minute <= GAP_START || minute >= GAP_END) {
-                    expected.add(new Usage(pod, Resource.CPU, value(pod, minute), 1000 * second(minute)));
+                    expected.add(new Usage(pod, ScalingResource.CPU, value(pod, minute), 1000 * second(minute)));
                 }
             }
         }
@@ -108,23 +108,24 @@ final class PrometheusTest {
 
     @Test
     void moreThanOneAnswerMayHaveComesWholeAndAGapStaysOne() throws Exception {
-        Reading reading = read("cores", "pod", at(0), at(MINUTES));
+        UsageReading reading = read("cores", "pod", at(0), at(MINUTES));
         assertThat(reading.problems()).isEmpty();
         assertThat(reading.samples()).containsExactlyInAnyOrderElementsOf(expected(0, MINUTES));
     }
 
     @Test
     void samplesAreOfWholeMinutesWithinTheTime() throws Exception {
-        Reading reading = read("cores", "pod", at(10).plusMillis(1), at(20).plusMillis(1));
+        UsageReading reading = read("cores", "pod", at(10).plusMillis(1), at(20).plusMillis(1));
         assertThat(reading.samples()).containsExactlyInAnyOrderElementsOf(expected(11, 21));
-        assertThat(read("cores", "pod", at(10), at(10))).isEqualTo(new Reading(List.of(), List.of()));
+        assertThat(read("cores", "pod", at(10), at(10))).isEqualTo(new UsageReading(List.of(), List.of()));
     }
 
     @Test
     void expressionsArriveAsTheyWereWritten() throws Exception {
-        Reading reading = read("sum(cores{path=\"/x?a=1&b=+%20\\\"ü\"}) # a&b=c", null, at(3), at(4));
+        UsageReading reading = read("sum(cores{path=\"/x?a=1&b=+%20\\\"ü\"}) # a&b=c", null, at(3), at(4));
         assertThat(reading)
-                .isEqualTo(new Reading(List.of(new Usage("all", Resource.CPU, 6.5, 1000 * second(3))), List.of()));
+                .isEqualTo(new UsageReading(
+                        List.of(new Usage("all", ScalingResource.CPU, 6.5, 1000 * second(3))), List.of()));
     }
 
     @Test
@@ -138,14 +139,15 @@ final class PrometheusTest {
 
     @Test
     void whatIsNotKeptAnyMoreIsNamedWithWhatIs() throws Exception {
-        Reading before = read("cores", "pod", START.minus(Duration.ofDays(400)), START.minus(Duration.ofDays(300)));
+        UsageReading before =
+                read("cores", "pod", START.minus(Duration.ofDays(400)), START.minus(Duration.ofDays(300)));
         assertThat(before.samples()).isEmpty();
         assertThat(before.problems())
                 .singleElement()
                 .asString()
                 .endsWith("cores: has values since 2026-03-02T00:00:00Z, not since 2025-01-26T00:00:00Z");
 
-        Reading partly = read("cores", "pod", START.minus(Duration.ofDays(1)), at(5));
+        UsageReading partly = read("cores", "pod", START.minus(Duration.ofDays(1)), at(5));
         assertThat(partly.samples()).hasSize(10);
         assertThat(partly.problems()).singleElement().asString().contains("has values since 2026-03-02T00:00:00Z");
 
@@ -157,14 +159,14 @@ final class PrometheusTest {
 
     @Test
     void seriesThatCouldBeReadInTwoWaysAreLeftOut() throws Exception {
-        Reading reading = read("twice", "pod", at(0), at(5));
+        UsageReading reading = read("twice", "pod", at(0), at(5));
         assertThat(reading.samples()).isEmpty();
         assertThat(reading.problems())
                 .singleElement()
                 .asString()
                 .contains("several series for a, which differ in container (expected: one for each pod,");
         assertThat(read("sum by (pod) (twice)", "pod", at(0), at(1)).samples())
-                .containsExactly(new Usage("a", Resource.CPU, 2, 1000 * second(0)));
+                .containsExactly(new Usage("a", ScalingResource.CPU, 2, 1000 * second(0)));
         assertThat(read("cores", "node", at(0), at(1)).problems())
                 .singleElement()
                 .asString()
@@ -174,7 +176,7 @@ final class PrometheusTest {
     @Test
     void aTraceHasEachMinuteOfEachServiceInItsOrder() throws Exception {
         var out = new StringWriter();
-        var trace = new PrometheusTrace(
+        var trace = new PrometheusTraceExporter(
                 prometheus.api(), new PrometheusExpression("cores", "pod", PrometheusExpression.INTERVAL));
         assertThat(trace.write(at(0), at(MINUTES), out)).isEmpty();
         assertThat(trace.reached()).isEqualTo(at(MINUTES));
@@ -196,10 +198,10 @@ final class PrometheusTest {
     void aWrongPasswordIsNoGap(@TempDir Path folder) throws Exception {
         Path password = Files.writeString(folder.resolve("password"), "wrong");
         int port = Integer.parseInt(prometheus.api().address().replaceFirst(".*:", ""));
-        try (RemoteApi api = RunningPrometheus.api(port, password)) {
-            var trace =
-                    new PrometheusTrace(api, new PrometheusExpression("cores", "pod", PrometheusExpression.INTERVAL));
-            assertThatExceptionOfType(RemoteException.class)
+        try (JsonApiClient api = RunningPrometheus.api(port, password)) {
+            var trace = new PrometheusTraceExporter(
+                    api, new PrometheusExpression("cores", "pod", PrometheusExpression.INTERVAL));
+            assertThatExceptionOfType(RemoteApiException.class)
                     .isThrownBy(() -> trace.write(at(0), at(1), new StringWriter()))
                     .withMessageContaining("401");
         }

@@ -2,7 +2,7 @@ package io.headgate.autoscale.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.autoscale.metrics.RemoteApi.Request;
+import io.headgate.autoscale.metrics.JsonApiClient.Request;
 import io.headgate.testkit.Counterparts;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
@@ -20,7 +20,7 @@ final class RunningPrometheus implements AutoCloseable {
     private static final String PASSWORD = "open sesame";
 
     private final Process process;
-    private final RemoteApi api;
+    private final JsonApiClient api;
     private final Path said;
 
     /** @param samples in the format OpenMetrics, with times in seconds */
@@ -58,11 +58,11 @@ final class RunningPrometheus implements AutoCloseable {
                 .start();
     }
 
-    static RemoteApi api(int port, Path password) throws IOException {
-        return RemoteApi.of(
+    static JsonApiClient api(int port, Path password) throws IOException {
+        return JsonApiClient.of(
                 "https://localhost:" + port,
-                new Login.Basic("me", password),
-                RemoteTls.ofFiles(LOCALHOST, /* certificate= */ null, /* key= */ null));
+                new ApiCredentials.Basic("me", password),
+                RemoteApiTls.ofFiles(LOCALHOST, /* certificate= */ null, /* key= */ null));
     }
 
     private void awaitReady() throws IOException, InterruptedException {
@@ -70,14 +70,14 @@ final class RunningPrometheus implements AutoCloseable {
             try {
                 api.ask(Request.get("/api/v1/status/buildinfo", Duration.ofMinutes(1)));
                 return;
-            } catch (RemoteException _) {
+            } catch (RemoteApiException _) {
                 assertThat(process.isAlive()).as(Files.readString(said)).isTrue();
                 Thread.onSpinWait();
             }
         }
     }
 
-    RemoteApi api() {
+    JsonApiClient api() {
         return api;
     }
 

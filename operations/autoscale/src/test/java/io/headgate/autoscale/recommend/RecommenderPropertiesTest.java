@@ -19,25 +19,26 @@ final class RecommenderPropertiesTest {
     /** What rises is remembered for twice the small window. */
     private static final Duration HOURS = Duration.ofHours(7);
 
-    private static Sizes sizes(TestCase tc) {
+    private static AllowedSizes sizes(TestCase tc) {
         return tc.draw(
                 sampledFrom(
-                        new Sizes.Steps(1),
-                        new Sizes.Steps(0.25),
-                        new Sizes.Ladder(List.of(1.0, 2.0, 4.0, 8.0, 16.0, 32.0, 64.0, 128.0, 256.0)),
-                        new Sizes.Ladder(List.of(3.0, 4.0, 6.0, 9.0, 13.0, 20.0, 30.0, 50.0, 90.0))),
+                        new AllowedSizes.Steps(1),
+                        new AllowedSizes.Steps(0.25),
+                        new AllowedSizes.Ladder(List.of(1.0, 2.0, 4.0, 8.0, 16.0, 32.0, 64.0, 128.0, 256.0)),
+                        new AllowedSizes.Ladder(List.of(3.0, 4.0, 6.0, 9.0, 13.0, 20.0, 30.0, 50.0, 90.0))),
                 "sizes");
     }
 
-    private static Target target(Sizes sizes, double least, double most) {
-        return new Target("a", Target.Shape.REPLICA_SIZE, Map.of(Resource.CPU, 1.0), sizes, least, most);
+    private static ScalingTarget target(AllowedSizes sizes, double least, double most) {
+        return new ScalingTarget(
+                "a", ScalingTarget.Shape.REPLICA_SIZE, Map.of(ScalingResource.CPU, 1.0), sizes, least, most);
     }
 
     @HegelTest(testCases = 50)
     void aConstantLoadMakesOneChangeAtMost(TestCase tc) {
-        Sizes sizes = sizes(tc);
+        AllowedSizes sizes = sizes(tc);
         double size = sizes.atLeast(tc.draw(doubles(1, 90), "size"));
-        var target = new ScaledTarget(target(sizes, 1, 1_000), Settings.DEFAULT, size);
+        var target = new SimulatedTarget(target(sizes, 1, 1_000), RecommenderSettings.DEFAULT, size);
 
         target.use(tc.draw(doubles(0, 100), "load"), Duration.ofHours(8));
 
@@ -48,7 +49,8 @@ final class RecommenderPropertiesTest {
     void theSameLoadGivesTheSameSizeBack(TestCase tc) {
         double load = tc.draw(doubles(2, 400), "load");
         // With whole cores two loads that are alike may have sizes that are not.
-        var target = new ScaledTarget(target(new Sizes.Steps(0.001), 0.001, 10_000), Settings.DEFAULT, 1);
+        var target = new SimulatedTarget(
+                target(new AllowedSizes.Steps(0.001), 0.001, 10_000), RecommenderSettings.DEFAULT, 1);
         target.use(3 * load, HOURS).use(load, HOURS);
         double before = target.size();
 
@@ -72,76 +74,78 @@ final class RecommenderPropertiesTest {
     void noRecommendationIsOutOfBounds(TestCase tc) {
         double least = tc.draw(integers(1, 20), "least");
         double most = least + tc.draw(integers(0, 40), "more");
-        Target target = target(new Sizes.Steps(1), least, most);
-        var recommender = new Recommender(target, Settings.DEFAULT, tc.draw(doubles(0.5, 100), "size"));
+        ScalingTarget target = target(new AllowedSizes.Steps(1), least, most);
+        var recommender = new Recommender(target, RecommenderSettings.DEFAULT, tc.draw(doubles(0.5, 100), "size"));
         long now = 0;
-        for (Input input : tc.draw(lists(sampledFrom(inputs())).minSize(1).maxSize(60), "inputs")) {
+        for (RecommenderInput input :
+                tc.draw(lists(sampledFrom(inputs())).minSize(1).maxSize(60), "inputs")) {
             now += tc.draw(sampledFrom(1_000L, 60_000L, 600_000L), "later");
             Recommendation heard = recommender
-                    .step(input instanceof Input.Usage usage ? at(usage, now) : input, now)
+                    .step(input instanceof RecommenderInput.Usage usage ? at(usage, now) : input, now)
                     .orElse(null);
             if (heard != null && heard.cause() != Recommendation.Cause.HOLD) {
                 assertThat(heard.size()).isBetween(least, most);
-                recommender.step(new Input.Resized(heard.size()), now);
+                recommender.step(new RecommenderInput.Resized(heard.size()), now);
             }
         }
     }
 
-    private static List<Input> inputs() {
+    private static List<RecommenderInput> inputs() {
         return List.of(
-                new Input.Tick(),
-                new Input.Usage("a", Resource.CPU, 0, 0),
-                new Input.Usage("a", Resource.CPU, 9, 0),
-                new Input.Usage("b", Resource.CPU, 300, 0),
-                new Input.Shortage(new Requests(10, 5, 5, 0)),
-                new Input.Shortage(new Requests(0, 5, 5, 0)),
-                new Input.Kill("a"),
-                new Input.Reserved(30),
-                new Input.Reserved(0),
-                new Input.Manual(1_000, 5_000_000),
-                new Input.Manual(0.01, 5_000_000),
-                new Input.ManualEnd(),
-                new Input.Hold("drained"),
-                new Input.HoldEnd());
+                new RecommenderInput.Tick(),
+                new RecommenderInput.Usage("a", ScalingResource.CPU, 0, 0),
+                new RecommenderInput.Usage("a", ScalingResource.CPU, 9, 0),
+                new RecommenderInput.Usage("b", ScalingResource.CPU, 300, 0),
+                new RecommenderInput.Shortage(new RequestCounts(10, 5, 5, 0)),
+                new RecommenderInput.Shortage(new RequestCounts(0, 5, 5, 0)),
+                new RecommenderInput.Kill("a"),
+                new RecommenderInput.Reserved(30),
+                new RecommenderInput.Reserved(0),
+                new RecommenderInput.Manual(1_000, 5_000_000),
+                new RecommenderInput.Manual(0.01, 5_000_000),
+                new RecommenderInput.ManualEnd(),
+                new RecommenderInput.Hold("drained"),
+                new RecommenderInput.HoldEnd());
     }
 
-    private static Input.Usage at(Input.Usage usage, long millis) {
-        return new Input.Usage(usage.replica(), usage.resource(), usage.amount(), millis);
+    private static RecommenderInput.Usage at(RecommenderInput.Usage usage, long millis) {
+        return new RecommenderInput.Usage(usage.replica(), usage.resource(), usage.amount(), millis);
     }
 
     /** Some minutes of three replicas: in their order, and in any other in which none is late. */
     @HegelTest(testCases = 100)
     void samplesMayArriveInAnyOrderWithinTheLateness(TestCase tc) {
-        var samples = new ArrayList<Input.Usage>();
+        var samples = new ArrayList<RecommenderInput.Usage>();
         int minutes = tc.draw(integers(1, 12), "minutes");
         for (int minute = 0; minute < minutes; minute++) {
             for (String replica : List.of("a", "b", "c")) {
-                samples.add(new Input.Usage(
-                        replica, Resource.CPU, tc.draw(integers(0, 50), "cores"), 60_000L * (minute + 100)));
+                samples.add(new RecommenderInput.Usage(
+                        replica, ScalingResource.CPU, tc.draw(integers(0, 50), "cores"), 60_000L * (minute + 100)));
             }
         }
         // Each arrives up to five minutes after it was measured.
-        record Arrival(Input.Usage usage, long atMillis) {}
+        record Arrival(RecommenderInput.Usage usage, long atMillis) {}
         List<Arrival> arrivals = tc.draw(permutations(samples), "order").stream()
                 .map(usage -> new Arrival(usage, usage.atMillis() + 60_000L * tc.draw(integers(0, 5), "late")))
                 .sorted(Comparator.comparingLong(Arrival::atMillis))
                 .toList();
 
-        Target target = new Target(
+        ScalingTarget target = new ScalingTarget(
                 "a",
-                tc.draw(sampledFrom(Target.Shape.values()), "shape"),
-                Map.of(Resource.CPU, 1.0),
-                new Sizes.Steps(1),
+                tc.draw(sampledFrom(ScalingTarget.Shape.values()), "shape"),
+                Map.of(ScalingResource.CPU, 1.0),
+                new AllowedSizes.Steps(1),
                 1,
                 1_000);
-        var ordered = new Recommender(target, Settings.DEFAULT, 10);
+        var ordered = new Recommender(target, RecommenderSettings.DEFAULT, 10);
         samples.forEach(usage -> ordered.step(usage, usage.atMillis()));
-        var shuffled = new Recommender(target, Settings.DEFAULT, 10);
-        shuffled.step(new Input.Reserved(0), samples.getFirst().atMillis());
+        var shuffled = new Recommender(target, RecommenderSettings.DEFAULT, 10);
+        shuffled.step(new RecommenderInput.Reserved(0), samples.getFirst().atMillis());
         arrivals.forEach(arrival -> shuffled.step(arrival.usage(), arrival.atMillis()));
 
         long end = 60_000L * (minutes + 106);
-        assertThat(shuffled.step(new Input.Tick(), end)).isEqualTo(ordered.step(new Input.Tick(), end));
+        assertThat(shuffled.step(new RecommenderInput.Tick(), end))
+                .isEqualTo(ordered.step(new RecommenderInput.Tick(), end));
         assertThat(shuffled.state().seen()).isEqualTo(ordered.state().seen());
     }
 
@@ -149,11 +153,11 @@ final class RecommenderPropertiesTest {
     void whoGoesOnWithAStoredStateSaysTheSame(TestCase tc) {
         var loads = tc.draw(lists(integers(0, 50)).minSize(2).maxSize(12), "load of each half hour");
         int stop = tc.draw(integers(1, loads.size()), "restart after");
-        var one = new ScaledTarget(ScaledTarget.CORES, Settings.DEFAULT, 10);
-        var other = new ScaledTarget(ScaledTarget.CORES, Settings.DEFAULT, 10);
+        var one = new SimulatedTarget(SimulatedTarget.CORES, RecommenderSettings.DEFAULT, 10);
+        var other = new SimulatedTarget(SimulatedTarget.CORES, RecommenderSettings.DEFAULT, 10);
         for (int i = 0; i < loads.size(); i++) {
             if (i == stop) {
-                other.restart(ScaledTarget.CORES, Settings.DEFAULT);
+                other.restart(SimulatedTarget.CORES, RecommenderSettings.DEFAULT);
             }
             one.use(loads.get(i), Duration.ofMinutes(33));
             other.use(loads.get(i), Duration.ofMinutes(33));

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class RecommenderTest {
-    private static ScaledTarget cores(double size) {
-        return new ScaledTarget(ScaledTarget.CORES, Settings.DEFAULT, size);
+    private static SimulatedTarget cores(double size) {
+        return new SimulatedTarget(SimulatedTarget.CORES, RecommenderSettings.DEFAULT, size);
     }
 
     /** Cores used, for four hours each, and the size after that: the numbers of the article, rounded up. */
@@ -31,7 +31,7 @@ final class RecommenderTest {
             at a watermark nothing happens,           100, 75 37.5,      100 100
             """)
     void aSizeFollowsFromItsUsage(String name, double size, String usage, String sizes) {
-        ScaledTarget target = cores(size);
+        SimulatedTarget target = cores(size);
         var seen = new ArrayList<String>();
         for (String cores : usage.split(" ", -1)) {
             target.use(Double.parseDouble(cores), Duration.ofHours(4));
@@ -43,7 +43,7 @@ final class RecommenderTest {
 
     @Test
     void yesterdaysPeakIsReachedInOneStepAsSoonAsTheLoadRisesAgain() {
-        ScaledTarget target = cores(12).use(48, Duration.ofHours(2)).use(5, Duration.ofHours(20));
+        SimulatedTarget target = cores(12).use(48, Duration.ofHours(2)).use(5, Duration.ofHours(20));
         assertThat(target.size()).isEqualTo(10);
         target.changes().clear();
 
@@ -51,7 +51,7 @@ final class RecommenderTest {
 
         assertThat(target.changes()).singleElement().satisfies(change -> {
             assertThat(change.size()).isEqualTo(91);
-            assertThat(change.row()).isEqualTo(Row.UP_UP);
+            assertThat(change.row()).isEqualTo(WindowMergeRule.UP_UP);
             assertThat(change.why())
                     .startsWith("10 to 91, by the windows: large window: 90.51 for a peak of 48 by cpu at 2027-01-15T");
         });
@@ -59,7 +59,7 @@ final class RecommenderTest {
 
     @Test
     void lessIsEnoughAfterTheSmallWindowAndNotAfterTheLargeOne() {
-        ScaledTarget target = cores(100).use(60, Duration.ofHours(40));
+        SimulatedTarget target = cores(100).use(60, Duration.ofHours(40));
         assertThat(target.size()).isEqualTo(100);
 
         target.use(20, Duration.ofHours(3));
@@ -85,7 +85,7 @@ final class RecommenderTest {
 
     @Test
     void noDataIsNotNoUsage() {
-        ScaledTarget target = cores(100).use(60, Duration.ofHours(4)).hearNothing(Duration.ofHours(40));
+        SimulatedTarget target = cores(100).use(60, Duration.ofHours(4)).hearNothing(Duration.ofHours(40));
         assertThat(target.changes()).isEmpty();
 
         target.use(5, Duration.ofHours(2));
@@ -98,8 +98,8 @@ final class RecommenderTest {
 
     @Test
     void refusalsForLackOfCapacityAskForOneStepAtATimeAndNotAgainUntilThatCanHaveHelped() {
-        ScaledTarget target = cores(10).use(7, Duration.ofHours(4));
-        var refused = new Input.Shortage(new Requests(100, 60, 40, 0));
+        SimulatedTarget target = cores(10).use(7, Duration.ofHours(4));
+        var refused = new RecommenderInput.Shortage(new RequestCounts(100, 60, 40, 0));
 
         Recommendation first = target.hear(refused).orElseThrow();
         assertThat(first.cause()).isEqualTo(Cause.SHORTAGE);
@@ -112,22 +112,22 @@ final class RecommenderTest {
 
     @Test
     void whatClientsSendBeyondTheirOwnLimitsIsNoDemand() {
-        ScaledTarget target = cores(10).use(7, Duration.ofHours(4));
-        assertThat(target.hear(new Input.Shortage(new Requests(100, 0, 0, 1_000_000))))
+        SimulatedTarget target = cores(10).use(7, Duration.ofHours(4));
+        assertThat(target.hear(new RecommenderInput.Shortage(new RequestCounts(100, 0, 0, 1_000_000))))
                 .isEmpty();
     }
 
     @Test
     void aTriggerSeesABurstAtOnceAndNeverMakesSmaller() {
-        ScaledTarget target = cores(10).use(5, Duration.ofHours(4)).use(30, Duration.ofMinutes(1));
+        SimulatedTarget target = cores(10).use(5, Duration.ofHours(4)).use(30, Duration.ofMinutes(1));
         assertThat(target.size()).isEqualTo(10);
-        assertThat(target.hear(new Input.Shortage(new Requests(1_000, 1, 0, 0)))
+        assertThat(target.hear(new RecommenderInput.Shortage(new RequestCounts(1_000, 1, 0, 0)))
                         .orElseThrow()
                         .size())
                 .isEqualTo(57);
 
-        ScaledTarget idle = cores(10).use(0.5, Duration.ofHours(1));
-        assertThat(idle.hear(new Input.Shortage(new Requests(1_000, 1, 0, 0)))
+        SimulatedTarget idle = cores(10).use(0.5, Duration.ofHours(1));
+        assertThat(idle.hear(new RecommenderInput.Shortage(new RequestCounts(1_000, 1, 0, 0)))
                         .orElseThrow()
                         .isChange())
                 .isFalse();
@@ -135,8 +135,8 @@ final class RecommenderTest {
 
     @Test
     void whatATriggerHasAskedForLastsAsLongAsThePeakInTheSmallWindow() {
-        ScaledTarget target = cores(10).use(5, Duration.ofHours(4)).use(30, Duration.ofMinutes(1));
-        target.hear(new Input.Shortage(new Requests(1_000, 1, 0, 0)));
+        SimulatedTarget target = cores(10).use(5, Duration.ofHours(4)).use(30, Duration.ofMinutes(1));
+        target.hear(new RecommenderInput.Shortage(new RequestCounts(1_000, 1, 0, 0)));
 
         target.use(5, Duration.ofMinutes(170));
         assertThat(target.size()).isEqualTo(57);
@@ -146,52 +146,61 @@ final class RecommenderTest {
 
     @Test
     void aKillGivesHalfAsMuchMemoryAgainAndMoreHeadroomForADay() {
-        Target target =
-                new Target("db", Target.Shape.REPLICA_SIZE, Map.of(Resource.MEMORY, 4.0), new Sizes.Steps(1), 1, 1_000);
-        ScaledTarget db = new ScaledTarget(target, Settings.DEFAULT, 10).use(Resource.MEMORY, 32, Duration.ofHours(4));
+        ScalingTarget target = new ScalingTarget(
+                "db",
+                ScalingTarget.Shape.REPLICA_SIZE,
+                Map.of(ScalingResource.MEMORY, 4.0),
+                new AllowedSizes.Steps(1),
+                1,
+                1_000);
+        SimulatedTarget db = new SimulatedTarget(target, RecommenderSettings.DEFAULT, 10)
+                .use(ScalingResource.MEMORY, 32, Duration.ofHours(4));
         assertThat(db.size()).as("125%").isEqualTo(10);
 
-        assertThat(db.hear(new Input.Kill("db-1")).orElseThrow().size()).isEqualTo(15);
+        assertThat(db.hear(new RecommenderInput.Kill("db-1")).orElseThrow().size())
+                .isEqualTo(15);
 
-        db.use(Resource.MEMORY, 16, Duration.ofHours(5));
+        db.use(ScalingResource.MEMORY, 16, Duration.ofHours(5));
         assertThat(db.size()).as("150%").isEqualTo(6);
-        db.use(Resource.MEMORY, 21, Duration.ofHours(1));
+        db.use(ScalingResource.MEMORY, 21, Duration.ofHours(1));
         assertThat(db.size()).as("in one step").isEqualTo(15);
     }
 
     @Test
     void theResourceThatAsksForMostDecides() {
-        Target both = new Target(
+        ScalingTarget both = new ScalingTarget(
                 "db",
-                Target.Shape.REPLICA_SIZE,
-                Map.of(Resource.CPU, 1.0, Resource.MEMORY, 4.0),
-                new Sizes.Steps(1),
+                ScalingTarget.Shape.REPLICA_SIZE,
+                Map.of(ScalingResource.CPU, 1.0, ScalingResource.MEMORY, 4.0),
+                new AllowedSizes.Steps(1),
                 1,
                 1_000);
-        ScaledTarget db = new ScaledTarget(both, Settings.DEFAULT, 4);
-        db.hear(new Input.Usage("db-1", Resource.MEMORY, 40, db.now()));
+        SimulatedTarget db = new SimulatedTarget(both, RecommenderSettings.DEFAULT, 4);
+        db.hear(new RecommenderInput.Usage("db-1", ScalingResource.MEMORY, 40, db.now()));
         db.use(3.8, Duration.ofMinutes(1));
         assertThat(db.size()).isEqualTo(13);
     }
 
     @Test
     void aSiteThatDoesNotServeKeepsItsSizeAndLearnsNothing() {
-        ScaledTarget target = cores(100).use(60, Duration.ofHours(30));
-        target.hear(new Input.Hold("east is drained"));
+        SimulatedTarget target = cores(100).use(60, Duration.ofHours(30));
+        target.hear(new RecommenderInput.Hold("east is drained"));
         target.use(0, Duration.ofHours(20));
-        target.hear(new Input.Shortage(new Requests(0, 100, 0, 0)));
+        target.hear(new RecommenderInput.Shortage(new RequestCounts(0, 100, 0, 0)));
         assertThat(target.changes()).isEmpty();
 
-        target.hear(new Input.HoldEnd());
+        target.hear(new RecommenderInput.HoldEnd());
         target.use(60, Duration.ofHours(10));
         assertThat(target.changes()).isEmpty();
     }
 
     @Test
     void aPersonsOverrideHoldsUntilItsTimeAndWithinTheBounds() {
-        ScaledTarget target = cores(100).use(60, Duration.ofHours(4));
+        SimulatedTarget target = cores(100).use(60, Duration.ofHours(4));
         long until = target.now() + Duration.ofHours(2).toMillis();
-        assertThat(target.hear(new Input.Manual(5_000, until)).orElseThrow().limits())
+        assertThat(target.hear(new RecommenderInput.Manual(5_000, until))
+                        .orElseThrow()
+                        .limits())
                 .containsExactly(Limit.MOST);
         assertThat(target.size()).isEqualTo(1_000);
 
@@ -203,8 +212,8 @@ final class RecommenderTest {
 
     @Test
     void aReserveIsTheFloor() {
-        ScaledTarget target = cores(100).use(20, Duration.ofHours(1));
-        target.hear(new Input.Reserved(70));
+        SimulatedTarget target = cores(100).use(20, Duration.ofHours(1));
+        target.hear(new RecommenderInput.Reserved(70));
         target.use(20, Duration.ofHours(4));
         assertThat(target.changes()).singleElement().satisfies(change -> {
             assertThat(change.size()).isEqualTo(70);
@@ -214,34 +223,40 @@ final class RecommenderTest {
 
     @Test
     void oneChangeGoesNoFurtherThanTheGreatestStep() {
-        Settings.Pace pace = Settings.DEFAULT.pace();
-        var settings = new Settings(
-                Settings.DEFAULT.windows(),
-                Settings.DEFAULT.load(),
-                Settings.DEFAULT.memory(),
-                new Settings.Pace(pace.evaluation(), pace.coolDown(), 2));
-        ScaledTarget target = new ScaledTarget(ScaledTarget.CORES, settings, 10).use(70, Duration.ofMinutes(30));
+        RecommenderSettings.Pace pace = RecommenderSettings.DEFAULT.pace();
+        var settings = new RecommenderSettings(
+                RecommenderSettings.DEFAULT.windows(),
+                RecommenderSettings.DEFAULT.load(),
+                RecommenderSettings.DEFAULT.memory(),
+                new RecommenderSettings.Pace(pace.evaluation(), pace.coolDown(), 2));
+        SimulatedTarget target =
+                new SimulatedTarget(SimulatedTarget.CORES, settings, 10).use(70, Duration.ofMinutes(30));
         assertThat(target.changes().stream().map(Recommendation::size)).containsExactly(20.0, 40.0, 80.0, 132.0);
     }
 
     @Test
     void replicasShareTheLoadAndOneThatTakesOverDoesNotCountTwice() {
-        Target replicas =
-                new Target("api", Target.Shape.REPLICAS, Map.of(Resource.CPU, 2.0), new Sizes.Steps(1), 1, 100);
-        var recommender = new Recommender(replicas, Settings.DEFAULT, 4);
+        ScalingTarget replicas = new ScalingTarget(
+                "api",
+                ScalingTarget.Shape.REPLICAS,
+                Map.of(ScalingResource.CPU, 2.0),
+                new AllowedSizes.Steps(1),
+                1,
+                100);
+        var recommender = new Recommender(replicas, RecommenderSettings.DEFAULT, 4);
         long now = 1_800_000_000_000L;
         Recommendation last = null;
         for (int minute = 0; minute < 60; minute++, now += Minutes.MILLIS) {
             // Each of the four is replaced after half an hour; for a minute there are both.
             for (int i = 0; i < 4; i++) {
                 if (minute <= 30) {
-                    recommender.step(new Input.Usage("old-" + i, Resource.CPU, 1, now), now);
+                    recommender.step(new RecommenderInput.Usage("old-" + i, ScalingResource.CPU, 1, now), now);
                 }
                 if (minute >= 30) {
-                    recommender.step(new Input.Usage("new-" + i, Resource.CPU, 1, now), now);
+                    recommender.step(new RecommenderInput.Usage("new-" + i, ScalingResource.CPU, 1, now), now);
                 }
             }
-            last = recommender.step(new Input.Tick(), now).orElse(last);
+            last = recommender.step(new RecommenderInput.Tick(), now).orElse(last);
         }
         var large = Objects.requireNonNull(Objects.requireNonNull(last).large());
         assertThat(large.peak().units()).isEqualTo(2);
@@ -251,11 +266,12 @@ final class RecommenderTest {
     @Test
     void whatMakesNoSenseIsRefusedWithWhatDoes() {
         assertThatThrownBy(() -> new Watermarks(0.75, 0.375)).hasMessageContaining("the low one first");
-        assertThatThrownBy(() -> new Sizes.Ladder(List.of(1.0, 4.0))).hasMessageContaining("4.0 after 1.0");
-        assertThatThrownBy(() -> new Input.Usage("a", Resource.CPU, Double.NaN, 0))
+        assertThatThrownBy(() -> new AllowedSizes.Ladder(List.of(1.0, 4.0))).hasMessageContaining("4.0 after 1.0");
+        assertThatThrownBy(() -> new RecommenderInput.Usage("a", ScalingResource.CPU, Double.NaN, 0))
                 .hasMessageContaining("0 or more");
         assertThatThrownBy(() -> cores(0)).hasMessageContaining("more than 0");
-        assertThatThrownBy(() -> new Target("a", Target.Shape.REPLICAS, Map.of(), new Sizes.Steps(1), 1, 2))
+        assertThatThrownBy(() ->
+                        new ScalingTarget("a", ScalingTarget.Shape.REPLICAS, Map.of(), new AllowedSizes.Steps(1), 1, 2))
                 .hasMessageContaining("unit");
     }
 }

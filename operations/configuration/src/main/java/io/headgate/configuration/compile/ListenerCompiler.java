@@ -42,11 +42,11 @@ final class ListenerCompiler {
             }
         }
         ServerTls tls = null;
-        io.headgate.proxy.route.Action.Redirect redirect = null;
+        io.headgate.proxy.route.RouteAction.Redirect redirect = null;
         switch (config.transport()) {
             case ListenerConfig.Transport.ClearText(var toHttps) -> {
                 if (toHttps != null) {
-                    redirect = new io.headgate.proxy.route.Action.Redirect(
+                    redirect = new io.headgate.proxy.route.RouteAction.Redirect(
                             toHttps.status(), null, "https", null, toHttps.port(), null, null);
                 }
             }

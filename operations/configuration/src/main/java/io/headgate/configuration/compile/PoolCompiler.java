@@ -1,26 +1,26 @@
 package io.headgate.configuration.compile;
 
+import io.headgate.balance.AllDownPolicy;
 import io.headgate.balance.BalancerConfig;
 import io.headgate.balance.BalancerPlan;
-import io.headgate.balance.Ejection;
+import io.headgate.balance.BalancingPolicy;
+import io.headgate.balance.EjectionPolicy;
 import io.headgate.balance.EndpointLimits;
 import io.headgate.balance.EndpointSpec;
 import io.headgate.balance.HealthPolicy;
-import io.headgate.balance.NewWork;
-import io.headgate.balance.Policy;
-import io.headgate.balance.WhenAllDown;
-import io.headgate.configuration.model.Address;
+import io.headgate.balance.NewWorkPolicy;
+import io.headgate.configuration.model.BalancingPolicyConfig;
+import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.model.EndpointConfig;
-import io.headgate.configuration.model.HealthConfig;
+import io.headgate.configuration.model.HealthCheckConfig;
 import io.headgate.configuration.model.PersistenceConfig;
-import io.headgate.configuration.model.PolicyConfig;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.configuration.read.AddressReader;
-import io.headgate.preamble.ProxyHeader;
-import io.headgate.proxy.resolve.Destination;
-import io.headgate.proxy.upstream.ClientContexts;
+import io.headgate.preamble.ProxyProtocolHeader;
+import io.headgate.proxy.resolve.EndpointDestination;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.upstream.Pool.HealthCheck;
+import io.headgate.proxy.upstream.UpstreamTlsLoader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -37,11 +37,11 @@ final class PoolCompiler {
     private static final int SPILL_OVER_PERCENT = 140;
 
     private final String ownSite;
-    private final PersistenceSecret secret;
-    private final Function<Address, Destination> named;
+    private final PersistenceSecretSource secret;
+    private final Function<EndpointAddress, EndpointDestination> named;
 
     /** @param named where an endpoint is that has a name instead of an address */
-    PoolCompiler(String ownSite, PersistenceSecret secret, Function<Address, Destination> named) {
+    PoolCompiler(String ownSite, PersistenceSecretSource secret, Function<EndpointAddress, EndpointDestination> named) {
         this.ownSite = ownSite;
         this.secret = secret;
         this.named = named;
@@ -53,7 +53,7 @@ final class PoolCompiler {
      * @throws IOException naming place and cause when a file cannot be used
      */
     @SuppressWarnings("NullAway") // it does not see @Nullable on a nested type that it reads from a class file
-    Pool pool(PoolConfig config, Set<String> drainedSites, ClientContexts contexts) throws IOException {
+    Pool pool(PoolConfig config, Set<String> drainedSites, UpstreamTlsLoader contexts) throws IOException {
         List<EndpointSpec> specs = new ArrayList<>();
         List<Pool.Endpoint> endpoints = new ArrayList<>();
         for (EndpointConfig endpoint : config.endpoints()) {
@@ -64,19 +64,19 @@ final class PoolCompiler {
         }
         // An endpoint whose name has no address is out of use as if a check had failed.
         boolean isJudged = config.health() != null
-                || endpoints.stream().anyMatch(endpoint -> endpoint.destination() instanceof Destination.Named);
+                || endpoints.stream().anyMatch(endpoint -> endpoint.destination() instanceof EndpointDestination.Named);
         PoolConfig.Ejection ejection = config.ejection();
         BalancerConfig balancer = new BalancerConfig(
                 policy(config),
                 ownSite,
                 config.panicPercent(),
                 switch (config.whenAllDown()) {
-                    case USE_ALL -> WhenAllDown.USE_ALL;
-                    case REFUSE -> WhenAllDown.REFUSE;
+                    case USE_ALL -> AllDownPolicy.USE_ALL;
+                    case REFUSE -> AllDownPolicy.REFUSE;
                 },
                 ejection == null
                         ? null
-                        : new Ejection(ejection.consecutiveFailures(), ejection.base(), ejection.maxPercent()),
+                        : new EjectionPolicy(ejection.consecutiveFailures(), ejection.base(), ejection.maxPercent()),
                 config.slowStart(),
                 new EndpointLimits(
                         config.limits().connections(),
@@ -107,30 +107,34 @@ final class PoolCompiler {
                         config.retryBudget().percent(), config.retryBudget().minPerSecond()));
     }
 
-    private NewWork newWork(EndpointConfig endpoint, Set<String> drainedSites) {
+    private NewWorkPolicy newWork(EndpointConfig endpoint, Set<String> drainedSites) {
         if (endpoint.drain()) {
-            return NewWork.NEVER;
+            return NewWorkPolicy.NEVER;
         }
-        return endpoint.site() != null && drainedSites.contains(endpoint.site()) ? NewWork.IN_NEED : NewWork.ALWAYS;
+        return endpoint.site() != null && drainedSites.contains(endpoint.site())
+                ? NewWorkPolicy.IN_NEED
+                : NewWorkPolicy.ALWAYS;
     }
 
-    private Destination destination(Address address) {
+    private EndpointDestination destination(EndpointAddress address) {
         InetAddress ip = AddressReader.unbracketed(address.host());
-        return ip == null ? named.apply(address) : new Destination.Fixed(new InetSocketAddress(ip, address.port()));
+        return ip == null
+                ? named.apply(address)
+                : new EndpointDestination.Fixed(new InetSocketAddress(ip, address.port()));
     }
 
     /** Source and header persistence are consistent hashing by that key: nothing to remember, nothing to replicate. */
-    private static Policy policy(PoolConfig config) {
+    private static BalancingPolicy policy(PoolConfig config) {
         if (config.persistence() instanceof PersistenceConfig.SourceAddress
                 || config.persistence() instanceof PersistenceConfig.Header) {
-            return new Policy.Maglev(MAGLEV_TABLE_SIZE);
+            return new BalancingPolicy.Maglev(MAGLEV_TABLE_SIZE);
         }
         return switch (config.policy()) {
-            case PolicyConfig.RoundRobin() -> new Policy.RoundRobin();
-            case PolicyConfig.LeastRequest() -> new Policy.LeastRequest(2);
-            case PolicyConfig.PeakEwma() -> new Policy.PeakEwma(java.time.Duration.ofSeconds(10));
-            case PolicyConfig.Random() -> new Policy.Random();
-            case PolicyConfig.Maglev _ -> new Policy.Maglev(MAGLEV_TABLE_SIZE);
+            case BalancingPolicyConfig.RoundRobin() -> new BalancingPolicy.RoundRobin();
+            case BalancingPolicyConfig.LeastRequest() -> new BalancingPolicy.LeastRequest(2);
+            case BalancingPolicyConfig.PeakEwma() -> new BalancingPolicy.PeakEwma(java.time.Duration.ofSeconds(10));
+            case BalancingPolicyConfig.Random() -> new BalancingPolicy.Random();
+            case BalancingPolicyConfig.Maglev _ -> new BalancingPolicy.Maglev(MAGLEV_TABLE_SIZE);
         };
     }
 
@@ -142,39 +146,39 @@ final class PoolCompiler {
         if (persistence instanceof PersistenceConfig.Header(var name)) {
             return new Pool.HashKey.Header(name);
         }
-        if (config.policy() instanceof PolicyConfig.Maglev(var key)) {
+        if (config.policy() instanceof BalancingPolicyConfig.Maglev(var key)) {
             return switch (key) {
-                case PolicyConfig.HashKey.SourceAddress() -> Pool.HashKey.Source.WHOLE;
-                case PolicyConfig.HashKey.Header(var name) -> new Pool.HashKey.Header(name);
-                case PolicyConfig.HashKey.Cookie(var name) -> new Pool.HashKey.Cookie(name);
-                case PolicyConfig.HashKey.Path() -> new Pool.HashKey.Path();
+                case BalancingPolicyConfig.HashKey.SourceAddress() -> Pool.HashKey.Source.WHOLE;
+                case BalancingPolicyConfig.HashKey.Header(var name) -> new Pool.HashKey.Header(name);
+                case BalancingPolicyConfig.HashKey.Cookie(var name) -> new Pool.HashKey.Cookie(name);
+                case BalancingPolicyConfig.HashKey.Path() -> new Pool.HashKey.Path();
             };
         }
         return Pool.HashKey.Source.WHOLE;
     }
 
     /** Without {@code case null}: Java would make several classes for such a switch, at every start. */
-    private static ProxyHeader.@Nullable Version header(PoolConfig.@Nullable ProxyProtocol version) {
+    private static ProxyProtocolHeader.@Nullable Version header(PoolConfig.@Nullable ProxyProtocol version) {
         if (version == null) {
             return null;
         }
         return switch (version) {
-            case V1 -> ProxyHeader.Version.V1;
-            case V2 -> ProxyHeader.Version.V2;
+            case V1 -> ProxyProtocolHeader.Version.V1;
+            case V2 -> ProxyProtocolHeader.Version.V2;
         };
     }
 
     @SuppressWarnings("NullAway") // it does not see @Nullable on a nested type that it reads from a class file
     private static @Nullable HealthCheck health(PoolConfig pool) {
-        HealthConfig health = pool.health();
+        HealthCheckConfig health = pool.health();
         if (health == null) {
             return null;
         }
-        HealthConfig.Schedule schedule = health.schedule();
+        HealthCheckConfig.Schedule schedule = health.schedule();
         HealthPolicy policy = new HealthPolicy(
                 schedule.interval(), schedule.timeout(), schedule.healthy(), schedule.unhealthy(), JITTER_PERCENT);
         HealthCheck.Probe probe = switch (health) {
-            case HealthConfig.Http(var path, var status, var body, var host, var _, var _) ->
+            case HealthCheckConfig.Http(var path, var status, var body, var host, var _, var _) ->
                 new HealthCheck.Probe.Http(
                         path,
                         status.stream()
@@ -182,12 +186,13 @@ final class PoolCompiler {
                                 .toList(),
                         body,
                         host);
-            case HealthConfig.Tcp _ -> new HealthCheck.Probe.Tcp();
-            case HealthConfig.Grpc grpc -> new HealthCheck.Probe.Grpc(grpc.service());
-            case HealthConfig.Udp udp -> new HealthCheck.Probe.Udp(udp.sendHex(), udp.expectHex(), udp.needsReply());
-            case HealthConfig.Dns dns -> new HealthCheck.Probe.Dns(dns.name());
+            case HealthCheckConfig.Tcp _ -> new HealthCheck.Probe.Tcp();
+            case HealthCheckConfig.Grpc grpc -> new HealthCheck.Probe.Grpc(grpc.service());
+            case HealthCheckConfig.Udp udp ->
+                new HealthCheck.Probe.Udp(udp.sendHex(), udp.expectHex(), udp.needsReply());
+            case HealthCheckConfig.Dns dns -> new HealthCheck.Probe.Dns(dns.name());
         };
-        HealthConfig.Target target = health.target();
+        HealthCheckConfig.Target target = health.target();
         return new HealthCheck(
                 policy, probe, target.port(), target.proxyProtocol() ? header(pool.proxyProtocol()) : null);
     }

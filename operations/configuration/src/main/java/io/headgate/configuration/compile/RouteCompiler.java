@@ -3,17 +3,17 @@ package io.headgate.configuration.compile;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.headgate.configuration.filter.spi.FilterProvider;
-import io.headgate.configuration.model.Action;
-import io.headgate.configuration.model.HeaderEdits;
+import io.headgate.configuration.model.ActionConfig;
+import io.headgate.configuration.model.HeaderEditsConfig;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.MatchConfig;
-import io.headgate.configuration.model.PathRewrite;
-import io.headgate.configuration.model.Redirect;
-import io.headgate.configuration.model.RetryPolicy;
+import io.headgate.configuration.model.PathRewriteConfig;
+import io.headgate.configuration.model.RedirectConfig;
+import io.headgate.configuration.model.RetryConfig;
 import io.headgate.configuration.model.RouteConfig;
 import io.headgate.http.FieldMatch;
-import io.headgate.http.Method;
 import io.headgate.http.PathMatch;
+import io.headgate.http.RequestMethod;
 import io.headgate.http.RouteMatch;
 import io.headgate.http.RouteTable;
 import io.headgate.http.ValueMatch;
@@ -75,10 +75,10 @@ final class RouteCompiler {
     private static Route route(HostConfig host, RouteConfig route, PathMatch path, Map<String, Pool> pools) {
         int prefixLength =
                 path instanceof PathMatch.Prefix(var prefix) ? (prefix.equals("/") ? 0 : prefix.length()) : -1;
-        Action.Forwarding forwarding = switch (route.action()) {
-            case Action.ToPool(var pool, var how) -> how;
-            case Action.Split(var split, var how) -> how;
-            case Action.RedirectTo _, Action.Respond _ -> null;
+        ActionConfig.Forwarding forwarding = switch (route.action()) {
+            case ActionConfig.ToPool(var pool, var how) -> how;
+            case ActionConfig.Split(var split, var how) -> how;
+            case ActionConfig.RedirectTo _, ActionConfig.Respond _ -> null;
         };
         return new Route(
                 host.pattern().toString(),
@@ -93,47 +93,47 @@ final class RouteCompiler {
                 forwarding == null ? Route.RetryPolicy.DEFAULT : retries(forwarding.retries()));
     }
 
-    private static io.headgate.proxy.route.Action action(Action action, Map<String, Pool> pools) {
+    private static io.headgate.proxy.route.RouteAction action(ActionConfig action, Map<String, Pool> pools) {
         return switch (action) {
-            case Action.ToPool(var pool, var how) ->
-                new io.headgate.proxy.route.Action.ToPool(SnapshotCompiler.named(pools, pool));
-            case Action.Split(var split, var how) ->
-                new io.headgate.proxy.route.Action.Split(
+            case ActionConfig.ToPool(var pool, var how) ->
+                new io.headgate.proxy.route.RouteAction.ToPool(SnapshotCompiler.named(pools, pool));
+            case ActionConfig.Split(var split, var how) ->
+                new io.headgate.proxy.route.RouteAction.Split(
                         split.stream()
                                 .map(weighted -> SnapshotCompiler.named(pools, weighted.pool()))
                                 .toList(),
-                        split.stream().map(Action.WeightedPool::weight).toList());
-            case Action.RedirectTo(var redirect) -> redirect(redirect);
-            case Action.Respond(var status, var body, var contentType) ->
-                new io.headgate.proxy.route.Action.Respond(status, contentType, body.getBytes(UTF_8));
+                        split.stream().map(ActionConfig.WeightedPool::weight).toList());
+            case ActionConfig.RedirectTo(var redirect) -> redirect(redirect);
+            case ActionConfig.Respond(var status, var body, var contentType) ->
+                new io.headgate.proxy.route.RouteAction.Respond(status, contentType, body.getBytes(UTF_8));
         };
     }
 
-    private static io.headgate.proxy.route.Action redirect(Redirect redirect) {
+    private static io.headgate.proxy.route.RouteAction redirect(RedirectConfig redirect) {
         return switch (redirect) {
-            case Redirect.ToLocation(var status, var location) ->
-                new io.headgate.proxy.route.Action.Redirect(status, location, null, null, -1, null, null);
-            case Redirect.Replacing(var status, var scheme, var host, var port, var path) ->
-                new io.headgate.proxy.route.Action.Redirect(
+            case RedirectConfig.ToLocation(var status, var location) ->
+                new io.headgate.proxy.route.RouteAction.Redirect(status, location, null, null, -1, null, null);
+            case RedirectConfig.Replacing(var status, var scheme, var host, var port, var path) ->
+                new io.headgate.proxy.route.RouteAction.Redirect(
                         status,
                         null,
                         scheme == null ? null : scheme.word(),
                         host,
                         port == null ? -1 : port,
-                        path instanceof PathRewrite.Whole(var whole) ? whole : null,
-                        path instanceof PathRewrite.Prefix(var prefix) ? prefix : null);
+                        path instanceof PathRewriteConfig.Whole(var whole) ? whole : null,
+                        path instanceof PathRewriteConfig.Prefix(var prefix) ? prefix : null);
         };
     }
 
-    private static Route.@Nullable Rewrite rewrite(Action.Forwarding forwarding) {
-        PathRewrite path = forwarding.path();
+    private static Route.@Nullable Rewrite rewrite(ActionConfig.Forwarding forwarding) {
+        PathRewriteConfig path = forwarding.path();
         return Route.rewrite(
-                path instanceof PathRewrite.Whole(var whole) ? whole : null,
-                path instanceof PathRewrite.Prefix(var prefix) ? prefix : null,
+                path instanceof PathRewriteConfig.Whole(var whole) ? whole : null,
+                path instanceof PathRewriteConfig.Prefix(var prefix) ? prefix : null,
                 forwarding.host());
     }
 
-    private static io.headgate.proxy.message.HeaderEdits edits(HeaderEdits edits) {
+    private static io.headgate.proxy.message.HeaderEdits edits(HeaderEditsConfig edits) {
         Map<String, String> set = new LinkedHashMap<>();
         edits.set().forEach(field -> set.put(field.name(), field.value()));
         return new io.headgate.proxy.message.HeaderEdits(
@@ -144,17 +144,17 @@ final class RouteCompiler {
                 edits.remove());
     }
 
-    private static Route.RetryPolicy retries(RetryPolicy retries) {
-        Set<Method> methods = new HashSet<>();
+    private static Route.RetryPolicy retries(RetryConfig retries) {
+        Set<RequestMethod> methods = new HashSet<>();
         for (String name : retries.methods()) {
-            for (Method method : Method.values()) {
-                if (method != Method.OTHER && method.name().equals(name.toUpperCase(Locale.ROOT))) {
+            for (RequestMethod method : RequestMethod.values()) {
+                if (method != RequestMethod.OTHER && method.name().equals(name.toUpperCase(Locale.ROOT))) {
                     methods.add(method);
                 }
             }
         }
         Set<Integer> statuses = new HashSet<>();
-        for (RetryPolicy.Cause cause : retries.on()) {
+        for (RetryConfig.Cause cause : retries.on()) {
             switch (cause) {
                 case BAD_GATEWAY, SERVICE_UNAVAILABLE, GATEWAY_TIMEOUT -> statuses.add(Integer.valueOf(cause.word()));
                 case CONNECT_FAILURE, RESET -> {}
@@ -163,8 +163,8 @@ final class RouteCompiler {
         return new Route.RetryPolicy(
                 retries.attempts(),
                 methods,
-                retries.on().contains(RetryPolicy.Cause.CONNECT_FAILURE),
-                retries.on().contains(RetryPolicy.Cause.RESET),
+                retries.on().contains(RetryConfig.Cause.CONNECT_FAILURE),
+                retries.on().contains(RetryConfig.Cause.RESET),
                 statuses);
     }
 }

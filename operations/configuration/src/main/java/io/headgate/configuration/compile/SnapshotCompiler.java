@@ -2,28 +2,28 @@ package io.headgate.configuration.compile;
 
 import io.headgate.configuration.filter.FilterTypes;
 import io.headgate.configuration.filter.spi.FilterProvider;
-import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.HostConfig;
-import io.headgate.configuration.model.Limit;
 import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.model.NamedLimit;
 import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.configuration.model.RouteConfig;
 import io.headgate.configuration.model.ScalingConfig;
 import io.headgate.configuration.model.SiteConfig;
 import io.headgate.configuration.read.AddressReader;
-import io.headgate.configuration.yaml.Problem;
-import io.headgate.proxy.resolve.Destination;
-import io.headgate.proxy.resolve.HostName;
-import io.headgate.proxy.resolve.HostNames;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.proxy.resolve.EndpointDestination;
+import io.headgate.proxy.resolve.HostNameResolver;
+import io.headgate.proxy.resolve.ResolvedHost;
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.Listener;
-import io.headgate.proxy.route.Snapshot;
+import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.route.UdpListener;
 import io.headgate.proxy.route.VirtualHost;
 import io.headgate.proxy.tls.ServerTls;
-import io.headgate.proxy.upstream.ClientContexts;
 import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.upstream.UpstreamTlsLoader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,8 +40,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compiles a validated {@link FrontDoor} into what the data plane serves. What a change leaves alone is kept from one
- * compilation to the next. Not thread-safe; one per node.
+ * Compiles a validated {@link Configuration} into what the data plane serves. What a change leaves alone is kept from
+ * one compilation to the next. Not thread-safe; one per node.
  */
 public final class SnapshotCompiler {
     /**
@@ -51,7 +51,7 @@ public final class SnapshotCompiler {
     private static final Duration FIRST_LOOKS = Duration.ofMillis(300);
 
     private final String ownSite;
-    private final HostNames names;
+    private final HostNameResolver names;
     private final PoolCompiler poolCompiler;
     private final List<FilterProvider> providers;
 
@@ -59,7 +59,7 @@ public final class SnapshotCompiler {
      * Endpoints' names of the last compilation. Held here, so that they are not looked for again if it does not come
      * into force.
      */
-    private List<HostName> lastNames = List.of();
+    private List<ResolvedHost> lastNames = List.of();
 
     /** Pools of the last compilation that another one would not change, by the very configuration they came from. */
     private IdentityHashMap<PoolConfig, Pool> known = new IdentityHashMap<>();
@@ -77,7 +77,7 @@ public final class SnapshotCompiler {
     private List<ScalingConfig> scaling = List.of();
 
     /** Likewise, by their names. */
-    private Map<String, Limit> limits = Map.of();
+    private Map<String, NamedLimit> limits = Map.of();
 
     /** What {@link #known} goes by. */
     private Set<String> drainedSites = Set.of();
@@ -86,27 +86,30 @@ public final class SnapshotCompiler {
      * @param ownSite the site whose endpoints are preferred; empty for none
      * @param secret signs persistence cookies; asked for when a pool keeps its clients by cookie
      */
-    public SnapshotCompiler(String ownSite, PersistenceSecret secret) {
+    public SnapshotCompiler(String ownSite, PersistenceSecretSource secret) {
         this(ownSite, secret, List.of());
     }
 
     /** As above, with the filters that the node's components provide. */
-    public SnapshotCompiler(String ownSite, PersistenceSecret secret, List<FilterProvider> providers) {
-        this(ownSite, secret, providers, HostNames.ofMachine());
+    public SnapshotCompiler(String ownSite, PersistenceSecretSource secret, List<FilterProvider> providers) {
+        this(ownSite, secret, providers, HostNameResolver.ofMachine());
     }
 
     /** As above, with endpoints found by {@code names}. */
-    SnapshotCompiler(String ownSite, PersistenceSecret secret, List<FilterProvider> providers, HostNames names) {
+    SnapshotCompiler(
+            String ownSite, PersistenceSecretSource secret, List<FilterProvider> providers, HostNameResolver names) {
         this(
                 ownSite,
                 names,
                 providers,
                 new PoolCompiler(
-                        ownSite, secret, address -> new Destination.Named(names.name(address.host()), address.port())));
+                        ownSite,
+                        secret,
+                        address -> new EndpointDestination.Named(names.name(address.host()), address.port())));
     }
 
     private SnapshotCompiler(
-            String ownSite, HostNames names, List<FilterProvider> providers, PoolCompiler poolCompiler) {
+            String ownSite, HostNameResolver names, List<FilterProvider> providers, PoolCompiler poolCompiler) {
         this.ownSite = ownSite;
         this.names = names;
         this.providers = providers;
@@ -116,9 +119,9 @@ public final class SnapshotCompiler {
     /**
      * Compiles the whole of {@code frontDoor}.
      *
-     * @throws PartRefused if a part of it cannot be served
+     * @throws ConfigCompileException if a part of it cannot be served
      */
-    public Snapshot compile(FrontDoor frontDoor, long revision) throws PartRefused {
+    public ProxySnapshot compile(Configuration frontDoor, long revision) throws ConfigCompileException {
         lookForNames(frontDoor);
         return compileParts(frontDoor, revision);
     }
@@ -127,22 +130,22 @@ public final class SnapshotCompiler {
      * What would keep {@code frontDoor} from being served by any machine; null if nothing. Asks for no name and makes
      * no file.
      */
-    public static @Nullable Problem refusal(FrontDoor frontDoor) {
+    public static @Nullable ConfigProblem refusal(Configuration frontDoor) {
         var pools = new PoolCompiler(
                 "",
-                PersistenceSecret.lasting(new byte[32]),
-                address ->
-                        new Destination.Fixed(new InetSocketAddress(InetAddress.getLoopbackAddress(), address.port())));
+                PersistenceSecretSource.lasting(new byte[32]),
+                address -> new EndpointDestination.Fixed(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), address.port())));
         try {
-            new SnapshotCompiler("", HostNames.ofMachine(), List.of(), pools)
+            new SnapshotCompiler("", HostNameResolver.ofMachine(), List.of(), pools)
                     .compileParts(frontDoor, /* revision= */ 1);
             return null;
-        } catch (PartRefused refused) {
+        } catch (ConfigCompileException refused) {
             return refused.problem();
         }
     }
 
-    private Snapshot compileParts(FrontDoor frontDoor, long revision) throws PartRefused {
+    private ProxySnapshot compileParts(Configuration frontDoor, long revision) throws ConfigCompileException {
         Map<String, Pool> pools = new LinkedHashMap<>();
         Set<String> drained = drainedElsewhere(frontDoor.sites());
         if (!drained.equals(drainedSites)) {
@@ -150,12 +153,12 @@ public final class SnapshotCompiler {
             known.clear();
         }
         IdentityHashMap<PoolConfig, Pool> used = new IdentityHashMap<>();
-        var contexts = new ClientContexts(lastPools.values());
+        var contexts = new UpstreamTlsLoader(lastPools.values());
         for (PoolConfig config : frontDoor.pools()) {
             Pool before = known.get(config);
             Pool pool = before != null
                     ? before
-                    : PartRefused.or(
+                    : ConfigCompileException.or(
                             config.source(),
                             "pools." + config.name(),
                             () -> poolCompiler.pool(config, drainedSites, contexts));
@@ -173,10 +176,10 @@ public final class SnapshotCompiler {
         for (ListenerConfig config : frontDoor.listeners()) {
             // Packets that the kernel forwards do not come by; their pool is among the others, for its health.
             // Inquiries are answered outside the data plane.
-            if (config instanceof ListenerConfig.Kernel || config instanceof ListenerConfig.Inquiries) {
+            if (config instanceof ListenerConfig.Kernel || config instanceof ListenerConfig.RateLimit) {
                 continue;
             }
-            Listener listener = PartRefused.or(
+            Listener listener = ConfigCompileException.or(
                     config.source(),
                     "listeners." + config.name(),
                     () -> listener(config, frontDoor, hosts, pools, lastTls.get(config.name())));
@@ -186,12 +189,12 @@ public final class SnapshotCompiler {
             }
         }
         lastTls = tls;
-        return new Snapshot(revision, listeners, List.copyOf(pools.values()));
+        return new ProxySnapshot(revision, listeners, List.copyOf(pools.values()));
     }
 
     private static Listener listener(
             ListenerConfig config,
-            FrontDoor frontDoor,
+            Configuration frontDoor,
             IdentityHashMap<List<RouteConfig>, VirtualHost> hosts,
             Map<String, Pool> pools,
             @Nullable ServerTls lastTls)
@@ -207,12 +210,12 @@ public final class SnapshotCompiler {
                         udp.idleTimeout(),
                         udp.sessions(),
                         frontDoor.drain());
-            case ListenerConfig.Kernel _, ListenerConfig.Inquiries _ ->
+            case ListenerConfig.Kernel _, ListenerConfig.RateLimit _ ->
                 throw new IllegalArgumentException(config + " (expected: a listener of the data plane)");
         };
     }
 
-    private void lookForNames(FrontDoor frontDoor) {
+    private void lookForNames(Configuration frontDoor) {
         lastNames = frontDoor.pools().stream()
                 .flatMap(pool -> pool.endpoints().stream())
                 .map(endpoint -> endpoint.address().host())
@@ -221,15 +224,15 @@ public final class SnapshotCompiler {
                 .map(names::name)
                 .toList();
         try {
-            HostNames.awaitFirstLooks(lastNames, FIRST_LOOKS);
+            HostNameResolver.awaitFirstLooks(lastNames, FIRST_LOOKS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
     /** Compiles those whose routes, or a pool of theirs, are others than before. */
-    private IdentityHashMap<List<RouteConfig>, VirtualHost> hosts(FrontDoor frontDoor, Map<String, Pool> pools)
-            throws PartRefused {
+    private IdentityHashMap<List<RouteConfig>, VirtualHost> hosts(Configuration frontDoor, Map<String, Pool> pools)
+            throws ConfigCompileException {
         Set<String> changed = new HashSet<>();
         pools.forEach((name, pool) -> {
             if (!isSame(pool, lastPools.get(name))) {
@@ -253,7 +256,7 @@ public final class SnapshotCompiler {
                     config.routes(),
                     isKept
                             ? before
-                            : PartRefused.or(
+                            : ConfigCompileException.or(
                                     config.source(),
                                     "hosts." + config.pattern(),
                                     () -> RouteCompiler.virtualHost(config, pools, filters)));
@@ -262,10 +265,10 @@ public final class SnapshotCompiler {
     }
 
     /** Forgets all compiled hosts if their filters change although their routes do not. */
-    private void forgetHostsWithStaleFilters(FrontDoor frontDoor) {
+    private void forgetHostsWithStaleFilters(Configuration frontDoor) {
         boolean isOther = !frontDoor.all(ObjectKind.SCALING).equals(scaling);
-        Map<String, Limit> named = new HashMap<>();
-        for (Limit limit : frontDoor.all(ObjectKind.LIMITS)) {
+        Map<String, NamedLimit> named = new HashMap<>();
+        for (NamedLimit limit : frontDoor.all(ObjectKind.LIMITS)) {
             named.put(limit.name(), limit);
             isOther |= limits.getOrDefault(limit.name(), limit).getClass() != limit.getClass();
         }

@@ -63,7 +63,7 @@ public sealed interface Attempt<T extends @Nullable Object> {
         return (thrown instanceof Exception && !(thrown instanceof RuntimeException))
                 || thrown instanceof IllegalArgumentException
                 || thrown instanceof IllegalStateException
-                || thrown instanceof ConfigRefused
+                || thrown instanceof ConfigRejectedException
                 || thrown instanceof UncheckedIOException;
     }
 

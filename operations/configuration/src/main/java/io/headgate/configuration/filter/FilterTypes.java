@@ -5,7 +5,7 @@ import io.headgate.configuration.filter.spi.FilterProvider;
 import io.headgate.configuration.filter.spi.FilterType;
 import io.headgate.configuration.filter.spi.NodeFilterType;
 import io.headgate.configuration.filter.spi.RouteFilterType;
-import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.ObjectKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +39,7 @@ public final class FilterTypes {
      *
      * @param providers the node's, in any order; a {@link NodeFilterType} without one gives no route a filter
      */
-    public static List<FilterProvider.Factory> factories(FrontDoor frontDoor, List<FilterProvider> providers) {
+    public static List<FilterProvider.Factory> factories(Configuration frontDoor, List<FilterProvider> providers) {
         List<FilterProvider.Factory> factories = new ArrayList<>();
         for (FilterType type : ALL) {
             switch (type) {

@@ -1,6 +1,6 @@
 package io.headgate.configuration.model;
 
-import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.yaml.SourcePosition;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param tokens who may do what; none: whoever reaches it may look, and nobody change anything
  */
 public record AdminConfig(
-        Source source, InetSocketAddress bind, ListenerConfig.@Nullable Certificate certificate, List<Token> tokens) {
+        SourcePosition source,
+        InetSocketAddress bind,
+        ListenerConfig.@Nullable Certificate certificate,
+        List<Token> tokens) {
 
     /**
      * Somebody who may ask.
@@ -46,7 +49,7 @@ public record AdminConfig(
     }
 
     /** For who may open a socket on this machine, to look. */
-    public static AdminConfig onLoopback(Source source, InetSocketAddress bind) {
+    public static AdminConfig onLoopback(SourcePosition source, InetSocketAddress bind) {
         return new AdminConfig(source, bind, null, List.of());
     }
 

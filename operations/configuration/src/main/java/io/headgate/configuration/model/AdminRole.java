@@ -1,10 +1,10 @@
 package io.headgate.configuration.model;
 
-import io.headgate.configuration.yaml.Word;
+import io.headgate.configuration.yaml.ConfigKeyword;
 import java.util.Locale;
 
 /** What a token allows; each one also what those before it do. */
-public enum AdminRole implements Word {
+public enum AdminRole implements ConfigKeyword {
     /** To look. */
     READ,
     /** To drain sites and bring them back. */

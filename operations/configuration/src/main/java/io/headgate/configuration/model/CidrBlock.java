@@ -1,7 +1,7 @@
 package io.headgate.configuration.model;
 
 import io.headgate.pki.AddressText;
-import io.headgate.proxy.message.Networks;
+import io.headgate.proxy.message.CidrSet;
 import java.net.InetAddress;
 import java.util.List;
 
@@ -26,8 +26,8 @@ public record CidrBlock(InetAddress network, int prefixLength) {
     }
 
     /** What the data plane looks for addresses in. */
-    public static Networks networks(List<CidrBlock> blocks) {
-        return Networks.of(blocks.stream().map(CidrBlock::toString).toList());
+    public static CidrSet networks(List<CidrBlock> blocks) {
+        return CidrSet.of(blocks.stream().map(CidrBlock::toString).toList());
     }
 
     public static boolean isZeroFrom(int bit, byte[] address) {

@@ -15,7 +15,7 @@ public final class ConfigRisks {
      * One sentence for each host without an endpoint for new clients or a site to send them to, and one if no site is
      * left at all.
      */
-    public static List<String> of(FrontDoor frontDoor) {
+    public static List<String> of(Configuration frontDoor) {
         List<String> found = new ArrayList<>();
         List<SiteConfig> sites = frontDoor.sites();
         Set<String> open = sites.stream()

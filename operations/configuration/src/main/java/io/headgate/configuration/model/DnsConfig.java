@@ -1,9 +1,9 @@
 package io.headgate.configuration.model;
 
-import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.IntRange;
-import io.headgate.configuration.yaml.Source;
-import io.headgate.dns.TcpLimits;
+import io.headgate.configuration.yaml.SourcePosition;
+import io.headgate.dns.DnsTcpLimits;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashSet;
@@ -22,20 +22,20 @@ import java.util.List;
  * @param zones at least one, each once
  */
 public record DnsConfig(
-        Source source,
+        SourcePosition source,
         List<InetSocketAddress> bind,
         Duration rise,
         Duration fall,
         int responsesPerSecond,
-        TcpLimits tcp,
+        DnsTcpLimits tcp,
         List<DnsMapConfig> maps,
         List<ZoneConfig> zones) {
 
     public static final int UNLIMITED = 0;
     public static final IntRange RATE_LIMIT = new IntRange(1, 1_000_000);
     public static final int DEFAULT_RATE_LIMIT = 1_000;
-    public static final IntRange CONNECTIONS = new IntRange(1, TcpLimits.MOST_CONNECTIONS);
-    public static final DurationRange HOLD = new DurationRange(Duration.ZERO, Duration.ofHours(1));
+    public static final IntRange CONNECTIONS = new IntRange(1, DnsTcpLimits.MOST_CONNECTIONS);
+    public static final DurationBounds HOLD = new DurationBounds(Duration.ZERO, Duration.ofHours(1));
     public static final Duration DEFAULT_RISE = Duration.ofSeconds(10);
     public static final Duration DEFAULT_FALL = Duration.ofSeconds(1);
 

@@ -1,6 +1,6 @@
 package io.headgate.configuration.model;
 
-import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.dns.steering.SiteMap;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -11,4 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param file where it stands by itself, so that {@code headgate dns solve} can write it; null: nowhere
  */
 public record DnsMapConfig(
-        Source source, String name, SiteMap map, @Nullable Path file) {}
+        SourcePosition source,
+        String name,
+        SiteMap map,
+        @Nullable Path file) {}

@@ -1,7 +1,7 @@
 package io.headgate.configuration.model;
 
 import io.headgate.configuration.yaml.IntRange;
-import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.pki.AddressText;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
  * @param drain true: keeps the clients it has by persistence, gets no new ones
  */
 public record EndpointConfig(
-        Source source, Address address, @Nullable String site, int weight, boolean drain) {
+        SourcePosition source,
+        EndpointAddress address,
+        @Nullable String site,
+        int weight,
+        boolean drain) {
 
     public static final IntRange WEIGHT = new IntRange(1, 1_000);
     public static final int DEFAULT_WEIGHT = 1;
@@ -37,7 +41,7 @@ public record EndpointConfig(
     }
 
     /** What an endpoint at this address is called. */
-    public static String id(Address address, @Nullable String site) {
+    public static String id(EndpointAddress address, @Nullable String site) {
         String host = address.host().indexOf(':') < 0 ? address.host() : "[" + address.host() + "]";
         return (site == null ? "" : site + "/") + host + ":" + address.port();
     }

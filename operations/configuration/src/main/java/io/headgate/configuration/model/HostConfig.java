@@ -1,7 +1,7 @@
 package io.headgate.configuration.model;
 
-import io.headgate.configuration.yaml.Source;
-import io.headgate.dns.steering.SiteHost;
+import io.headgate.configuration.yaml.SourcePosition;
+import io.headgate.dns.steering.SteeredHost;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  *     alive the name is down
  */
 public record HostConfig(
-        Source source,
+        SourcePosition source,
         HostPattern pattern,
         List<String> listeners,
-        @Nullable SiteHost dns,
+        @Nullable SteeredHost dns,
         List<RouteConfig> routes,
         List<String> pools) {
     public HostConfig {
@@ -40,13 +40,13 @@ public record HostConfig(
         Set<String> reachable = new LinkedHashSet<>(pools);
         for (RouteConfig route : routes) {
             switch (route.action()) {
-                case Action.ToPool(var pool, var _) -> reachable.add(pool);
-                case Action.Split(var shares, var _) ->
+                case ActionConfig.ToPool(var pool, var _) -> reachable.add(pool);
+                case ActionConfig.Split(var shares, var _) ->
                     shares.stream()
                             .filter(share -> share.weight() > 0)
-                            .map(Action.WeightedPool::pool)
+                            .map(ActionConfig.WeightedPool::pool)
                             .forEach(reachable::add);
-                case Action.RedirectTo _, Action.Respond _ -> {}
+                case ActionConfig.RedirectTo _, ActionConfig.Respond _ -> {}
             }
         }
         return reachable;

@@ -1,10 +1,10 @@
 package io.headgate.configuration.model;
 
-import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.ConfigKeyword;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.IntRange;
 import io.headgate.configuration.yaml.SizeRange;
-import io.headgate.configuration.yaml.Source;
-import io.headgate.configuration.yaml.Word;
+import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.nftables.KernelListener;
 import io.headgate.pki.CertifiedKey;
 import java.net.InetSocketAddress;
@@ -19,17 +19,17 @@ import org.jspecify.annotations.Nullable;
 public sealed interface ListenerConfig {
 
     /** How long a client may take for what it says first. */
-    DurationRange HEAD = new DurationRange(Duration.ofMillis(100), Duration.ofMinutes(10));
+    DurationBounds HEAD = new DurationBounds(Duration.ofMillis(100), Duration.ofMinutes(10));
 
     /** How long a client may be silent. */
-    DurationRange IDLE = new DurationRange(Duration.ofSeconds(1), Duration.ofHours(24));
+    DurationBounds IDLE = new DurationBounds(Duration.ofSeconds(1), Duration.ofHours(24));
 
     /** Clients at a time. */
     IntRange CONNECTIONS = new IntRange(1, 10_000_000);
 
     int DEFAULT_CONNECTIONS = 10_000;
 
-    Source source();
+    SourcePosition source();
 
     String name();
 
@@ -48,7 +48,7 @@ public sealed interface ListenerConfig {
      * @param proxyProtocol whether trusted peers begin with a PROXY header, which names the client
      */
     record Http(
-            Source source,
+            SourcePosition source,
             String name,
             InetSocketAddress bind,
             Transport transport,
@@ -82,7 +82,7 @@ public sealed interface ListenerConfig {
          * @param body the longest gap between two reads or writes of a body
          */
         public record Timeouts(Duration head, Duration idle, Duration body) {
-            public static final DurationRange BODY = new DurationRange(Duration.ofSeconds(1), Duration.ofHours(1));
+            public static final DurationBounds BODY = new DurationBounds(Duration.ofSeconds(1), Duration.ofHours(1));
             public static final Timeouts DEFAULT =
                     new Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(60), Duration.ofSeconds(30));
 
@@ -139,7 +139,7 @@ public sealed interface ListenerConfig {
      * @param connections open at a time
      */
     record Tcp(
-            Source source,
+            SourcePosition source,
             String name,
             InetSocketAddress bind,
             Target target,
@@ -219,7 +219,8 @@ public sealed interface ListenerConfig {
      * @param idleTimeout how long a client keeps its endpoint without a datagram in either direction
      * @param sessions clients that have an endpoint, at a time
      */
-    record Udp(Source source, String name, InetSocketAddress bind, String pool, Duration idleTimeout, int sessions)
+    record Udp(
+            SourcePosition source, String name, InetSocketAddress bind, String pool, Duration idleTimeout, int sessions)
             implements Layer4 {
         public static final Duration DEFAULT_IDLE = Duration.ofSeconds(30);
 
@@ -245,7 +246,7 @@ public sealed interface ListenerConfig {
      * @param dataPlane never {@link DataPlane#PROXY}
      */
     record Kernel(
-            Source source,
+            SourcePosition source,
             String name,
             InetSocketAddress bind,
             KernelListener.Protocol transport,
@@ -278,17 +279,17 @@ public sealed interface ListenerConfig {
      * @param connections open at a time
      * @param descriptors what may be asked about, in the order of the file
      */
-    record Inquiries(
-            Source source,
+    record RateLimit(
+            SourcePosition source,
             String name,
             InetSocketAddress bind,
-            @Nullable InquiriesTls tls,
+            @Nullable RateLimitTls tls,
             List<CidrBlock> trustedProxies,
             int connections,
             List<Descriptor> descriptors)
             implements ListenerConfig {
 
-        public Inquiries {
+        public RateLimit {
             trustedProxies = List.copyOf(trustedProxies);
             descriptors = List.copyOf(descriptors);
             CONNECTIONS.check("connections", connections);
@@ -305,7 +306,7 @@ public sealed interface ListenerConfig {
      *
      * @param clientAuthority whose certificates clients have to show; null: none
      */
-    record InquiriesTls(
+    record RateLimitTls(
             Certificate certificate,
             TlsVersion minVersion,
             @Nullable Path clientAuthority) {}
@@ -330,7 +331,7 @@ public sealed interface ListenerConfig {
     }
 
     /** Who forwards a layer-4 listener's packets, and how. */
-    enum DataPlane implements Word {
+    enum DataPlane implements ConfigKeyword {
         /** This process. */
         PROXY("proxy"),
         /** The kernel, which translates addresses: endpoints see this machine's. */
@@ -372,7 +373,7 @@ public sealed interface ListenerConfig {
     }
 
     /** The oldest TLS version accepted. */
-    enum TlsVersion implements Word {
+    enum TlsVersion implements ConfigKeyword {
         TLS_1_2("1.2"),
         TLS_1_3("1.3");
 
@@ -395,7 +396,10 @@ public sealed interface ListenerConfig {
      * @param certified what was read from them; null where they are on other machines only
      */
     record Certificate(
-            Source source, Path cert, Path key, @Nullable CertifiedKey certified) {
+            SourcePosition source,
+            Path cert,
+            Path key,
+            @Nullable CertifiedKey certified) {
         /**
          * What clients are shown.
          *
@@ -420,8 +424,8 @@ public sealed interface ListenerConfig {
         public static final int DEFAULT_PORT = 443;
 
         public HttpsRedirect {
-            Redirect.checkStatus(status);
-            Address.PORT.check("port", port);
+            RedirectConfig.checkStatus(status);
+            EndpointAddress.PORT.check("port", port);
         }
     }
 }

@@ -12,8 +12,8 @@ import java.util.List;
  *       SchemaTest} reports what is missing there and in docs/configuration.md.
  * </ol>
  *
- * <p>Objects of the kind are then validated, compared and shared one by one, {@link FrontDoor#all} returns them, and
- * other readers can refer to their names. Listeners, hosts and pools are not such kinds, because each is validated
+ * <p>Objects of the kind are then validated, compared and shared one by one, {@link Configuration#all} returns them,
+ * and other readers can refer to their names. Listeners, hosts and pools are not such kinds, because each is validated
  * against the others.
  *
  * @param key the top-level key
@@ -21,11 +21,11 @@ import java.util.List;
  * @param isForOthers whether an object that no other object refers to causes a warning
  * @param <T> the record of one object
  */
-@SuppressWarnings("UnusedTypeParameter") // it gives FrontDoor.all its result type
+@SuppressWarnings("UnusedTypeParameter") // it gives Configuration.all its result type
 public record ObjectKind<T>(String key, String noun, boolean isForOthers) {
     public static final ObjectKind<SiteConfig> SITES = new ObjectKind<>("sites", "site", /* isForOthers= */ false);
 
-    public static final ObjectKind<Limit> LIMITS = new ObjectKind<>("limits", "limit", /* isForOthers= */ true);
+    public static final ObjectKind<NamedLimit> LIMITS = new ObjectKind<>("limits", "limit", /* isForOthers= */ true);
 
     public static final ObjectKind<ScalingConfig> SCALING =
             new ObjectKind<>("scaling", "scaling", /* isForOthers= */ false);

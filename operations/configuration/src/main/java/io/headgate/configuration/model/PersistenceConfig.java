@@ -1,6 +1,6 @@
 package io.headgate.configuration.model;
 
-import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.IntRange;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +14,7 @@ public sealed interface PersistenceConfig {
      * @param ttl the cookie's Max-Age, {@code 1s..8760h, a year}; null: until the browser ends
      */
     record Cookie(String name, @Nullable Duration ttl) implements PersistenceConfig {
-        public static final DurationRange TTL = new DurationRange(Duration.ofSeconds(1), Duration.ofDays(365));
+        public static final DurationBounds TTL = new DurationBounds(Duration.ofSeconds(1), Duration.ofDays(365));
 
         public Cookie {
             if (ttl != null) {

@@ -1,9 +1,9 @@
 package io.headgate.configuration.model;
 
-import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.ConfigKeyword;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.IntRange;
-import io.headgate.configuration.yaml.Source;
-import io.headgate.configuration.yaml.Word;
+import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.proxy.upstream.Pool.RetryBudgetPolicy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,14 +26,14 @@ import org.jspecify.annotations.Nullable;
  * @param endpoints no address twice; at least one, unless its replicas bring their own
  */
 public record PoolConfig(
-        Source source,
+        SourcePosition source,
         String name,
-        PolicyConfig policy,
+        BalancingPolicyConfig policy,
         @Nullable PersistenceConfig persistence,
         Protocol protocol,
         @Nullable Tls tls,
         @Nullable ProxyProtocol proxyProtocol,
-        @Nullable HealthConfig health,
+        @Nullable HealthCheckConfig health,
         @Nullable Ejection ejection,
         Duration slowStart,
         Limits limits,
@@ -44,7 +44,7 @@ public record PoolConfig(
         List<String> rateLimits,
         List<EndpointConfig> endpoints) {
 
-    public static final DurationRange SLOW_START = new DurationRange(Duration.ofMillis(100), Duration.ofHours(1));
+    public static final DurationBounds SLOW_START = new DurationBounds(Duration.ofMillis(100), Duration.ofHours(1));
     static final IntRange PERCENT = new IntRange(0, 100);
     public static final int DEFAULT_PANIC_PERCENT = 50;
 
@@ -80,7 +80,7 @@ public record PoolConfig(
     }
 
     /** What is spoken to the endpoints. */
-    public enum Protocol implements Word {
+    public enum Protocol implements ConfigKeyword {
         HTTP1("http1"),
         HTTP2("http2");
 
@@ -97,7 +97,7 @@ public record PoolConfig(
     }
 
     /** The version of the PROXY header that goes before a client's own bytes. */
-    public enum ProxyProtocol implements Word {
+    public enum ProxyProtocol implements ConfigKeyword {
         /** A line of text. */
         V1("v1"),
         /** Binary. */
@@ -116,7 +116,7 @@ public record PoolConfig(
     }
 
     /** What happens when no endpoint is available. */
-    public enum WhenAllDown implements Word {
+    public enum WhenAllDown implements ConfigKeyword {
         /** Try them all the same. */
         USE_ALL("use-all"),
         /** Answer 503. */
@@ -137,7 +137,7 @@ public record PoolConfig(
     /**
      * TLS to the endpoints.
      *
-     * @param ca a PEM file of trusted certificates, absolute, or {@link io.headgate.pki.Authorities#SYSTEM}
+     * @param ca a PEM file of trusted certificates, absolute, or {@link io.headgate.pki.TrustedCas#SYSTEM}
      * @param serverName sent as SNI and checked against the certificate; null: the endpoint's own host
      * @param verify false accepts any certificate
      */
@@ -152,7 +152,7 @@ public record PoolConfig(
      */
     public record Ejection(int consecutiveFailures, Duration base, int maxPercent) {
         public static final IntRange FAILURES = new IntRange(1, 1_000);
-        public static final DurationRange BASE = new DurationRange(Duration.ofSeconds(1), Duration.ofHours(1));
+        public static final DurationBounds BASE = new DurationBounds(Duration.ofSeconds(1), Duration.ofHours(1));
         public static final Ejection DEFAULT = new Ejection(5, Duration.ofSeconds(30), 50);
 
         public Ejection {
@@ -199,8 +199,8 @@ public record PoolConfig(
      * @param idle how long an unused connection is kept, {@code 1s..24h}
      */
     public record Timeouts(Duration connect, Duration idle) {
-        public static final DurationRange CONNECT = new DurationRange(Duration.ofMillis(10), Duration.ofMinutes(1));
-        public static final DurationRange IDLE = new DurationRange(Duration.ofSeconds(1), Duration.ofHours(24));
+        public static final DurationBounds CONNECT = new DurationBounds(Duration.ofMillis(10), Duration.ofMinutes(1));
+        public static final DurationBounds IDLE = new DurationBounds(Duration.ofSeconds(1), Duration.ofHours(24));
         public static final Timeouts DEFAULT = new Timeouts(Duration.ofSeconds(2), Duration.ofSeconds(60));
 
         public Timeouts {

@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
  * @param header where requests say it, in lower case; null: nowhere
  * @param from clients that are believed; none without a header
  */
-public record PriorityConfig(Priority otherwise, @Nullable String header, List<CidrBlock> from) {
-    public static final PriorityConfig DEFAULT = new PriorityConfig(Priority.NORMAL, null, List.of());
+public record PriorityConfig(
+        RequestPriority otherwise, @Nullable String header, List<CidrBlock> from) {
+    public static final PriorityConfig DEFAULT = new PriorityConfig(RequestPriority.NORMAL, null, List.of());
 
     public PriorityConfig {
         from = List.copyOf(from);

@@ -1,6 +1,6 @@
 package io.headgate.configuration.model;
 
-import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.yaml.SourcePosition;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,15 +15,15 @@ import java.util.Optional;
  * @param responseEdits applied before the response is sent, generated ones included
  */
 public record RouteConfig(
-        Source source,
+        SourcePosition source,
         String name,
         MatchConfig match,
-        Action action,
+        ActionConfig action,
         List<String> limits,
         PriorityConfig priority,
         List<Record> filters,
-        HeaderEdits requestEdits,
-        HeaderEdits responseEdits) {
+        HeaderEditsConfig requestEdits,
+        HeaderEditsConfig responseEdits) {
     public RouteConfig {
         limits = List.copyOf(limits);
         filters = List.copyOf(filters);
@@ -42,10 +42,10 @@ public record RouteConfig(
     /** The pools that it names, in the order of the file. */
     public List<String> pools() {
         return switch (action) {
-            case Action.ToPool(var pool, var _) -> List.of(pool);
-            case Action.Split(var shares, var _) ->
-                shares.stream().map(Action.WeightedPool::pool).toList();
-            case Action.RedirectTo _, Action.Respond _ -> List.of();
+            case ActionConfig.ToPool(var pool, var _) -> List.of(pool);
+            case ActionConfig.Split(var shares, var _) ->
+                shares.stream().map(ActionConfig.WeightedPool::pool).toList();
+            case ActionConfig.RedirectTo _, ActionConfig.Respond _ -> List.of();
         };
     }
 }

@@ -1,6 +1,6 @@
 package io.headgate.configuration.model;
 
-import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.DurationBounds;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record RouteTimeouts(
         @Nullable Duration request, @Nullable Duration perTry) {
 
-    public static final DurationRange RANGE = new DurationRange(Duration.ofMillis(1), Duration.ofHours(24));
+    public static final DurationBounds RANGE = new DurationBounds(Duration.ofMillis(1), Duration.ofHours(24));
 
     public RouteTimeouts {
         if (perTry != null) {

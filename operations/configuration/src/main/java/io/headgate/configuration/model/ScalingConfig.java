@@ -1,8 +1,8 @@
 package io.headgate.configuration.model;
 
-import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.IntRange;
-import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.yaml.SourcePosition;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param sleep how a pool sleeps and wakes; has a meaning for the wait of requests whenever there is no replica
  */
 public record ScalingConfig(
-        Source source,
+        SourcePosition source,
         String name,
         String pool,
         @Nullable String site,
@@ -33,7 +33,7 @@ public record ScalingConfig(
         Replica replica,
         @Nullable Metrics metrics,
         Behavior behavior,
-        Sleep sleep,
+        ScaleToZero sleep,
         Actuator actuator) {
 
     public static final IntRange LEAST = new IntRange(0, 10_000);
@@ -101,7 +101,7 @@ public record ScalingConfig(
             @Nullable String user,
             @Nullable String passwordFile,
             @Nullable String tokenFile) {
-        public static final DurationRange INTERVAL = new DurationRange(Duration.ofSeconds(1), Duration.ofMinutes(10));
+        public static final DurationBounds INTERVAL = new DurationBounds(Duration.ofSeconds(1), Duration.ofMinutes(10));
         public static final Duration DEFAULT_INTERVAL = Duration.ofMinutes(1);
     }
 
@@ -124,11 +124,11 @@ public record ScalingConfig(
             Duration coolDown,
             Duration drain,
             Duration ready) {
-        public static final DurationRange WINDOW = new DurationRange(Duration.ofMinutes(1), Duration.ofDays(8));
-        public static final DurationRange EVALUATE = new DurationRange(Duration.ofSeconds(1), Duration.ofHours(1));
-        public static final DurationRange COOL_DOWN = new DurationRange(Duration.ZERO, Duration.ofDays(1));
-        public static final DurationRange DRAIN = new DurationRange(Duration.ZERO, Duration.ofHours(1));
-        public static final DurationRange READY = new DurationRange(Duration.ofSeconds(1), Duration.ofHours(1));
+        public static final DurationBounds WINDOW = new DurationBounds(Duration.ofMinutes(1), Duration.ofDays(8));
+        public static final DurationBounds EVALUATE = new DurationBounds(Duration.ofSeconds(1), Duration.ofHours(1));
+        public static final DurationBounds COOL_DOWN = new DurationBounds(Duration.ZERO, Duration.ofDays(1));
+        public static final DurationBounds DRAIN = new DurationBounds(Duration.ZERO, Duration.ofHours(1));
+        public static final DurationBounds READY = new DurationBounds(Duration.ofSeconds(1), Duration.ofHours(1));
         public static final Behavior DEFAULT = new Behavior(
                 Duration.ofHours(3),
                 Duration.ofHours(30),
@@ -147,13 +147,15 @@ public record ScalingConfig(
      * @param maxWaiting how many requests may wait on a node
      * @param probes paths by which others ask whether the pool is up: they neither wake it nor keep it awake
      */
-    public record Sleep(Duration after, Duration maxWait, int maxWaiting, List<String> probes) {
-        public static final DurationRange AFTER = new DurationRange(Duration.ofSeconds(5), Duration.ofDays(8));
-        public static final DurationRange MAX_WAIT = new DurationRange(Duration.ofMillis(100), Duration.ofMinutes(10));
+    public record ScaleToZero(Duration after, Duration maxWait, int maxWaiting, List<String> probes) {
+        public static final DurationBounds AFTER = new DurationBounds(Duration.ofSeconds(5), Duration.ofDays(8));
+        public static final DurationBounds MAX_WAIT =
+                new DurationBounds(Duration.ofMillis(100), Duration.ofMinutes(10));
         public static final IntRange MAX_WAITING = new IntRange(1, 100_000);
-        public static final Sleep DEFAULT = new Sleep(Duration.ofMinutes(10), Duration.ofSeconds(30), 1_000, List.of());
+        public static final ScaleToZero DEFAULT =
+                new ScaleToZero(Duration.ofMinutes(10), Duration.ofSeconds(30), 1_000, List.of());
 
-        public Sleep {
+        public ScaleToZero {
             probes = List.copyOf(probes);
         }
     }
@@ -170,7 +172,7 @@ public record ScalingConfig(
          * @param timeout how long it may take
          */
         record Exec(List<String> command, Duration timeout) implements Actuator {
-            public static final DurationRange TIMEOUT = new DurationRange(Duration.ofSeconds(1), Duration.ofHours(1));
+            public static final DurationBounds TIMEOUT = new DurationBounds(Duration.ofSeconds(1), Duration.ofHours(1));
             public static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
 
             public Exec {
@@ -188,7 +190,7 @@ public record ScalingConfig(
             /** What stands for a port in a command. */
             public static final String PORT = "{port}";
 
-            public static final DurationRange STOP_TIMEOUT = new DurationRange(Duration.ZERO, Duration.ofMinutes(10));
+            public static final DurationBounds STOP_TIMEOUT = new DurationBounds(Duration.ZERO, Duration.ofMinutes(10));
             public static final Duration DEFAULT_STOP_TIMEOUT = Duration.ofSeconds(10);
 
             public Local {

@@ -1,7 +1,7 @@
 package io.headgate.configuration.model;
 
 import io.headgate.configuration.yaml.IntRange;
-import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.dns.wire.IpAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param capacity new connections a second that it can bear, {@code 1..1000000000}; null: not known
  */
 public record SiteConfig(
-        Source source,
+        SourcePosition source,
         String name,
         List<IpAddress> addresses,
         @Nullable SiteDrain drain,

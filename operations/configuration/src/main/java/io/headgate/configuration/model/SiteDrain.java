@@ -1,6 +1,6 @@
 package io.headgate.configuration.model;
 
-import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.IntRange;
 import io.headgate.dns.steering.SiteStates;
 import java.time.Duration;
@@ -25,10 +25,10 @@ public record SiteDrain(
     public static final SiteDrain AT_ONCE = new SiteDrain(Instant.EPOCH, Duration.ZERO);
 
     /** Resolvers keep answers for some seconds, so less would be as good as at once; nobody waits for longer. */
-    public static final DurationRange OVER = new DurationRange(Duration.ofSeconds(10), Duration.ofHours(24));
+    public static final DurationBounds OVER = new DurationBounds(Duration.ofSeconds(10), Duration.ofHours(24));
 
     /** What is to last longer should be somebody's decision again. */
-    public static final DurationRange LASTING = new DurationRange(Duration.ofSeconds(10), Duration.ofDays(3));
+    public static final DurationBounds LASTING = new DurationBounds(Duration.ofSeconds(10), Duration.ofDays(3));
 
     /** In how many steps clients leave. */
     private static final int STEPS = 100;

@@ -1,7 +1,7 @@
 package io.headgate.configuration.model;
 
 import io.headgate.configuration.yaml.IntRange;
-import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.yaml.SourcePosition;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param connections open at a time
  */
 public record SqlConfig(
-        Source source,
+        SourcePosition source,
         InetSocketAddress bind,
         ListenerConfig.@Nullable Certificate certificate,
         @Nullable Path clientAuthority,

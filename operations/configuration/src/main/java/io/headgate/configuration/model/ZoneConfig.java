@@ -1,6 +1,6 @@
 package io.headgate.configuration.model;
 
-import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.dns.wire.RecordData;
 import io.headgate.dns.zone.Zone;
 import java.nio.file.Path;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param file that has its records, but for some perhaps; null: they stand in the configuration
  */
 public record ZoneConfig(
-        Source source,
+        SourcePosition source,
         RecordData.Soa soa,
         int ttlSeconds,
         Zone zone,

@@ -1,7 +1,7 @@
 package io.headgate.configuration.objects;
 
 import io.headgate.configuration.yaml.Json;
-import io.headgate.telemetry.Shown;
+import io.headgate.telemetry.DisplayText;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,7 +45,7 @@ public record ConfigDiff(String object, Kind kind, List<Field> fields) {
     }
 
     /** Compares two plain values of an object: maps, lists and scalars. */
-    public static ConfigDiff changed(ObjectId id, @Nullable Object before, @Nullable Object after) {
+    public static ConfigDiff changed(ConfigObjectId id, @Nullable Object before, @Nullable Object after) {
         List<Field> fields = new ArrayList<>();
         compare("", before, after, fields);
         return new ConfigDiff(id.toString(), Kind.CHANGED, fields);
@@ -110,10 +110,10 @@ public record ConfigDiff(String object, Kind kind, List<Field> fields) {
                                 case CHANGED -> "~ ";
                                 case REMOVED -> "- ";
                             })
-                    .append(Shown.text(diff.object))
+                    .append(DisplayText.text(diff.object))
                     .append('\n');
             diff.fields.forEach(field -> text.append("    ")
-                    .append(Shown.text(field.path + ": " + field.change()))
+                    .append(DisplayText.text(field.path + ": " + field.change()))
                     .append('\n'));
         }
         return text.toString();

@@ -1,11 +1,11 @@
 package io.headgate.configuration.objects;
 
-import io.headgate.configuration.error.ConfigRefused;
-import io.headgate.configuration.read.AcceptedParts;
-import io.headgate.configuration.read.FileReader;
-import io.headgate.configuration.yaml.Problem;
-import io.headgate.configuration.yaml.Problems;
-import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.error.ConfigRejectedException;
+import io.headgate.configuration.read.ConfigCache;
+import io.headgate.configuration.read.ReferencedFiles;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.configuration.yaml.ProblemCollector;
+import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlNode.Member;
 import io.headgate.configuration.yaml.YamlReader;
@@ -25,16 +25,16 @@ import java.util.stream.Stream;
  * @param objects each with its place
  * @param folder where names of other files are taken from: that of the first one
  */
-public record ConfigFiles(SortedMap<ObjectId, Member> objects, Path folder) {
+public record ConfigFiles(SortedMap<ConfigObjectId, Member> objects, Path folder) {
 
     /**
      * Reads them; of folders every {@code .yaml} and {@code .yml} right in them.
      *
-     * @throws ConfigRefused saying what is wrong with them; what is in the objects is not looked at
+     * @throws ConfigRejectedException saying what is wrong with them; what is in the objects is not looked at
      */
     public static ConfigFiles read(List<Path> paths) {
-        var problems = new Problems();
-        SortedMap<ObjectId, Member> objects = new TreeMap<>();
+        var problems = new ProblemCollector();
+        SortedMap<ConfigObjectId, Member> objects = new TreeMap<>();
         List<Path> files = files(paths);
         for (Path file : files) {
             if (YamlReader.read(file, problems) instanceof Mapping document) {
@@ -42,7 +42,7 @@ public record ConfigFiles(SortedMap<ObjectId, Member> objects, Path folder) {
                     Member earlier = objects.putIfAbsent(id, member);
                     if (earlier != null) {
                         problems.error(
-                                Problem.Kind.DUPLICATE,
+                                ConfigProblem.Kind.DUPLICATE,
                                 member.keyAt(),
                                 id.toString(),
                                 "it is at " + earlier.keyAt() + " too (expected: once)");
@@ -50,14 +50,14 @@ public record ConfigFiles(SortedMap<ObjectId, Member> objects, Path folder) {
                 });
             } else if (!problems.refused()) {
                 problems.error(
-                        Problem.Kind.TYPE,
-                        Source.wholeFile(file.toString()),
+                        ConfigProblem.Kind.TYPE,
+                        SourcePosition.wholeFile(file.toString()),
                         "",
                         "expected: a mapping with hosts and pools");
             }
         }
         if (problems.refused()) {
-            throw new ConfigRefused(problems.texts());
+            throw new ConfigRejectedException(problems.texts());
         }
         Path folder = files.getFirst().toAbsolutePath().normalize().getParent();
         return new ConfigFiles(objects, folder == null ? Path.of("").toAbsolutePath() : folder);
@@ -67,14 +67,14 @@ public record ConfigFiles(SortedMap<ObjectId, Member> objects, Path folder) {
      * The objects of one text.
      *
      * @param name what problems call it
-     * @throws ConfigRefused if it is no mapping in YAML or JSON
+     * @throws ConfigRejectedException if it is no mapping in YAML or JSON
      */
-    public static SortedMap<ObjectId, Member> objects(String name, String text) {
-        var problems = new Problems();
+    public static SortedMap<ConfigObjectId, Member> objects(String name, String text) {
+        var problems = new ProblemCollector();
         if (YamlReader.read(name, text, problems) instanceof Mapping document && !problems.refused()) {
             return ConfigObjects.split(document);
         }
-        throw new ConfigRefused(
+        throw new ConfigRejectedException(
                 problems.refused() ? problems.texts() : List.of(name + ": expected: a mapping with hosts and pools"));
     }
 
@@ -94,23 +94,23 @@ public record ConfigFiles(SortedMap<ObjectId, Member> objects, Path folder) {
             }
         }
         if (files.isEmpty()) {
-            throw new ConfigRefused(List.of(paths + ": no .yaml in it (expected: at least one)"));
+            throw new ConfigRejectedException(List.of(paths + ": no .yaml in it (expected: at least one)"));
         }
         return files;
     }
 
-    private static ConfigRefused unreadable(Path path, IOException e) {
-        return new ConfigRefused(List.of(path + ": " + e + " (expected: a YAML file, or a folder of them)"));
+    private static ConfigRejectedException unreadable(Path path, IOException e) {
+        return new ConfigRejectedException(List.of(path + ": " + e + " (expected: a YAML file, or a folder of them)"));
     }
 
     /** Looks for the files that the configuration names. They may be on the nodes only. */
-    public static FileReader elsewhere(Path folder) {
-        return new FileReader(
+    public static ReferencedFiles elsewhere(Path folder) {
+        return new ReferencedFiles(
                 folder,
                 Instant.now(),
                 _ -> {},
-                new AcceptedParts(),
-                FileReader.Missing.ELSEWHERE,
+                new ConfigCache(),
+                ReferencedFiles.Missing.ELSEWHERE,
                 /* bounds= */ null,
                 /* isFromOthers= */ false);
     }

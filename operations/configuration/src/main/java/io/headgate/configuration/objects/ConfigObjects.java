@@ -1,9 +1,9 @@
 package io.headgate.configuration.objects;
 
 import io.headgate.configuration.yaml.Json;
-import io.headgate.configuration.yaml.ObjectLine;
-import io.headgate.configuration.yaml.Problems;
-import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.yaml.JsonLineParser;
+import io.headgate.configuration.yaml.ProblemCollector;
+import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.configuration.yaml.YamlNode;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlNode.Member;
@@ -31,20 +31,20 @@ public final class ConfigObjects {
      * The objects of a document, each with its place in it. What is no mapping where objects have names is one object
      * as a whole: whoever reads it will refuse it.
      */
-    public static SortedMap<ObjectId, Member> split(Mapping document) {
-        SortedMap<ObjectId, Member> objects = new TreeMap<>();
+    public static SortedMap<ConfigObjectId, Member> split(Mapping document) {
+        SortedMap<ConfigObjectId, Member> objects = new TreeMap<>();
         document.members().forEach((kind, member) -> {
-            if (ObjectId.NAMED.contains(kind) && member.value() instanceof Mapping entries) {
-                entries.members().forEach((name, entry) -> objects.put(new ObjectId(kind, name), entry));
+            if (ConfigObjectId.NAMED.contains(kind) && member.value() instanceof Mapping entries) {
+                entries.members().forEach((name, entry) -> objects.put(new ConfigObjectId(kind, name), entry));
             } else {
-                objects.put(new ObjectId(kind, ""), member);
+                objects.put(new ConfigObjectId(kind, ""), member);
             }
         });
         return objects;
     }
 
     /** The document that has these objects. They keep their places. */
-    public static Mapping join(Source at, SortedMap<ObjectId, Member> objects) {
+    public static Mapping join(SourcePosition at, SortedMap<ConfigObjectId, Member> objects) {
         var document = new LinkedHashMap<String, Member>();
         objects.forEach((id, member) -> {
             if (id.name().isEmpty()) {
@@ -71,7 +71,7 @@ public final class ConfigObjects {
      */
     public static Member member(String name, String text) {
         try {
-            YamlNode node = ObjectLine.read(name, text);
+            YamlNode node = JsonLineParser.read(name, text);
             return new Member(node.at(), node);
         } catch (JacksonException _) {
             return yaml(name, text);
@@ -80,7 +80,7 @@ public final class ConfigObjects {
 
     /** Somebody else has written it, or it is nothing at all: then this says why. */
     private static Member yaml(String name, String text) {
-        var problems = new Problems();
+        var problems = new ProblemCollector();
         YamlNode node = YamlReader.read(name, text, problems);
         if (node == null || problems.refused()) {
             throw new IllegalStateException(name + ": not an object of a configuration: " + problems.sorted());

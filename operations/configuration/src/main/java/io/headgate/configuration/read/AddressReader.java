@@ -1,11 +1,11 @@
 package io.headgate.configuration.read;
 
-import io.headgate.configuration.model.Address;
 import io.headgate.configuration.model.CidrBlock;
+import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.yaml.TextRule;
-import io.headgate.configuration.yaml.Value;
 import io.headgate.configuration.yaml.YamlNode.Scalar;
 import io.headgate.configuration.yaml.YamlNode.ScalarKind;
+import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.dns.wire.IpAddress;
 import io.headgate.pki.AddressText;
 import java.net.InetAddress;
@@ -27,7 +27,7 @@ public final class AddressReader {
     private AddressReader() {}
 
     /** An IP literal and a port; a port alone is taken on all addresses. */
-    public static @Nullable InetSocketAddress bind(Value value) {
+    public static @Nullable InetSocketAddress bind(YamlValue value) {
         String expected = "an IP address and a port, such as 127.0.0.1:8080 or [::1]:8080; :8080 for all addresses";
         String text = value.node() instanceof Scalar scalar && scalar.kind() == ScalarKind.INTEGER
                 ? ":" + scalar.text()
@@ -46,9 +46,9 @@ public final class AddressReader {
     }
 
     /** An IP literal or DNS name, and a port. */
-    public static @Nullable Address endpoint(Value value) {
-        String expected =
-                "host:port with port " + Address.PORT + ", such as 10.0.1.10:9000, [::1]:9000 or api.internal:9000";
+    public static @Nullable EndpointAddress endpoint(YamlValue value) {
+        String expected = "host:port with port " + EndpointAddress.PORT
+                + ", such as 10.0.1.10:9000, [::1]:9000 or api.internal:9000";
         String text = value.text(new TextRule(TextRule.ANY.pattern(), 300, expected));
         if (text == null) {
             return null;
@@ -61,16 +61,16 @@ public final class AddressReader {
         String host = text.substring(0, colon);
         InetAddress literal = literal(host);
         if (literal != null) {
-            return new Address(AddressText.expanded(literal), port);
+            return new EndpointAddress(AddressText.expanded(literal), port);
         }
         String name = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
         boolean isName =
                 TextRule.HOST.accepts(name) && !LOOKS_LIKE_IPV4.matcher(name).matches();
-        return isName ? new Address(name.toLowerCase(Locale.ROOT), port) : value.wrong(expected);
+        return isName ? new EndpointAddress(name.toLowerCase(Locale.ROOT), port) : value.wrong(expected);
     }
 
     /** An IP address alone. */
-    static @Nullable IpAddress ip(Value value) {
+    static @Nullable IpAddress ip(YamlValue value) {
         String expected = "an IP address, such as 192.0.2.10 or 2001:db8::10";
         String text = value.text(new TextRule(TextRule.ANY.pattern(), 64, expected));
         if (text == null) {
@@ -83,7 +83,7 @@ public final class AddressReader {
         }
     }
 
-    static @Nullable CidrBlock cidr(Value value) {
+    static @Nullable CidrBlock cidr(YamlValue value) {
         String expected = "a network such as 10.0.0.0/8 or fd00::/8";
         String text = value.text(new TextRule(TextRule.ANY.pattern(), 64, expected));
         if (text == null) {
@@ -135,7 +135,7 @@ public final class AddressReader {
     /** 0 for anything but a port. */
     private static int port(String text) {
         int port = isNumber(text) ? Integer.parseInt(text) : 0;
-        return Address.PORT.contains(port) ? port : 0;
+        return EndpointAddress.PORT.contains(port) ? port : 0;
     }
 
     private static boolean isNumber(String text) {

@@ -1,9 +1,9 @@
 package io.headgate.configuration.read;
 
-import io.headgate.configuration.yaml.Problems;
-import io.headgate.configuration.yaml.Value;
+import io.headgate.configuration.yaml.ProblemCollector;
+import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.dns.wire.IpPrefix;
-import io.headgate.telemetry.Shown;
+import io.headgate.telemetry.DisplayText;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -56,8 +56,8 @@ public final class DnsMapFile {
         var order = new ArrayList<String>(words.length - 1);
         for (int word = 1; word < words.length; word++) {
             if (!sites.contains(words[word])) {
-                throw new IllegalArgumentException(
-                        "no site " + Value.shown(words[word]) + " (expected: " + Problems.listed(sites) + ")");
+                throw new IllegalArgumentException("no site " + YamlValue.shown(words[word]) + " (expected: "
+                        + ProblemCollector.listed(sites) + ")");
             }
             order.add(words[word]);
         }
@@ -77,7 +77,8 @@ public final class DnsMapFile {
         new TreeMap<>(networks).forEach((network, sites) -> {
             text.append(network).append(' ').append(String.join(" ", sites));
             String comment = comments.get(network);
-            text.append(comment == null ? "" : " # " + Shown.text(comment)).append('\n');
+            text.append(comment == null ? "" : " # " + DisplayText.text(comment))
+                    .append('\n');
         });
         return text.toString();
     }

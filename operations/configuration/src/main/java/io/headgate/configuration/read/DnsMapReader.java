@@ -3,14 +3,14 @@ package io.headgate.configuration.read;
 import io.headgate.configuration.error.Attempt;
 import io.headgate.configuration.file.FileStamp;
 import io.headgate.configuration.model.DnsMapConfig;
-import io.headgate.configuration.read.DnsMapDatabase.Codes;
-import io.headgate.configuration.read.DnsMapDatabase.Located;
-import io.headgate.configuration.yaml.Names;
-import io.headgate.configuration.yaml.Problem.Kind;
-import io.headgate.configuration.yaml.Section;
+import io.headgate.configuration.read.GeoIpSiteMap.Codes;
+import io.headgate.configuration.read.GeoIpSiteMap.Located;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.DeclaredNames;
 import io.headgate.configuration.yaml.TextRule;
-import io.headgate.configuration.yaml.Value;
-import io.headgate.configuration.yaml.Value.Named;
+import io.headgate.configuration.yaml.YamlSection;
+import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.configuration.yaml.YamlValue.Named;
 import io.headgate.dns.steering.SiteMap;
 import io.headgate.dns.wire.IpPrefix;
 import java.nio.file.Path;
@@ -25,18 +25,18 @@ import org.jspecify.annotations.Nullable;
 /** Reads the maps of {@code dns}, which hosts refer to and so have to be there before them. */
 final class DnsMapReader {
 
-    private final Names sites;
-    private final FileReader files;
+    private final DeclaredNames sites;
+    private final ReferencedFiles files;
 
-    DnsMapReader(Names sites, FileReader files) {
+    DnsMapReader(DeclaredNames sites, ReferencedFiles files) {
         this.sites = sites;
         this.files = files;
     }
 
     /** The maps by name, in the order of the file; {@code dns} may be absent. */
-    SequencedMap<String, DnsMapConfig> read(@Nullable Value dns) {
+    SequencedMap<String, DnsMapConfig> read(@Nullable YamlValue dns) {
         SequencedMap<String, DnsMapConfig> maps = new LinkedHashMap<>();
-        Value value = dns == null ? null : dns.peek("maps");
+        YamlValue value = dns == null ? null : dns.peek("maps");
         for (Named entry : value == null ? List.<Named>of() : value.named()) {
             DnsMapConfig map = entry.value().object(section -> map(section, entry));
             if (map != null) {
@@ -46,9 +46,10 @@ final class DnsMapReader {
         return maps;
     }
 
-    private @Nullable DnsMapConfig map(Section section, Named entry) {
+    private @Nullable DnsMapConfig map(YamlSection section, Named entry) {
         if (!TextRule.NAME.accepts(entry.name())) {
-            entry.refuseName(Kind.VALUE, Value.shown(entry.name()) + " (expected: " + TextRule.NAME.expected() + ")");
+            entry.refuseName(
+                    Kind.VALUE, YamlValue.shown(entry.name()) + " (expected: " + TextRule.NAME.expected() + ")");
         }
         String kind = section.exactlyOne("networks", "file", "database");
         Map<String, List<String>> countries = section.read("countries", Map.of(), this::places);
@@ -62,18 +63,19 @@ final class DnsMapReader {
             case "networks" -> section.read(kind, this::networks);
             case "file" -> section.read(kind, value -> file == null ? null : ofFile(file, value));
             case "database" ->
-                section.read(kind, value -> ofDatabase(section, value, new DnsMapDatabase(countries, continents)));
+                section.read(kind, value -> ofDatabase(section, value, new GeoIpSiteMap(countries, continents)));
             case null, default -> null;
         };
         return map == null ? null : new DnsMapConfig(entry.keyAt(), entry.name(), map, file);
     }
 
-    private Map<String, List<String>> places(Value value) {
+    private Map<String, List<String>> places(YamlValue value) {
         Map<String, List<String>> places = new HashMap<>();
         for (Named entry : value.named()) {
-            if (!DnsMapDatabase.CODE.matcher(entry.name()).matches()) {
+            if (!GeoIpSiteMap.CODE.matcher(entry.name()).matches()) {
                 entry.refuseName(
-                        Kind.VALUE, Value.shown(entry.name()) + " (expected: a code of two letters, such as DE or EU)");
+                        Kind.VALUE,
+                        YamlValue.shown(entry.name()) + " (expected: a code of two letters, such as DE or EU)");
             }
             List<String> order = entry.value().list(sites::refer);
             if (order != null) {
@@ -83,7 +85,7 @@ final class DnsMapReader {
         return places;
     }
 
-    private @Nullable SiteMap ofFile(Path file, Value value) {
+    private @Nullable SiteMap ofFile(Path file, YamlValue value) {
         String text = files.mapText(file, value);
         if (text == null) {
             return null;
@@ -94,12 +96,12 @@ final class DnsMapReader {
         };
     }
 
-    private @Nullable SiteMap ofDatabase(Section section, Value value, DnsMapDatabase places) {
+    private @Nullable SiteMap ofDatabase(YamlSection section, YamlValue value, GeoIpSiteMap places) {
         Path file = files.file(value);
         if (file == null) {
             return null;
         }
-        var sources = new AcceptedParts.MapSources(file, FileStamp.of(file), places);
+        var sources = new ConfigCache.MapSources(file, FileStamp.of(file), places);
         Located known = files.accepted().map(sources);
         Attempt<Located> reading = known == null ? Attempt.at(() -> places.read(file)) : new Attempt.Made<>(known);
         return switch (reading) {
@@ -118,7 +120,7 @@ final class DnsMapReader {
      * Warns of what sends nobody anywhere: a database without places, a map without them, and codes that the database
      * has not.
      */
-    private static void warnOfNowhere(Section section, Value database, DnsMapDatabase places, Codes known) {
+    private static void warnOfNowhere(YamlSection section, YamlValue database, GeoIpSiteMap places, Codes known) {
         if (known.isEmpty()) {
             database.warning(
                     Kind.UNUSED,
@@ -132,7 +134,7 @@ final class DnsMapReader {
         }
     }
 
-    private static void warnOfUnknown(@Nullable Value places, SortedSet<String> known) {
+    private static void warnOfUnknown(@Nullable YamlValue places, SortedSet<String> known) {
         for (Named entry : places == null ? List.<Named>of() : places.named()) {
             if (!known.contains(entry.name())) {
                 entry.warnOfName(
@@ -143,7 +145,7 @@ final class DnsMapReader {
         }
     }
 
-    private SiteMap networks(Value value) {
+    private SiteMap networks(YamlValue value) {
         Map<IpPrefix, List<String>> orders = new HashMap<>();
         for (Named entry : value.named()) {
             IpPrefix network = network(entry);

@@ -1,13 +1,13 @@
 package io.headgate.configuration.read;
 
 import io.headgate.balance.BalancerPlan;
-import io.headgate.configuration.model.Address;
+import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.model.EndpointConfig;
-import io.headgate.configuration.yaml.Names;
-import io.headgate.configuration.yaml.Problem.Kind;
-import io.headgate.configuration.yaml.Source;
-import io.headgate.configuration.yaml.Value;
-import io.headgate.configuration.yaml.Value.Named;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.DeclaredNames;
+import io.headgate.configuration.yaml.SourcePosition;
+import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.configuration.yaml.YamlValue.Named;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 /** Reads the endpoints of a pool: a list, or a list per site. */
 final class EndpointReader {
 
-    private final Names sites;
+    private final DeclaredNames sites;
 
-    EndpointReader(Names sites) {
+    EndpointReader(DeclaredNames sites) {
         this.sites = sites;
     }
 
     /** Refers to the sites of endpoints that need not be read again. */
-    void refer(@Nullable Value value) {
+    void refer(@Nullable YamlValue value) {
         if (value != null && value.isMapping()) {
             value.named().forEach(sites::refer);
         }
@@ -32,8 +32,8 @@ final class EndpointReader {
 
     /** @param mayBeEmpty whether there may be none, as others come later */
     @Nullable
-    List<EndpointConfig> read(Value value, boolean mayBeEmpty) {
-        Map<Address, Source> seen = new HashMap<>();
+    List<EndpointConfig> read(YamlValue value, boolean mayBeEmpty) {
+        Map<EndpointAddress, SourcePosition> seen = new HashMap<>();
         List<EndpointConfig> endpoints = new ArrayList<>();
         boolean empty = true;
         if (value.isMapping()) {
@@ -58,13 +58,16 @@ final class EndpointReader {
     }
 
     private static void add(
-            Value list, @Nullable String site, List<EndpointConfig> endpoints, Map<Address, Source> seen) {
-        for (Value item : list.items()) {
+            YamlValue list,
+            @Nullable String site,
+            List<EndpointConfig> endpoints,
+            Map<EndpointAddress, SourcePosition> seen) {
+        for (YamlValue item : list.items()) {
             EndpointConfig endpoint = endpoint(item, site);
             if (endpoint == null) {
                 continue;
             }
-            Source earlier = seen.putIfAbsent(endpoint.address(), item.at());
+            SourcePosition earlier = seen.putIfAbsent(endpoint.address(), item.at());
             if (earlier != null) {
                 item.error(
                         Kind.DUPLICATE,
@@ -74,15 +77,15 @@ final class EndpointReader {
         }
     }
 
-    private static @Nullable EndpointConfig endpoint(Value value, @Nullable String site) {
+    private static @Nullable EndpointConfig endpoint(YamlValue value, @Nullable String site) {
         if (!value.isMapping()) {
-            Address address = AddressReader.endpoint(value);
+            EndpointAddress address = AddressReader.endpoint(value);
             return address == null
                     ? null
                     : new EndpointConfig(value.at(), address, site, EndpointConfig.DEFAULT_WEIGHT, false);
         }
         return value.object(section -> {
-            Address address = section.require("address", AddressReader::endpoint);
+            EndpointAddress address = section.require("address", AddressReader::endpoint);
             int weight = section.integer("weight", EndpointConfig.DEFAULT_WEIGHT, EndpointConfig.WEIGHT);
             boolean drain = section.flag("drain", false);
             return address == null ? null : new EndpointConfig(value.at(), address, site, weight, drain);

@@ -3,13 +3,13 @@ package io.headgate.configuration.read;
 import io.headgate.configuration.model.MatchConfig;
 import io.headgate.configuration.model.MatchConfig.PathMatch;
 import io.headgate.configuration.read.ForeignVariables.Use;
-import io.headgate.configuration.yaml.Problem.Kind;
-import io.headgate.configuration.yaml.Value;
-import io.headgate.configuration.yaml.Value.Named;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlNode.Scalar;
 import io.headgate.configuration.yaml.YamlNode.ScalarKind;
 import io.headgate.configuration.yaml.YamlNode.Sequence;
+import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.configuration.yaml.YamlValue.Named;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,7 @@ final class ForeignSyntax {
     }
 
     /** @param match the route's conditions; null if they were rejected */
-    static void review(Value route, @Nullable MatchConfig match) {
+    static void review(YamlValue route, @Nullable MatchConfig match) {
         int groups = match != null && match.path() instanceof PathMatch.Regex(var regex)
                 ? Pattern.compile(regex).matcher("").groupCount()
                 : 0;
@@ -56,7 +56,7 @@ final class ForeignSyntax {
         }
     }
 
-    private void route(Value route) {
+    private void route(YamlValue route) {
         path(at(route, "match", "path"));
         path(at(route, "match", "path", "prefix"));
         path(at(route, "match", "path", "exact"));
@@ -74,7 +74,7 @@ final class ForeignSyntax {
         headers(at(route, "headers", "response"), Use.RESPONSE_HEADER);
     }
 
-    private static void path(@Nullable Value value) {
+    private static void path(@Nullable YamlValue value) {
         if (value == null || !value.isText()) {
             return;
         }
@@ -89,7 +89,7 @@ final class ForeignSyntax {
             String prefix = path.equals("/*") ? "/" : path.substring(0, path.length() - 2);
             warn(
                     value,
-                    "matches only a literal *. Write the prefix " + Value.shown(prefix)
+                    "matches only a literal *. Write the prefix " + YamlValue.shown(prefix)
                             + ", which covers all paths below it.");
         } else if (path.contains("*")) {
             warn(value, "matches only a literal *. Write { regex: ... } with .* in its place.");
@@ -98,7 +98,7 @@ final class ForeignSyntax {
         }
     }
 
-    private static void regex(@Nullable Value value) {
+    private static void regex(@Nullable YamlValue value) {
         if (value == null) {
             return;
         }
@@ -116,7 +116,7 @@ final class ForeignSyntax {
         }
     }
 
-    private void condition(Value value) {
+    private void condition(YamlValue value) {
         if (WILDCARD_VALUE.matcher(text(value)).matches()) {
             warn(value, "matches only a literal *. Write { regex: ... } with .* in its place.");
         } else {
@@ -124,7 +124,7 @@ final class ForeignSyntax {
         }
     }
 
-    private void headers(@Nullable Value edits, Use use) {
+    private void headers(@Nullable YamlValue edits, Use use) {
         for (String operation : List.of("set", "add")) {
             for (Named header : entries(at(edits, operation))) {
                 String name = header.name();
@@ -132,7 +132,7 @@ final class ForeignSyntax {
                     header.warnOfName(
                             Kind.VALUE,
                             "the " + name.charAt(0) + " of Caddy becomes part of the header's name. Put "
-                                    + Value.shown(name.substring(1)) + " under "
+                                    + YamlValue.shown(name.substring(1)) + " under "
                                     + (name.startsWith("-") ? "remove." : "add."));
                 } else if (header.value().isWord("")) {
                     warn(
@@ -143,9 +143,9 @@ final class ForeignSyntax {
                 variables(header.value(), use);
             }
         }
-        Value removed = at(edits, "remove");
+        YamlValue removed = at(edits, "remove");
         if (removed != null && removed.node() instanceof Sequence) {
-            for (Value name : removed.items()) {
+            for (YamlValue name : removed.items()) {
                 if (text(name).contains("*")) {
                     warn(name, "matches only a literal *. List each header by its name.");
                 }
@@ -153,18 +153,18 @@ final class ForeignSyntax {
         }
     }
 
-    private void variables(@Nullable Value value, Use use) {
+    private void variables(@Nullable YamlValue value, Use use) {
         if (value != null) {
             ForeignVariables.warning(text(value), use, groups).ifPresent(text -> value.warning(Kind.VALUE, text));
         }
     }
 
-    private static void warn(Value value, String text) {
+    private static void warn(YamlValue value, String text) {
         value.warning(Kind.VALUE, value.shown() + " " + text);
     }
 
     /** A scalar's text, or a placeholder without quotes, which YAML reads as a mapping. Otherwise empty. */
-    private static String text(Value value) {
+    private static String text(YamlValue value) {
         if (value.node() instanceof Mapping(var _, var members)
                 && members.size() == 1
                 && members.firstEntry().getValue().value() instanceof Scalar only
@@ -174,12 +174,12 @@ final class ForeignSyntax {
         return value.node() instanceof Scalar scalar ? scalar.text() : "";
     }
 
-    private static List<Named> entries(@Nullable Value value) {
+    private static List<Named> entries(@Nullable YamlValue value) {
         return value != null && value.isMapping() ? value.named() : List.of();
     }
 
-    private static @Nullable Value at(@Nullable Value from, String... keys) {
-        Value value = from;
+    private static @Nullable YamlValue at(@Nullable YamlValue from, String... keys) {
+        YamlValue value = from;
         for (int i = 0; i < keys.length && value != null; i++) {
             value = value.peek(keys[i]);
         }

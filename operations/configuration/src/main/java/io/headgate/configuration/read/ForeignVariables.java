@@ -1,6 +1,6 @@
 package io.headgate.configuration.read;
 
-import io.headgate.configuration.yaml.Value;
+import io.headgate.configuration.yaml.YamlValue;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -110,7 +110,7 @@ final class ForeignVariables {
 
     private static Optional<String> warning(String found, String description, String advice) {
         return Optional.of(
-                Value.shown(found) + " looks like " + description + ", but Headgate takes it literally. " + advice);
+                YamlValue.shown(found) + " looks like " + description + ", but Headgate takes it literally. " + advice);
     }
 
     private static String advice(String variable, Use use) {

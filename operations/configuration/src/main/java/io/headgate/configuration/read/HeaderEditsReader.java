@@ -1,12 +1,12 @@
 package io.headgate.configuration.read;
 
-import io.headgate.configuration.model.HeaderEdits;
-import io.headgate.configuration.model.HeaderEdits.Field;
-import io.headgate.configuration.yaml.Problem.Kind;
-import io.headgate.configuration.yaml.Section;
+import io.headgate.configuration.model.HeaderEditsConfig;
+import io.headgate.configuration.model.HeaderEditsConfig.Field;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.TextRule;
-import io.headgate.configuration.yaml.Value;
-import io.headgate.configuration.yaml.Value.Named;
+import io.headgate.configuration.yaml.YamlSection;
+import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.configuration.yaml.YamlValue.Named;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -30,28 +30,28 @@ final class HeaderEditsReader {
             "transfer-encoding",
             "upgrade");
 
-    private static final HeaderEdits NONE = new HeaderEdits(List.of(), List.of(), List.of());
+    private static final HeaderEditsConfig NONE = new HeaderEditsConfig(List.of(), List.of(), List.of());
 
     private HeaderEditsReader() {}
 
     /** Changes to both directions. */
-    record Both(HeaderEdits request, HeaderEdits response) {}
+    record Both(HeaderEditsConfig request, HeaderEditsConfig response) {}
 
-    static Both both(Section section) {
+    static Both both(YamlSection section) {
         return new Both(edits(section, "request"), edits(section, "response"));
     }
 
-    private static HeaderEdits edits(Section section, String direction) {
+    private static HeaderEditsConfig edits(YamlSection section, String direction) {
         return section.read(
                 direction,
                 NONE,
-                value -> value.object(edits -> new HeaderEdits(
+                value -> value.object(edits -> new HeaderEditsConfig(
                         edits.read("set", List.<Field>of(), HeaderEditsReader::fields),
                         edits.read("add", List.<Field>of(), HeaderEditsReader::fields),
                         edits.list("remove", HeaderEditsReader::removed))));
     }
 
-    private static @Nullable List<Field> fields(Value value) {
+    private static @Nullable List<Field> fields(YamlValue value) {
         List<Named> entries = value.named();
         List<Field> fields = new ArrayList<>(entries.size());
         Set<String> seen = new HashSet<>();
@@ -71,7 +71,7 @@ final class HeaderEditsReader {
         return fields;
     }
 
-    private static @Nullable String removed(Value value) {
+    private static @Nullable String removed(YamlValue value) {
         String name = value.text(TextRule.TOKEN);
         String trouble = name == null ? null : trouble(name.toLowerCase(Locale.ROOT));
         if (trouble != null) {
@@ -82,7 +82,7 @@ final class HeaderEditsReader {
 
     private static @Nullable String trouble(String name) {
         if (!TextRule.TOKEN.accepts(name)) {
-            return Value.shown(name) + " (expected: " + TextRule.TOKEN.expected() + ")";
+            return YamlValue.shown(name) + " (expected: " + TextRule.TOKEN.expected() + ")";
         }
         if (name.equals("host")) {
             return "host (expected: rewrite.host instead)";

@@ -3,19 +3,19 @@ package io.headgate.configuration.read;
 import io.headgate.configuration.model.DnsMapConfig;
 import io.headgate.configuration.model.HostPattern;
 import io.headgate.configuration.model.SiteConfig;
+import io.headgate.configuration.yaml.ConfigKeyword;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.DeclaredNames;
 import io.headgate.configuration.yaml.IntRange;
-import io.headgate.configuration.yaml.Names;
-import io.headgate.configuration.yaml.Problem.Kind;
-import io.headgate.configuration.yaml.Problems;
-import io.headgate.configuration.yaml.Section;
+import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.TextRule;
-import io.headgate.configuration.yaml.Value;
-import io.headgate.configuration.yaml.Value.Named;
-import io.headgate.configuration.yaml.Word;
-import io.headgate.dns.steering.SiteHost;
+import io.headgate.configuration.yaml.YamlSection;
+import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.configuration.yaml.YamlValue.Named;
+import io.headgate.dns.steering.AllSitesDownPolicy;
 import io.headgate.dns.steering.SiteMap;
-import io.headgate.dns.steering.SitePolicy;
-import io.headgate.dns.steering.WhenAllDown;
+import io.headgate.dns.steering.SteeredHost;
+import io.headgate.dns.steering.SteeringPolicy;
 import io.headgate.dns.wire.DnsName;
 import io.headgate.dns.wire.IpAddress;
 import java.util.HashSet;
@@ -30,14 +30,14 @@ final class HostDnsReader {
 
     static final int DEFAULT_TTL_SECONDS = 30;
 
-    private static final IntRange WEIGHT = new IntRange(0, SitePolicy.Weighted.MAX_WEIGHT);
+    private static final IntRange WEIGHT = new IntRange(0, SteeringPolicy.Weighted.MAX_WEIGHT);
 
     /** A map that suits everybody alike. Made when a host wants one: most starts are without DNS. */
     private static final class NoMap {
         static final SiteMap MAP = SiteMap.of(Map.of(), List.of());
     }
 
-    private enum Policy implements Word {
+    private enum Policy implements ConfigKeyword {
         FAILOVER("failover"),
         WEIGHTED("weighted"),
         NEAREST("nearest"),
@@ -55,15 +55,15 @@ final class HostDnsReader {
         }
     }
 
-    /** {@link WhenAllDown} as written. */
-    private enum AllDown implements Word {
-        USE_ALL("use-all", WhenAllDown.USE_ALL),
-        FAIL("fail", WhenAllDown.FAIL);
+    /** {@link AllSitesDownPolicy} as written. */
+    private enum AllDown implements ConfigKeyword {
+        USE_ALL("use-all", AllSitesDownPolicy.USE_ALL),
+        FAIL("fail", AllSitesDownPolicy.FAIL);
 
         private final String word;
-        private final WhenAllDown meaning;
+        private final AllSitesDownPolicy meaning;
 
-        AllDown(String word, WhenAllDown meaning) {
+        AllDown(String word, AllSitesDownPolicy meaning) {
             this.word = word;
             this.meaning = meaning;
         }
@@ -74,11 +74,11 @@ final class HostDnsReader {
         }
     }
 
-    private final Names sites;
+    private final DeclaredNames sites;
     private final SequencedMap<String, SiteConfig> configs = new LinkedHashMap<>();
     private final SequencedMap<String, DnsMapConfig> maps;
 
-    HostDnsReader(Names sites, List<SiteConfig> configs, SequencedMap<String, DnsMapConfig> maps) {
+    HostDnsReader(DeclaredNames sites, List<SiteConfig> configs, SequencedMap<String, DnsMapConfig> maps) {
         this.sites = sites;
         configs.forEach(site -> this.configs.put(site.name(), site));
         this.maps = maps;
@@ -86,16 +86,16 @@ final class HostDnsReader {
 
     /** @param pattern whose it is; null when that is wrong, which is recorded */
     @Nullable
-    SiteHost read(Value value, @Nullable HostPattern pattern) {
+    SteeredHost read(YamlValue value, @Nullable HostPattern pattern) {
         if (pattern instanceof HostPattern.Any) {
             return value.error(Kind.CONFLICT, "for the host * (expected: a host with a name)");
         }
         return value.object(section -> host(section, value, pattern));
     }
 
-    private @Nullable SiteHost host(Section section, Value value, @Nullable HostPattern pattern) {
-        SitePolicy policy = policy(section, value);
-        int ttlSeconds = section.read("ttl", (Integer) DEFAULT_TTL_SECONDS, TimeToLive::read);
+    private @Nullable SteeredHost host(YamlSection section, YamlValue value, @Nullable HostPattern pattern) {
+        SteeringPolicy policy = policy(section, value);
+        int ttlSeconds = section.read("ttl", (Integer) DEFAULT_TTL_SECONDS, TtlReader::read);
         var whenAllDown = section.word("when-all-down", AllDown.USE_ALL, AllDown.values());
         if (policy == null || pattern == null) {
             return null;
@@ -112,15 +112,15 @@ final class HostDnsReader {
             addresses.put(name, site.addresses());
             count += site.addresses().size();
         }
-        if (count > SiteHost.MAX_ADDRESSES) {
+        if (count > SteeredHost.MAX_ADDRESSES) {
             return value.error(
                     Kind.VALUE,
-                    count + " addresses at all its sites (expected: at most " + SiteHost.MAX_ADDRESSES + ")");
+                    count + " addresses at all its sites (expected: at most " + SteeredHost.MAX_ADDRESSES + ")");
         }
-        return new SiteHost(DnsName.parse(pattern.toString()), ttlSeconds, policy, whenAllDown.meaning, addresses);
+        return new SteeredHost(DnsName.parse(pattern.toString()), ttlSeconds, policy, whenAllDown.meaning, addresses);
     }
 
-    private @Nullable SitePolicy policy(Section section, Value value) {
+    private @Nullable SteeringPolicy policy(YamlSection section, YamlValue value) {
         var policy = section.word("policy", Policy.FAILOVER, Policy.values());
         if (policy == Policy.WEIGHTED) {
             section.conflict("sites", "with policy weighted (expected: the sites in weights)");
@@ -139,13 +139,13 @@ final class HostDnsReader {
             return null;
         }
         return switch (policy) {
-            case FAILOVER, WEIGHTED -> new SitePolicy.Failover(chosen);
-            case ALL -> new SitePolicy.All(chosen);
-            case NEAREST -> new SitePolicy.Nearest(map, chosen);
+            case FAILOVER, WEIGHTED -> new SteeringPolicy.Failover(chosen);
+            case ALL -> new SteeringPolicy.All(chosen);
+            case NEAREST -> new SteeringPolicy.Nearest(map, chosen);
         };
     }
 
-    private @Nullable List<String> sites(Section section, Value value) {
+    private @Nullable List<String> sites(YamlSection section, YamlValue value) {
         if (section.has("sites")) {
             return section.read("sites", this::sites);
         }
@@ -158,7 +158,7 @@ final class HostDnsReader {
                 : answering;
     }
 
-    private @Nullable List<String> sites(Value value) {
+    private @Nullable List<String> sites(YamlValue value) {
         List<String> named = value.list(sites::refer);
         if (named == null || named.size() != value.items().size()) {
             return null;
@@ -168,7 +168,7 @@ final class HostDnsReader {
                 : named;
     }
 
-    private @Nullable SitePolicy weighted(Section section) {
+    private @Nullable SteeringPolicy weighted(YamlSection section) {
         SequencedMap<String, Integer> weights = section.require("weights", value -> {
             SequencedMap<String, Integer> all = new LinkedHashMap<>();
             List<Named> entries = value.named();
@@ -183,10 +183,10 @@ final class HostDnsReader {
             }
             return all.size() == entries.size() ? all : null;
         });
-        return weights == null || weights.isEmpty() ? null : new SitePolicy.Weighted(weights);
+        return weights == null || weights.isEmpty() ? null : new SteeringPolicy.Weighted(weights);
     }
 
-    private SiteMap map(Section section, Value value) {
+    private SiteMap map(YamlSection section, YamlValue value) {
         if (section.has("map")) {
             DnsMapConfig map = section.read("map", this::named);
             return map == null ? NoMap.MAP : map.map();
@@ -195,7 +195,7 @@ final class HostDnsReader {
             value.error(
                     Kind.VALUE,
                     "policy nearest does not say by which map (expected: map: one of "
-                            + Problems.listed(List.copyOf(maps.keySet())) + ")");
+                            + ProblemCollector.listed(List.copyOf(maps.keySet())) + ")");
         } else if (maps.isEmpty()) {
             value.warning(
                     Kind.CONFLICT,
@@ -204,7 +204,7 @@ final class HostDnsReader {
         return maps.isEmpty() ? NoMap.MAP : maps.firstEntry().getValue().map();
     }
 
-    private @Nullable DnsMapConfig named(Value value) {
+    private @Nullable DnsMapConfig named(YamlValue value) {
         String name = value.text(TextRule.NAME);
         DnsMapConfig map = name == null ? null : maps.get(name);
         return name == null || map != null
@@ -213,6 +213,6 @@ final class HostDnsReader {
                         List.copyOf(maps.keySet()),
                         maps.isEmpty()
                                 ? "a map of dns.maps, there is none"
-                                : "one of " + Problems.listed(List.copyOf(maps.keySet())));
+                                : "one of " + ProblemCollector.listed(List.copyOf(maps.keySet())));
     }
 }

@@ -3,13 +3,13 @@ package io.headgate.configuration.read;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.HostPattern;
 import io.headgate.configuration.model.RouteConfig;
-import io.headgate.configuration.yaml.Names;
-import io.headgate.configuration.yaml.Problem.Kind;
-import io.headgate.configuration.yaml.Section;
-import io.headgate.configuration.yaml.Source;
-import io.headgate.configuration.yaml.Value;
-import io.headgate.configuration.yaml.Value.Named;
-import io.headgate.dns.steering.SiteHost;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.DeclaredNames;
+import io.headgate.configuration.yaml.SourcePosition;
+import io.headgate.configuration.yaml.YamlSection;
+import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.configuration.yaml.YamlValue.Named;
+import io.headgate.dns.steering.SteeredHost;
 import java.net.IDN;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
 /** Reads the hosts. Confined to one reading. */
 final class HostReader {
 
-    private final Names listeners;
+    private final DeclaredNames listeners;
     /** Those of the listeners that know no hosts, and what they speak. */
     private final Map<String, String> withoutHosts;
 
-    private final Names pools;
-    private final Names limits;
+    private final DeclaredNames pools;
+    private final DeclaredNames limits;
     private final HostDnsReader dns;
-    private final AcceptedParts before;
-    private final Map<HostPattern, Source> seen = new HashMap<>();
+    private final ConfigCache before;
+    private final Map<HostPattern, SourcePosition> seen = new HashMap<>();
 
     /**
      * Reads nothing yet.
@@ -36,12 +36,12 @@ final class HostReader {
      * @param before what was accepted last
      */
     HostReader(
-            Names listeners,
+            DeclaredNames listeners,
             Map<String, String> withoutHosts,
-            Names pools,
-            Names limits,
+            DeclaredNames pools,
+            DeclaredNames limits,
             HostDnsReader dns,
-            AcceptedParts before) {
+            ConfigCache before) {
         this.listeners = listeners;
         this.withoutHosts = withoutHosts;
         this.pools = pools;
@@ -63,7 +63,7 @@ final class HostReader {
         return hosts;
     }
 
-    private @Nullable HostConfig host(Section section, Named entry, @Nullable HostPattern pattern) {
+    private @Nullable HostConfig host(YamlSection section, Named entry, @Nullable HostPattern pattern) {
         var answered = section.read("dns", value -> dns.read(value, pattern));
         if (section.has("dns") && !section.has("routes")) {
             return nameOnly(section, entry, pattern, answered);
@@ -86,7 +86,7 @@ final class HostReader {
         return new HostConfig(entry.keyAt(), pattern, on, answered, routes, List.of());
     }
 
-    private @Nullable List<RouteConfig> routes(String host, Value value) {
+    private @Nullable List<RouteConfig> routes(String host, YamlValue value) {
         List<RouteConfig> known = before.routes(value.node());
         if (known != null
                 && known.stream().allMatch(route -> pools.referAll(route.pools()) && limits.referAll(route.limits()))) {
@@ -107,7 +107,7 @@ final class HostReader {
 
     /** A host that no request names: DNS leads its clients to listeners of layer 4. */
     private @Nullable HostConfig nameOnly(
-            Section section, Named entry, @Nullable HostPattern pattern, @Nullable SiteHost answered) {
+            YamlSection section, Named entry, @Nullable HostPattern pattern, @Nullable SteeredHost answered) {
         section.conflict("listeners", "without routes (expected: only with routes)");
         List<String> behind = section.list("pools", pools::refer);
         return pattern == null || answered == null
@@ -115,7 +115,7 @@ final class HostReader {
                 : new HostConfig(entry.keyAt(), pattern, List.of(), answered, List.of(), behind);
     }
 
-    private @Nullable String listener(Value value) {
+    private @Nullable String listener(YamlValue value) {
         String name = listeners.refer(value);
         String protocol = name == null ? null : withoutHosts.get(name);
         return protocol == null
@@ -130,11 +130,11 @@ final class HostReader {
         if (pattern == null) {
             entry.refuseName(
                     Kind.VALUE,
-                    Value.shown(entry.name()) + " (expected: a name such as shop.example.com" + ascii(entry.name())
+                    YamlValue.shown(entry.name()) + " (expected: a name such as shop.example.com" + ascii(entry.name())
                             + ", *.example.com, or *)");
             return null;
         }
-        Source earlier = seen.putIfAbsent(pattern, entry.keyAt());
+        SourcePosition earlier = seen.putIfAbsent(pattern, entry.keyAt());
         if (earlier != null) {
             entry.refuseName(
                     Kind.DUPLICATE,

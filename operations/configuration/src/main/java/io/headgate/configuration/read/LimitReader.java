@@ -1,19 +1,19 @@
 package io.headgate.configuration.read;
 
-import io.headgate.configuration.model.Limit;
-import io.headgate.configuration.model.LimitConfig;
-import io.headgate.configuration.model.LimitConfig.Away;
-import io.headgate.configuration.model.LimitConfig.Fields;
-import io.headgate.configuration.model.LimitConfig.KeyPart;
-import io.headgate.configuration.model.LimitConfig.Missing;
-import io.headgate.configuration.model.LimitConfig.Per;
-import io.headgate.configuration.model.LimitConfig.Quota;
-import io.headgate.configuration.model.LimitConfig.Scope;
-import io.headgate.configuration.yaml.Problem.Kind;
-import io.headgate.configuration.yaml.Section;
+import io.headgate.configuration.model.NamedLimit;
+import io.headgate.configuration.model.RateLimitConfig;
+import io.headgate.configuration.model.RateLimitConfig.Away;
+import io.headgate.configuration.model.RateLimitConfig.Fields;
+import io.headgate.configuration.model.RateLimitConfig.KeyPart;
+import io.headgate.configuration.model.RateLimitConfig.Missing;
+import io.headgate.configuration.model.RateLimitConfig.Per;
+import io.headgate.configuration.model.RateLimitConfig.Quota;
+import io.headgate.configuration.model.RateLimitConfig.Scope;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.TextRule;
-import io.headgate.configuration.yaml.Value;
-import io.headgate.configuration.yaml.Value.Named;
+import io.headgate.configuration.yaml.YamlSection;
+import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.configuration.yaml.YamlValue.Named;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -50,13 +50,14 @@ final class LimitReader {
 
     private LimitReader() {}
 
-    static @Nullable Limit read(Named entry) {
+    static @Nullable NamedLimit read(Named entry) {
         return entry.value()
-                .object(section ->
-                        section.has("concurrency") ? ConcurrencyReader.read(section, entry) : byRate(section, entry));
+                .object(section -> section.has("concurrency")
+                        ? ConcurrencyLimitReader.read(section, entry)
+                        : byRate(section, entry));
     }
 
-    private static @Nullable LimitConfig byRate(Section section, Named entry) {
+    private static @Nullable RateLimitConfig byRate(YamlSection section, Named entry) {
         Quota quota = quota(section);
         List<KeyPart> key = section.read("key", List.of(new KeyPart.Client()), LimitReader::key);
         var missing = section.word("missing", Missing.SHARED, Missing.values());
@@ -67,21 +68,21 @@ final class LimitReader {
         }
         var overrides = section.read("overrides", Map.<String, Quota>of(), value -> overrides(value, key));
         var exempt = section.list("exempt", AddressReader::cidr);
-        var count = section.list("count", value -> value.integer(LimitConfig.STATUS));
-        var ban = section.read("ban", value -> value.duration(LimitConfig.BAN));
+        var count = section.list("count", value -> value.integer(RateLimitConfig.STATUS));
+        var ban = section.read("ban", value -> value.duration(RateLimitConfig.BAN));
         boolean isShadow = section.flag("shadow", /* otherwise= */ false);
         var fields = section.word("fields", Fields.RATELIMIT, Fields.values());
         Duration maxWait = maxWait(section);
         int maxWaiting = maxWaiting(section);
         int minShare = section.percent("min-share", DEFAULT_MIN_SHARE);
         section.conflict("retry-after", "beside rate (expected: only on a limit by concurrency)");
-        int keys = section.integer("keys", LimitConfig.DEFAULT_KEYS, LimitConfig.KEYS);
+        int keys = section.integer("keys", RateLimitConfig.DEFAULT_KEYS, RateLimitConfig.KEYS);
         if (!maxWait.isZero() && ban != null) {
             section.conflict("max-wait", "beside ban (expected: one of the two)");
         }
         return quota == null
                 ? null
-                : new LimitConfig(
+                : new RateLimitConfig(
                         entry.keyAt(),
                         entry.name(),
                         quota,
@@ -101,19 +102,19 @@ final class LimitReader {
                         minShare);
     }
 
-    static Duration maxWait(Section section) {
+    static Duration maxWait(YamlSection section) {
         return section.read(
                 "max-wait",
                 Duration.ZERO,
-                value -> value.isWord("0s") ? Duration.ZERO : value.duration(LimitConfig.MAX_WAIT));
+                value -> value.isWord("0s") ? Duration.ZERO : value.duration(RateLimitConfig.MAX_WAIT));
     }
 
-    static int maxWaiting(Section section) {
-        return section.integer("max-waiting", LimitConfig.DEFAULT_MAX_WAITING, LimitConfig.MAX_WAITING);
+    static int maxWaiting(YamlSection section) {
+        return section.integer("max-waiting", RateLimitConfig.DEFAULT_MAX_WAITING, RateLimitConfig.MAX_WAITING);
     }
 
     /** By default as many as come back in a second may come at once. */
-    private static @Nullable Quota quota(Section section) {
+    private static @Nullable Quota quota(YamlSection section) {
         Matcher rate = section.require("rate", LimitReader::rate);
         Integer burst = section.read("burst", value -> value.integer(Quota.RANGE));
         if (rate == null) {
@@ -132,7 +133,7 @@ final class LimitReader {
         return new Quota(requests, per, burst == null ? defaultBurst : burst);
     }
 
-    private static @Nullable Matcher rate(Value value) {
+    private static @Nullable Matcher rate(YamlValue value) {
         String text = value.isText() ? value.text(RATE) : value.wrongType(RATE_EXPECTED);
         if (text == null) {
             return null;
@@ -152,7 +153,7 @@ final class LimitReader {
         throw new IllegalArgumentException("per " + letter);
     }
 
-    private static @Nullable List<KeyPart> key(Value value) {
+    private static @Nullable List<KeyPart> key(YamlValue value) {
         if (value.isScalar()) {
             KeyPart part = part(value);
             return part == null ? null : List.of(part);
@@ -161,7 +162,7 @@ final class LimitReader {
         return value.isEmptyList() ? value.wrong("at least one part of a key") : parts;
     }
 
-    private static @Nullable KeyPart part(Value value) {
+    private static @Nullable KeyPart part(YamlValue value) {
         String text = value.text(KEY);
         if (text == null) {
             return null;
@@ -180,13 +181,13 @@ final class LimitReader {
         };
     }
 
-    private static @Nullable KeyPart named(String name, Value value, Function<String, KeyPart> part) {
+    private static @Nullable KeyPart named(String name, YamlValue value, Function<String, KeyPart> part) {
         return TextRule.TOKEN.accepts(name)
                 ? part.apply(name)
                 : value.wrong("a name behind the colon: " + TextRule.TOKEN.expected());
     }
 
-    private static @Nullable KeyPart template(String text, Value value) {
+    private static @Nullable KeyPart template(String text, YamlValue value) {
         List<String> segments = new ArrayList<>();
         boolean hasName = false;
         for (String segment : text.startsWith("/") ? text.substring(1).split("/", -1) : new String[] {""}) {
@@ -200,21 +201,23 @@ final class LimitReader {
         return hasName ? new KeyPart.Path(segments) : value.wrong(TEMPLATE_EXPECTED);
     }
 
-    private static @Nullable Map<String, Quota> overrides(Value value, List<KeyPart> key) {
+    private static @Nullable Map<String, Quota> overrides(YamlValue value, List<KeyPart> key) {
         if (key.size() > 1) {
             return value.error(Kind.CONFLICT, "for a key of several parts (expected: only with a single one)");
         }
         Map<String, Quota> overrides = new LinkedHashMap<>();
         for (Named entry : value.named()) {
             if (!OVERRIDDEN.accepts(entry.name())) {
-                entry.refuseName(Kind.VALUE, Value.shown(entry.name()) + " (expected: " + OVERRIDDEN.expected() + ")");
+                entry.refuseName(
+                        Kind.VALUE, YamlValue.shown(entry.name()) + " (expected: " + OVERRIDDEN.expected() + ")");
             } else if (key.getFirst() instanceof KeyPart.Client && AddressReader.unbracketed(entry.name()) == null) {
                 entry.refuseName(
-                        Kind.VALUE, Value.shown(entry.name()) + " (expected: a client's address, such as 192.0.2.10)");
+                        Kind.VALUE,
+                        YamlValue.shown(entry.name()) + " (expected: a client's address, such as 192.0.2.10)");
             } else if (key.getFirst() instanceof KeyPart.Route && !entry.name().contains("/")) {
                 entry.warnOfName(
                         Kind.VALUE,
-                        Value.shown(entry.name()) + " matches no route (expected: HOST/ROUTE, such as"
+                        YamlValue.shown(entry.name()) + " matches no route (expected: HOST/ROUTE, such as"
                                 + " \"api.example.com/" + entry.name() + "\")");
             }
             Quota quota = entry.value().object(LimitReader::quota);

@@ -1,6 +1,6 @@
 package io.headgate.configuration.read;
 
-import io.headgate.configuration.model.Address;
+import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.model.HostPattern;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.ListenerConfig.Certificate;
@@ -12,14 +12,14 @@ import io.headgate.configuration.model.ListenerConfig.ServerName;
 import io.headgate.configuration.model.ListenerConfig.Target;
 import io.headgate.configuration.model.ListenerConfig.TlsVersion;
 import io.headgate.configuration.model.ListenerConfig.Transport;
-import io.headgate.configuration.model.Redirect;
-import io.headgate.configuration.yaml.Names;
-import io.headgate.configuration.yaml.Problem.Kind;
-import io.headgate.configuration.yaml.Section;
-import io.headgate.configuration.yaml.Source;
-import io.headgate.configuration.yaml.Value;
-import io.headgate.configuration.yaml.Value.Named;
-import io.headgate.configuration.yaml.Word;
+import io.headgate.configuration.model.RedirectConfig;
+import io.headgate.configuration.yaml.ConfigKeyword;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.DeclaredNames;
+import io.headgate.configuration.yaml.SourcePosition;
+import io.headgate.configuration.yaml.YamlSection;
+import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.configuration.yaml.YamlValue.Named;
 import io.headgate.nftables.KernelListener;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads one listener. */
 final class ListenerReader {
 
-    enum Protocol implements Word {
+    enum Protocol implements ConfigKeyword {
         HTTP("http"),
         HTTPS("https"),
         TCP("tcp"),
@@ -51,11 +51,11 @@ final class ListenerReader {
         }
     }
 
-    private final Names pools;
-    private final InquiriesReader inquiries;
-    private final FileReader files;
+    private final DeclaredNames pools;
+    private final RateLimitListenerReader inquiries;
+    private final ReferencedFiles files;
 
-    ListenerReader(Names pools, InquiriesReader inquiries, FileReader files) {
+    ListenerReader(DeclaredNames pools, RateLimitListenerReader inquiries, ReferencedFiles files) {
         this.pools = pools;
         this.inquiries = inquiries;
         this.files = files;
@@ -66,7 +66,7 @@ final class ListenerReader {
         return entry.value().object(section -> listener(section, entry));
     }
 
-    private @Nullable ListenerConfig listener(Section section, Named entry) {
+    private @Nullable ListenerConfig listener(YamlSection section, Named entry) {
         var bind = section.require("bind", AddressReader::bind);
         var protocol = section.word("protocol", Protocol.HTTP, Protocol.values());
         return switch (protocol) {
@@ -77,7 +77,7 @@ final class ListenerReader {
     }
 
     /** Refuses keys that mean nothing with this protocol. */
-    static void onlyWith(Section section, Protocol protocol, String others, String... keys) {
+    static void onlyWith(YamlSection section, Protocol protocol, String others, String... keys) {
         for (String key : keys) {
             section.conflict(
                     key, "on a listener with protocol " + protocol.word() + " (expected: protocol " + others + ")");
@@ -87,7 +87,7 @@ final class ListenerReader {
     // Requests.
 
     private @Nullable ListenerConfig http(
-            Section section, Named entry, @Nullable InetSocketAddress bind, Protocol protocol) {
+            YamlSection section, Named entry, @Nullable InetSocketAddress bind, Protocol protocol) {
         onlyWith(section, protocol, "tcp or udp", "pool", "data-plane");
         onlyWith(section, protocol, "tcp", "sni");
         onlyWith(section, protocol, "rate-limit", "domains", "client-ca");
@@ -112,7 +112,7 @@ final class ListenerReader {
                 limits);
     }
 
-    private static boolean proxyProtocol(Section section) {
+    private static boolean proxyProtocol(YamlSection section) {
         boolean proxyProtocol = section.flag("proxy-protocol", false);
         if (proxyProtocol && !section.has("trusted-proxies")) {
             section.conflict("proxy-protocol", "without trusted-proxies (expected: the networks it comes from)");
@@ -120,16 +120,16 @@ final class ListenerReader {
         return proxyProtocol;
     }
 
-    private static Transport clearText(Section section) {
+    private static Transport clearText(YamlSection section) {
         onlyWith(section, Protocol.HTTP, "https or rate-limit", "certificates", "tls");
         return new Transport.ClearText(section.read("redirect-to-https", ListenerReader::redirect));
     }
 
-    private @Nullable Transport tls(Section section) {
+    private @Nullable Transport tls(YamlSection section) {
         onlyWith(section, Protocol.HTTPS, "http", "redirect-to-https");
         var minVersion = section.object("tls", tls -> tls.word("min-version", TlsVersion.TLS_1_2, TlsVersion.values()));
         List<Certificate> certificates = section.require("certificates", value -> {
-            List<Value> entries = new ArrayList<>();
+            List<YamlValue> entries = new ArrayList<>();
             List<Certificate> list = value.list(item -> {
                 entries.add(item);
                 return item.object(its -> certificate(its, files));
@@ -145,26 +145,26 @@ final class ListenerReader {
         return new Transport.Tls(certificates, minVersion);
     }
 
-    static @Nullable Certificate certificate(Section section, FileReader files) {
-        Value cert = section.require("cert", value -> value);
-        Value key = section.find("key");
+    static @Nullable Certificate certificate(YamlSection section, ReferencedFiles files) {
+        YamlValue cert = section.require("cert", value -> value);
+        YamlValue key = section.find("key");
         return cert == null ? null : files.certificate(section.at(), cert, key);
     }
 
-    private static @Nullable HttpsRedirect redirect(Value value) {
+    private static @Nullable HttpsRedirect redirect(YamlValue value) {
         if (value.isMapping()) {
             return value.object(section -> new HttpsRedirect(
                     section.read(
                             "status",
                             (Integer) HttpsRedirect.DEFAULT_STATUS,
-                            status -> status.oneOfNumbers(Redirect.STATUSES)),
-                    section.integer("port", HttpsRedirect.DEFAULT_PORT, Address.PORT)));
+                            status -> status.oneOfNumbers(RedirectConfig.STATUSES)),
+                    section.integer("port", HttpsRedirect.DEFAULT_PORT, EndpointAddress.PORT)));
         }
-        Integer status = value.oneOfNumbers(Redirect.STATUSES);
+        Integer status = value.oneOfNumbers(RedirectConfig.STATUSES);
         return status == null ? null : new HttpsRedirect(status, HttpsRedirect.DEFAULT_PORT);
     }
 
-    private static Timeouts timeouts(Section section) {
+    private static Timeouts timeouts(YamlSection section) {
         Timeouts otherwise = Timeouts.DEFAULT;
         return new Timeouts(
                 section.duration("head", otherwise.head(), ListenerConfig.HEAD),
@@ -172,7 +172,7 @@ final class ListenerReader {
                 section.duration("body", otherwise.body(), Timeouts.BODY));
     }
 
-    private static Limits limits(Section section) {
+    private static Limits limits(YamlSection section) {
         Limits otherwise = Limits.DEFAULT;
         int head = section.size("head", otherwise.headBytes(), Limits.HEAD);
         int requestLine =
@@ -192,7 +192,7 @@ final class ListenerReader {
     // Layer 4.
 
     private @Nullable ListenerConfig layer4(
-            Section section, Named entry, @Nullable InetSocketAddress bind, Protocol protocol) {
+            YamlSection section, Named entry, @Nullable InetSocketAddress bind, Protocol protocol) {
         var dataPlane = section.word("data-plane", DataPlane.PROXY, DataPlane.values());
         if (dataPlane != DataPlane.PROXY) {
             return kernel(section, entry, bind, protocol, dataPlane);
@@ -201,7 +201,11 @@ final class ListenerReader {
     }
 
     private @Nullable ListenerConfig kernel(
-            Section section, Named entry, @Nullable InetSocketAddress bind, Protocol protocol, DataPlane dataPlane) {
+            YamlSection section,
+            Named entry,
+            @Nullable InetSocketAddress bind,
+            Protocol protocol,
+            DataPlane dataPlane) {
         refuseHttp(section, protocol);
         for (String key : List.of("sni", "trusted-proxies", "proxy-protocol", "timeouts", "limits")) {
             section.conflict(
@@ -218,7 +222,7 @@ final class ListenerReader {
         return new ListenerConfig.Kernel(entry.keyAt(), entry.name(), bind, transport, dataPlane, pool);
     }
 
-    private @Nullable ListenerConfig tcp(Section section, Named entry, @Nullable InetSocketAddress bind) {
+    private @Nullable ListenerConfig tcp(YamlSection section, Named entry, @Nullable InetSocketAddress bind) {
         refuseHttp(section, Protocol.TCP);
         var target = target(section);
         var proxies = section.list("trusted-proxies", AddressReader::cidr);
@@ -234,7 +238,7 @@ final class ListenerReader {
                 entry.keyAt(), entry.name(), bind, target, proxies, timeouts.head(), timeouts.idle(), connections);
     }
 
-    private @Nullable ListenerConfig udp(Section section, Named entry, @Nullable InetSocketAddress bind) {
+    private @Nullable ListenerConfig udp(YamlSection section, Named entry, @Nullable InetSocketAddress bind) {
         refuseHttp(section, Protocol.UDP);
         onlyWith(section, Protocol.UDP, "tcp", "sni");
         onlyWith(section, Protocol.UDP, "http, https or tcp", "trusted-proxies", "proxy-protocol");
@@ -251,14 +255,14 @@ final class ListenerReader {
         return new ListenerConfig.Udp(entry.keyAt(), entry.name(), bind, pool, idle, sessions);
     }
 
-    private static void refuseHttp(Section section, Protocol protocol) {
+    private static void refuseHttp(YamlSection section, Protocol protocol) {
         onlyWith(section, protocol, "https or rate-limit", "certificates", "tls");
         onlyWith(section, protocol, "http", "redirect-to-https");
         onlyWith(section, protocol, "http or https", "http2");
         onlyWith(section, protocol, "rate-limit", "domains", "client-ca");
     }
 
-    private @Nullable Target target(Section section) {
+    private @Nullable Target target(YamlSection section) {
         var pool = section.read("pool", pools::refer);
         if (!section.has("sni")) {
             if (!section.has("pool")) {
@@ -270,18 +274,18 @@ final class ListenerReader {
         return names.isEmpty() ? null : new Target.ByServerName(names, pool);
     }
 
-    private @Nullable List<ServerName> serverNames(Value value) {
-        Map<HostPattern, Source> seen = new HashMap<>();
+    private @Nullable List<ServerName> serverNames(YamlValue value) {
+        Map<HostPattern, SourcePosition> seen = new HashMap<>();
         List<ServerName> names = new ArrayList<>();
         List<Named> entries = value.named();
         for (Named entry : entries) {
             HostPattern pattern = HostPattern.parse(entry.name());
             String pool = pools.refer(entry.value());
-            Source earlier = pattern == null ? null : seen.putIfAbsent(pattern, entry.keyAt());
+            SourcePosition earlier = pattern == null ? null : seen.putIfAbsent(pattern, entry.keyAt());
             if (pattern == null || pattern instanceof HostPattern.Any) {
                 entry.refuseName(
                         Kind.VALUE,
-                        Value.shown(entry.name())
+                        YamlValue.shown(entry.name())
                                 + " (expected: a name such as shop.example.com or *.example.com; pool is for all"
                                 + " others)");
             } else if (earlier != null) {
@@ -297,7 +301,7 @@ final class ListenerReader {
 
     private record TcpTimeouts(Duration head, Duration idle) {}
 
-    private static TcpTimeouts tcpTimeouts(Section section) {
+    private static TcpTimeouts tcpTimeouts(YamlSection section) {
         onlyWith(section, Protocol.TCP, "http or https", "body");
         return new TcpTimeouts(
                 section.duration("head", ListenerConfig.Tcp.DEFAULT_HEAD, ListenerConfig.HEAD),
@@ -305,7 +309,7 @@ final class ListenerReader {
     }
 
     /** How many at a time; there is nothing else to limit. */
-    static int layer4Limits(Section section, Protocol protocol) {
+    static int layer4Limits(YamlSection section, Protocol protocol) {
         onlyWith(section, protocol, "http or https", "head", "headers", "request-line", "streams");
         return section.integer("connections", ListenerConfig.DEFAULT_CONNECTIONS, ListenerConfig.CONNECTIONS);
     }

@@ -4,11 +4,11 @@ import io.headgate.configuration.model.MatchConfig;
 import io.headgate.configuration.model.MatchConfig.FieldMatch;
 import io.headgate.configuration.model.MatchConfig.PathMatch;
 import io.headgate.configuration.model.MatchConfig.ValueMatch;
-import io.headgate.configuration.yaml.Problem.Kind;
-import io.headgate.configuration.yaml.Section;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.TextRule;
-import io.headgate.configuration.yaml.Value;
-import io.headgate.configuration.yaml.Value.Named;
+import io.headgate.configuration.yaml.YamlSection;
+import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.configuration.yaml.YamlValue.Named;
 import io.headgate.http.PathNormalizer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ final class MatchReader {
 
     private MatchReader() {}
 
-    static MatchConfig match(Section section) {
+    static MatchConfig match(YamlSection section) {
         return new MatchConfig(
                 section.read("path", PathMatch.Prefix.ROOT, MatchReader::path),
                 Set.copyOf(section.list("method", value -> value.text(TextRule.METHOD))),
@@ -34,7 +34,7 @@ final class MatchReader {
                 section.read("query", List.<FieldMatch>of(), value -> fields(value, QUERY_NAME, false)));
     }
 
-    private static @Nullable PathMatch path(Value value) {
+    private static @Nullable PathMatch path(YamlValue value) {
         if (!value.isMapping()) {
             String prefix = comparedPath(value);
             return prefix == null ? null : new PathMatch.Prefix(prefix);
@@ -56,7 +56,7 @@ final class MatchReader {
     }
 
     /** A path as requests are after normalisation: any other would never match. */
-    private static @Nullable String comparedPath(Value value) {
+    private static @Nullable String comparedPath(YamlValue value) {
         String path = RedirectReader.plainPath(value);
         if (path == null) {
             return null;
@@ -67,14 +67,14 @@ final class MatchReader {
                 : value.wrong("a normalised path: %XX in upper case, and only where it is needed");
     }
 
-    private static @Nullable List<FieldMatch> fields(Value value, TextRule rule, boolean ignoreCase) {
+    private static @Nullable List<FieldMatch> fields(YamlValue value, TextRule rule, boolean ignoreCase) {
         List<Named> entries = value.named();
         List<FieldMatch> matches = new ArrayList<>(entries.size());
         Set<String> seen = new HashSet<>();
         for (Named entry : entries) {
             String name = ignoreCase ? entry.name().toLowerCase(Locale.ROOT) : entry.name();
             if (!rule.accepts(name) || name.isEmpty()) {
-                entry.refuseName(Kind.VALUE, Value.shown(name) + " (expected: " + rule.expected() + ")");
+                entry.refuseName(Kind.VALUE, YamlValue.shown(name) + " (expected: " + rule.expected() + ")");
             } else if (!seen.add(name)) {
                 entry.refuseName(Kind.DUPLICATE, name + " is there already (expected: once)");
             }
@@ -86,7 +86,7 @@ final class MatchReader {
         return matches;
     }
 
-    private static @Nullable ValueMatch valueMatch(Value value) {
+    private static @Nullable ValueMatch valueMatch(YamlValue value) {
         if (!value.isMapping()) {
             String exact = value.text(TextRule.FIELD_VALUE);
             return exact == null ? null : new ValueMatch.Exact(exact);

@@ -2,10 +2,10 @@ package io.headgate.configuration.read;
 
 import io.headgate.configuration.model.NamedObjects;
 import io.headgate.configuration.model.ObjectKind;
-import io.headgate.configuration.yaml.Names;
-import io.headgate.configuration.yaml.Section;
-import io.headgate.configuration.yaml.Value;
-import io.headgate.configuration.yaml.Value.Named;
+import io.headgate.configuration.yaml.DeclaredNames;
+import io.headgate.configuration.yaml.YamlSection;
+import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.configuration.yaml.YamlValue.Named;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,35 +18,35 @@ import org.jspecify.annotations.Nullable;
  * them, then the objects. Confined to one reading.
  */
 final class NamedObjectsReader {
-    private static final Map<ObjectKind<?>, Value.Reader<Named, ?>> READERS = Map.ofEntries(
+    private static final Map<ObjectKind<?>, YamlValue.Reader<Named, ?>> READERS = Map.ofEntries(
             reader(ObjectKind.SITES, SiteReader::read),
             reader(ObjectKind.LIMITS, LimitReader::read),
             reader(ObjectKind.SCALING, ScalingReader::read));
 
-    private record Declared(Names names, List<Named> entries) {}
+    private record Declared(DeclaredNames names, List<Named> entries) {}
 
     private final Map<ObjectKind<?>, Declared> declared = new LinkedHashMap<>();
 
-    NamedObjectsReader(Section top) {
+    NamedObjectsReader(YamlSection top) {
         for (ObjectKind<?> kind : ObjectKind.ALL) {
             List<Named> entries = named(top.find(kind.key()));
-            declared.put(kind, new Declared(new Names(kind.noun(), entries), entries));
+            declared.put(kind, new Declared(new DeclaredNames(kind.noun(), entries), entries));
         }
     }
 
     /** Pairs a kind with its reader, so that the compiler checks that their types agree. */
-    private static <T> Map.Entry<ObjectKind<?>, Value.Reader<Named, ?>> reader(
-            ObjectKind<T> kind, Value.Reader<Named, T> reader) {
+    private static <T> Map.Entry<ObjectKind<?>, YamlValue.Reader<Named, ?>> reader(
+            ObjectKind<T> kind, YamlValue.Reader<Named, T> reader) {
         return Map.entry(kind, reader);
     }
 
     /** The entries of a top-level key; none if it is absent. */
-    static List<Named> named(@Nullable Value value) {
+    static List<Named> named(@Nullable YamlValue value) {
         return value == null ? List.of() : value.named();
     }
 
     /** The names of one kind, to refer to. */
-    Names names(ObjectKind<?> kind) {
+    DeclaredNames names(ObjectKind<?> kind) {
         return declared(kind).names;
     }
 
@@ -66,7 +66,7 @@ final class NamedObjectsReader {
     }
 
     /** What a reader gives of each entry; those that are refused are left out. */
-    static <T> List<T> all(List<Named> entries, Value.Reader<Named, T> reader) {
+    static <T> List<T> all(List<Named> entries, YamlValue.Reader<Named, T> reader) {
         List<T> all = new ArrayList<>(entries.size());
         for (Named entry : entries) {
             T one = reader.read(entry);

@@ -2,9 +2,9 @@ package io.headgate.configuration.read;
 
 import io.headgate.configuration.model.PersistenceConfig;
 import io.headgate.configuration.model.PersistenceConfig.SourceAddress;
-import io.headgate.configuration.yaml.Section;
 import io.headgate.configuration.yaml.TextRule;
-import io.headgate.configuration.yaml.Value;
+import io.headgate.configuration.yaml.YamlSection;
+import io.headgate.configuration.yaml.YamlValue;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +13,7 @@ final class PersistenceReader {
 
     private PersistenceReader() {}
 
-    static @Nullable PersistenceConfig persistence(Section section) {
+    static @Nullable PersistenceConfig persistence(YamlSection section) {
         String kind = section.exactlyOne("cookie", "source", "header");
         var ttl = section.read("ttl", value -> value.duration(PersistenceConfig.Cookie.TTL));
         if (kind == null) {
@@ -35,7 +35,7 @@ final class PersistenceReader {
         };
     }
 
-    private static @Nullable SourceAddress source(Value value) {
+    private static @Nullable SourceAddress source(YamlValue value) {
         SourceAddress otherwise = SourceAddress.DEFAULT;
         if (value.isMapping()) {
             return value.object(section -> new SourceAddress(

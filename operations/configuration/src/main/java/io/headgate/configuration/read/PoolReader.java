@@ -1,10 +1,10 @@
 package io.headgate.configuration.read;
 
+import io.headgate.configuration.model.BalancingPolicyConfig;
+import io.headgate.configuration.model.BalancingPolicyConfig.HashKey;
 import io.headgate.configuration.model.EndpointConfig;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.PersistenceConfig;
-import io.headgate.configuration.model.PolicyConfig;
-import io.headgate.configuration.model.PolicyConfig.HashKey;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.configuration.model.PoolConfig.Ejection;
 import io.headgate.configuration.model.PoolConfig.Limits;
@@ -14,15 +14,15 @@ import io.headgate.configuration.model.PoolConfig.RetryBudget;
 import io.headgate.configuration.model.PoolConfig.Timeouts;
 import io.headgate.configuration.model.PoolConfig.Tls;
 import io.headgate.configuration.model.PoolConfig.WhenAllDown;
-import io.headgate.configuration.yaml.DurationRange;
-import io.headgate.configuration.yaml.Names;
-import io.headgate.configuration.yaml.Nearest;
-import io.headgate.configuration.yaml.Problem;
-import io.headgate.configuration.yaml.Section;
+import io.headgate.configuration.yaml.ConfigKeyword;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.configuration.yaml.DeclaredNames;
+import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.configuration.yaml.SpellingSuggestions;
 import io.headgate.configuration.yaml.TextRule;
-import io.headgate.configuration.yaml.Value;
-import io.headgate.configuration.yaml.Value.Named;
-import io.headgate.configuration.yaml.Word;
+import io.headgate.configuration.yaml.YamlSection;
+import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.configuration.yaml.YamlValue.Named;
 import io.headgate.nftables.KernelListener;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads one pool. */
 final class PoolReader {
 
-    private enum Policy implements Word {
+    private enum Policy implements ConfigKeyword {
         ROUND_ROBIN("round-robin"),
         LEAST_REQUEST("least-request"),
         PEAK_EWMA("peak-ewma"),
@@ -56,13 +56,18 @@ final class PoolReader {
     }
 
     private final EndpointReader endpoints;
-    private final Names limitNames;
-    private final PoolUsers users;
+    private final DeclaredNames limitNames;
+    private final PoolReferences users;
     private final Predicate<String> isFilled;
-    private final FileReader files;
+    private final ReferencedFiles files;
 
     /** @param isFilled whether replicas of a pool bring their own endpoints, so that it may have none */
-    PoolReader(Names sites, Names limits, PoolUsers users, Predicate<String> isFilled, FileReader files) {
+    PoolReader(
+            DeclaredNames sites,
+            DeclaredNames limits,
+            PoolReferences users,
+            Predicate<String> isFilled,
+            ReferencedFiles files) {
         this.endpoints = new EndpointReader(sites);
         limitNames = limits;
         this.users = users;
@@ -72,7 +77,7 @@ final class PoolReader {
 
     @Nullable
     PoolConfig read(Named entry) {
-        Value value = entry.value();
+        YamlValue value = entry.value();
         boolean isFree = users.ofLayer4(entry.name()) == null;
         PoolConfig known = isFree ? files.accepted().pool(value.node()) : null;
         if (known != null && known.source().equals(entry.keyAt()) && limitNames.referAll(known.rateLimits())) {
@@ -93,13 +98,13 @@ final class PoolReader {
         return pool;
     }
 
-    private @Nullable PoolConfig pool(Section section, Named entry) {
+    private @Nullable PoolConfig pool(YamlSection section, Named entry) {
         var policy = policy(section);
         var persistence = section.read("persistence", value -> value.object(PersistenceReader::persistence));
         var protocol = section.word("protocol", Protocol.HTTP1, Protocol.values());
         var tls = section.read("tls", value -> value.object(this::tls));
         var proxyProtocol = section.read("proxy-protocol", value -> value.word(ProxyProtocol.values()));
-        var health = section.read("health", value -> HealthReader.health(value, protocol, proxyProtocol != null));
+        var health = section.read("health", value -> HealthCheckReader.health(value, protocol, proxyProtocol != null));
         var ejection = ejectionOrOff(section);
         var limits = section.object("limits", PoolReader::limits);
         var retryBudget = section.object("retry-budget", PoolReader::retryBudget);
@@ -110,7 +115,9 @@ final class PoolReader {
         List<String> rateLimits = section.read("rate-limits", List.of(), limitNames::referEach);
         boolean mayBeEmpty = isFilled.test(entry.name());
         var servers = section.require("endpoints", value -> endpoints.read(value, mayBeEmpty));
-        if (policy instanceof PolicyConfig.Maglev(var hash) && persistence != null && sameKey(hash, persistence)) {
+        if (policy instanceof BalancingPolicyConfig.Maglev(var hash)
+                && persistence != null
+                && sameKey(hash, persistence)) {
             section.warn("persistence", "maglev already keeps this key on its endpoint (expected: one of the two)");
         }
         refuseMisfits(section, entry.name(), policy, persistence);
@@ -142,14 +149,14 @@ final class PoolReader {
 
     /** Refuses what cannot be done for those who use the pool. */
     private void refuseMisfits(
-            Section section, String name, PolicyConfig policy, @Nullable PersistenceConfig persistence) {
+            YamlSection section, String name, BalancingPolicyConfig policy, @Nullable PersistenceConfig persistence) {
         String layer4 = users.ofLayer4(name);
         if (layer4 != null) {
             section.conflict(
                     "rate-limits", "on a pool of " + layer4 + ", which reads no requests (expected: no rate-limits)");
             section.conflict(
                     "tls", "on a pool of " + layer4 + " (expected: no tls, what clients send passes as it is)");
-            if (policy instanceof PolicyConfig.Maglev(var hash) && !(hash instanceof HashKey.SourceAddress)) {
+            if (policy instanceof BalancingPolicyConfig.Maglev(var hash) && !(hash instanceof HashKey.SourceAddress)) {
                 section.conflict("hash", "on a pool of " + layer4 + ", which reads no requests (expected: source)");
             }
             if (persistence != null && !(persistence instanceof PersistenceConfig.SourceAddress)) {
@@ -161,7 +168,8 @@ final class PoolReader {
         if (kernel != null) {
             section.conflict(
                     "proxy-protocol", "on a pool of " + kernel + ", whose bytes the kernel forwards (expected: none)");
-            if (policy instanceof PolicyConfig.LeastRequest || policy instanceof PolicyConfig.PeakEwma) {
+            if (policy instanceof BalancingPolicyConfig.LeastRequest
+                    || policy instanceof BalancingPolicyConfig.PeakEwma) {
                 section.conflict(
                         "policy",
                         "on a pool of " + kernel + ", whose load only the kernel knows (expected: maglev, random or"
@@ -193,40 +201,40 @@ final class PoolReader {
                     entry.value()
                             .problems()
                             .error(
-                                    Problem.Kind.CONFLICT,
+                                    ConfigProblem.Kind.CONFLICT,
                                     endpoint.source(),
                                     entry.value().path() + ".endpoints",
                                     endpoint.address() + " behind listener " + listener.name() + " at "
-                                            + TakenAddresses.shown(listener.bind()) + " (expected: " + expected + ")");
+                                            + BoundAddresses.shown(listener.bind()) + " (expected: " + expected + ")");
                 }
             }
         }
     }
 
-    private static @Nullable Duration slowStart(Value value) {
-        DurationRange upToLongest = new DurationRange(Duration.ZERO, PoolConfig.SLOW_START.max());
+    private static @Nullable Duration slowStart(YamlValue value) {
+        DurationBounds upToLongest = new DurationBounds(Duration.ZERO, PoolConfig.SLOW_START.max());
         Duration slowStart = value.duration(upToLongest);
         return slowStart == null || slowStart.isZero() || PoolConfig.SLOW_START.contains(slowStart)
                 ? slowStart
                 : value.wrong("0s, or " + PoolConfig.SLOW_START);
     }
 
-    private static PolicyConfig policy(Section section) {
+    private static BalancingPolicyConfig policy(YamlSection section) {
         var policy = section.word("policy", Policy.ROUND_ROBIN, Policy.values());
         HashKey hash = section.read("hash", new HashKey.SourceAddress(), PoolReader::hashKey);
         if (policy != Policy.MAGLEV) {
             section.conflict("hash", "with policy " + policy.word() + " (expected: only with policy maglev)");
         }
         return switch (policy) {
-            case ROUND_ROBIN -> new PolicyConfig.RoundRobin();
-            case LEAST_REQUEST -> new PolicyConfig.LeastRequest();
-            case PEAK_EWMA -> new PolicyConfig.PeakEwma();
-            case RANDOM -> new PolicyConfig.Random();
-            case MAGLEV -> new PolicyConfig.Maglev(hash);
+            case ROUND_ROBIN -> new BalancingPolicyConfig.RoundRobin();
+            case LEAST_REQUEST -> new BalancingPolicyConfig.LeastRequest();
+            case PEAK_EWMA -> new BalancingPolicyConfig.PeakEwma();
+            case RANDOM -> new BalancingPolicyConfig.Random();
+            case MAGLEV -> new BalancingPolicyConfig.Maglev(hash);
         };
     }
 
-    private static @Nullable HashKey hashKey(Value value) {
+    private static @Nullable HashKey hashKey(YamlValue value) {
         String expected = "source, path, header:NAME or cookie:NAME";
         String text = value.text(new TextRule(TextRule.ANY.pattern(), 256, expected));
         if (text == null) {
@@ -242,7 +250,7 @@ final class PoolReader {
             case "header:" -> named ? new HashKey.Header(name.toLowerCase(Locale.ROOT)) : value.wrong(expected);
             case "cookie:" -> named ? new HashKey.Cookie(name) : value.wrong(expected);
             default -> {
-                var nearest = Nearest.to(kind, List.of("source", "path", "header:", "cookie:"));
+                var nearest = SpellingSuggestions.to(kind, List.of("source", "path", "header:", "cookie:"));
                 yield value.wrong(
                         nearest.stream()
                                 .map(n -> n.endsWith(":") ? n + name : n)
@@ -260,7 +268,7 @@ final class PoolReader {
         };
     }
 
-    private Tls tls(Section section) {
+    private Tls tls(YamlSection section) {
         Path named = section.read("ca", files::authorities);
         return new Tls(
                 named == null ? files.systemAuthorities() : named,
@@ -268,8 +276,8 @@ final class PoolReader {
                 section.flag("verify", true));
     }
 
-    private static @Nullable Ejection ejectionOrOff(Section section) {
-        Value value = section.find("ejection");
+    private static @Nullable Ejection ejectionOrOff(YamlSection section) {
+        YamlValue value = section.find("ejection");
         if (value == null) {
             return Ejection.DEFAULT;
         }
@@ -279,7 +287,7 @@ final class PoolReader {
         return value.isScalar() ? value.wrong(List.of("off"), "off or a mapping") : value.object(PoolReader::ejection);
     }
 
-    private static Ejection ejection(Section section) {
+    private static Ejection ejection(YamlSection section) {
         Ejection otherwise = Ejection.DEFAULT;
         return new Ejection(
                 section.integer("consecutive-failures", otherwise.consecutiveFailures(), Ejection.FAILURES),
@@ -287,7 +295,7 @@ final class PoolReader {
                 section.percent("max", otherwise.maxPercent()));
     }
 
-    private static Limits limits(Section section) {
+    private static Limits limits(YamlSection section) {
         Limits otherwise = Limits.DEFAULT;
         return new Limits(
                 section.integer("connections", otherwise.connections(), Limits.RANGE),
@@ -295,14 +303,14 @@ final class PoolReader {
                 section.integer("requests", otherwise.requests(), Limits.RANGE));
     }
 
-    private static RetryBudget retryBudget(Section section) {
+    private static RetryBudget retryBudget(YamlSection section) {
         RetryBudget otherwise = RetryBudget.DEFAULT;
         return new RetryBudget(
                 section.percent("percent", otherwise.percent()),
                 section.integer("min-per-second", otherwise.minPerSecond(), RetryBudget.MIN_PER_SECOND));
     }
 
-    private static Timeouts timeouts(Section section) {
+    private static Timeouts timeouts(YamlSection section) {
         Timeouts otherwise = Timeouts.DEFAULT;
         return new Timeouts(
                 section.duration("connect", otherwise.connect(), Timeouts.CONNECT),

@@ -1,12 +1,12 @@
 package io.headgate.configuration.read;
 
-import io.headgate.configuration.model.Address;
-import io.headgate.configuration.model.PathRewrite;
-import io.headgate.configuration.model.Redirect;
-import io.headgate.configuration.yaml.Problem.Kind;
-import io.headgate.configuration.yaml.Section;
+import io.headgate.configuration.model.EndpointAddress;
+import io.headgate.configuration.model.PathRewriteConfig;
+import io.headgate.configuration.model.RedirectConfig;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.TextRule;
-import io.headgate.configuration.yaml.Value;
+import io.headgate.configuration.yaml.YamlSection;
+import io.headgate.configuration.yaml.YamlValue;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
@@ -20,27 +20,29 @@ final class RedirectReader {
 
     private RedirectReader() {}
 
-    static @Nullable Redirect redirect(Value value, boolean byPrefix) {
+    static @Nullable RedirectConfig redirect(YamlValue value, boolean byPrefix) {
         return value.object(section -> {
             int status = section.read(
-                    "status", (Integer) Redirect.DEFAULT_STATUS, number -> number.oneOfNumbers(Redirect.STATUSES));
+                    "status",
+                    (Integer) RedirectConfig.DEFAULT_STATUS,
+                    number -> number.oneOfNumbers(RedirectConfig.STATUSES));
             PARTS.forEach(section::has);
             if (section.has("location")) {
                 PARTS.forEach(part -> section.conflict(part, "beside location (expected: location alone)"));
                 String location = section.read("location", RedirectReader::location);
-                return location == null ? null : new Redirect.ToLocation(status, location);
+                return location == null ? null : new RedirectConfig.ToLocation(status, location);
             }
             return replacing(section, status, byPrefix);
         });
     }
 
-    private static @Nullable Redirect replacing(Section section, int status, boolean byPrefix) {
-        var scheme = section.read("scheme", value -> value.word(Redirect.Scheme.values()));
+    private static @Nullable RedirectConfig replacing(YamlSection section, int status, boolean byPrefix) {
+        var scheme = section.read("scheme", value -> value.word(RedirectConfig.Scheme.values()));
         var host = host(section);
-        var port = section.read("port", value -> value.integer(Address.PORT));
+        var port = section.read("port", value -> value.integer(EndpointAddress.PORT));
         var path = path(section, byPrefix);
         if (scheme != null || host != null || port != null || path != null) {
-            return new Redirect.Replacing(status, scheme, host, port, path);
+            return new RedirectConfig.Replacing(status, scheme, host, port, path);
         }
         if (PARTS.stream().noneMatch(section::has)) {
             section.missingOneOf("location", "scheme", "host", "port", "path", "prefix");
@@ -48,7 +50,7 @@ final class RedirectReader {
         return null;
     }
 
-    private static @Nullable String location(Value value) {
+    private static @Nullable String location(YamlValue value) {
         String expected = "an absolute http or https URL, or a path with leading slash";
         String location = value.text(new TextRule(TextRule.FIELD_VALUE.pattern(), 2_048, expected));
         if (location == null) {
@@ -69,7 +71,7 @@ final class RedirectReader {
     }
 
     /** {@code path} or {@code prefix}; null when neither is there. */
-    static @Nullable PathRewrite path(Section section, boolean byPrefix) {
+    static @Nullable PathRewriteConfig path(YamlSection section, boolean byPrefix) {
         String whole = section.read("path", RedirectReader::plainPath);
         String prefix = section.read("prefix", RedirectReader::plainPath);
         if (section.has("path")) {
@@ -79,18 +81,18 @@ final class RedirectReader {
             section.conflict("prefix", "on a route whose match.path is no prefix (expected: path)");
         }
         if (whole != null) {
-            return new PathRewrite.Whole(whole);
+            return new PathRewriteConfig.Whole(whole);
         }
-        return prefix == null ? null : new PathRewrite.Prefix(prefix);
+        return prefix == null ? null : new PathRewriteConfig.Prefix(prefix);
     }
 
-    static @Nullable String host(Section section) {
+    static @Nullable String host(YamlSection section) {
         String host = section.read("host", value -> value.text(TextRule.HOST));
         return host == null ? null : host.toLowerCase(Locale.ROOT);
     }
 
     /** A path in the form in which requests are compared. */
-    static @Nullable String plainPath(Value value) {
+    static @Nullable String plainPath(YamlValue value) {
         String path = value.text(TextRule.PATH);
         return path == null || TextRule.normal(path) ? path : value.wrong("a path without empty, . or .. segments");
     }

@@ -1,8 +1,8 @@
 package io.headgate.configuration.read;
 
-import io.headgate.configuration.yaml.Problem.Kind;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.TextRule;
-import io.headgate.configuration.yaml.Value;
+import io.headgate.configuration.yaml.YamlValue;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -16,7 +16,7 @@ final class RegexReader {
 
     private RegexReader() {}
 
-    static @Nullable String regex(Value value) {
+    static @Nullable String regex(YamlValue value) {
         String pattern = value.text(TextRule.ANY);
         if (pattern == null) {
             return null;

@@ -2,26 +2,26 @@ package io.headgate.configuration.read;
 
 import io.headgate.configuration.filter.FilterTypes;
 import io.headgate.configuration.filter.spi.RouteFilterType;
-import io.headgate.configuration.model.Action;
-import io.headgate.configuration.model.Action.Forwarding;
-import io.headgate.configuration.model.Action.WeightedPool;
+import io.headgate.configuration.model.ActionConfig;
+import io.headgate.configuration.model.ActionConfig.Forwarding;
+import io.headgate.configuration.model.ActionConfig.WeightedPool;
 import io.headgate.configuration.model.CidrBlock;
 import io.headgate.configuration.model.MatchConfig;
 import io.headgate.configuration.model.MatchConfig.PathMatch;
-import io.headgate.configuration.model.PathRewrite;
-import io.headgate.configuration.model.Priority;
+import io.headgate.configuration.model.PathRewriteConfig;
 import io.headgate.configuration.model.PriorityConfig;
-import io.headgate.configuration.model.RetryPolicy;
+import io.headgate.configuration.model.RequestPriority;
+import io.headgate.configuration.model.RetryConfig;
 import io.headgate.configuration.model.RouteConfig;
 import io.headgate.configuration.model.RouteTimeouts;
-import io.headgate.configuration.yaml.DurationRange;
-import io.headgate.configuration.yaml.Names;
-import io.headgate.configuration.yaml.Problem.Kind;
-import io.headgate.configuration.yaml.Section;
-import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.DeclaredNames;
+import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.configuration.yaml.TextRule;
-import io.headgate.configuration.yaml.Value;
-import io.headgate.configuration.yaml.Value.Named;
+import io.headgate.configuration.yaml.YamlSection;
+import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.configuration.yaml.YamlValue.Named;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,24 +38,24 @@ final class RouteReader {
             List.of("limits", "priority", "rewrite", "timeout", "per-try-timeout", "retries");
 
     private final String host;
-    private final Names pools;
-    private final Names limits;
-    private final Map<MatchConfig, Source> seenMatches = new HashMap<>();
-    private final Map<String, Source> seenNames = new HashMap<>();
+    private final DeclaredNames pools;
+    private final DeclaredNames limits;
+    private final Map<MatchConfig, SourcePosition> seenMatches = new HashMap<>();
+    private final Map<String, SourcePosition> seenNames = new HashMap<>();
     private int index;
 
-    RouteReader(String host, Names pools, Names limits) {
+    RouteReader(String host, DeclaredNames pools, DeclaredNames limits) {
         this.host = host;
         this.pools = pools;
         this.limits = limits;
     }
 
     @Nullable
-    RouteConfig read(Value value) {
+    RouteConfig read(YamlValue value) {
         return value.object(section -> route(section, value));
     }
 
-    private @Nullable RouteConfig route(Section section, Value value) {
+    private @Nullable RouteConfig route(YamlSection section, YamlValue value) {
         String name = section.read("name", host + "[" + index++ + "]", this::name);
         var match = section.object("match", MatchReader::match);
         // Asked for here too, so that an unknown key is compared with every key there is.
@@ -78,7 +78,7 @@ final class RouteReader {
                 section.at(), name, match, action, counted, priority, filters, edits.request(), edits.response());
     }
 
-    private static List<Record> filters(Section section, @Nullable MatchConfig match) {
+    private static List<Record> filters(YamlSection section, @Nullable MatchConfig match) {
         List<Record> filters = new ArrayList<>(0);
         for (RouteFilterType<?> type : FilterTypes.OF_ROUTES) {
             Record settings = section.read(type.key(), value -> type.read(value, match));
@@ -89,9 +89,9 @@ final class RouteReader {
         return filters;
     }
 
-    private @Nullable String name(Value value) {
+    private @Nullable String name(YamlValue value) {
         String name = value.text(TextRule.NAME);
-        Source earlier = name == null ? null : seenNames.putIfAbsent(name, value.at());
+        SourcePosition earlier = name == null ? null : seenNames.putIfAbsent(name, value.at());
         return earlier == null
                 ? name
                 : value.error(
@@ -99,15 +99,15 @@ final class RouteReader {
                         name + " is the route at line " + earlier.line() + " (expected: a name of its own)");
     }
 
-    private void warnOfShadow(MatchConfig match, Value value) {
-        Source earlier = seenMatches.putIfAbsent(match, value.at());
+    private void warnOfShadow(MatchConfig match, YamlValue value) {
+        SourcePosition earlier = seenMatches.putIfAbsent(match, value.at());
         if (earlier != null) {
             value.warning(
                     Kind.UNUSED, "never reached: the route at line " + earlier.line() + " matches the same requests");
         }
     }
 
-    private @Nullable Action action(Section section, boolean byPrefix) {
+    private @Nullable ActionConfig action(YamlSection section, boolean byPrefix) {
         String kind = section.exactlyOne("pool", "split", "redirect", "respond");
         if (kind == null) {
             return null;
@@ -121,22 +121,22 @@ final class RouteReader {
             case "pool" -> {
                 String pool = section.read("pool", pools::refer);
                 Forwarding forwarding = forwarding(section, byPrefix);
-                yield pool == null ? null : new Action.ToPool(pool, forwarding);
+                yield pool == null ? null : new ActionConfig.ToPool(pool, forwarding);
             }
             case "split" -> {
                 var weighted = section.read("split", this::split);
                 Forwarding forwarding = forwarding(section, byPrefix);
-                yield weighted == null ? null : new Action.Split(weighted, forwarding);
+                yield weighted == null ? null : new ActionConfig.Split(weighted, forwarding);
             }
             case "redirect" -> {
                 var redirect = section.read("redirect", value -> RedirectReader.redirect(value, byPrefix));
-                yield redirect == null ? null : new Action.RedirectTo(redirect);
+                yield redirect == null ? null : new ActionConfig.RedirectTo(redirect);
             }
             default -> section.read("respond", value -> value.object(RouteReader::respond));
         };
     }
 
-    private @Nullable List<WeightedPool> split(Value value) {
+    private @Nullable List<WeightedPool> split(YamlValue value) {
         List<Named> entries = value.named();
         if (value.isMapping() && entries.isEmpty()) {
             return value.wrong("at least one pool with its weight");
@@ -157,8 +157,9 @@ final class RouteReader {
                 : weighted;
     }
 
-    private static Forwarding forwarding(Section section, boolean byPrefix) {
-        record Rewrite(@Nullable PathRewrite path, @Nullable String host) {}
+    private static Forwarding forwarding(YamlSection section, boolean byPrefix) {
+        record Rewrite(
+                @Nullable PathRewriteConfig path, @Nullable String host) {}
         var rewrite = section.read(
                 "rewrite",
                 new Rewrite(null, null),
@@ -167,72 +168,72 @@ final class RouteReader {
         return new Forwarding(rewrite.path, rewrite.host, timeouts(section), retries(section));
     }
 
-    private static RouteTimeouts timeouts(Section section) {
+    private static RouteTimeouts timeouts(YamlSection section) {
         Duration request = section.read("timeout", value -> value.duration(RouteTimeouts.RANGE));
         Duration perTry = section.read("per-try-timeout", value -> value.duration(RouteTimeouts.RANGE));
         if (request != null && perTry != null && perTry.compareTo(request) > 0) {
             section.conflict(
                     "per-try-timeout",
-                    DurationRange.format(perTry) + " (expected: at most timeout, " + DurationRange.format(request)
+                    DurationBounds.format(perTry) + " (expected: at most timeout, " + DurationBounds.format(request)
                             + ")");
             return new RouteTimeouts(request, request);
         }
         return new RouteTimeouts(request, perTry);
     }
 
-    private static @Nullable PriorityConfig priority(Value value) {
+    private static @Nullable PriorityConfig priority(YamlValue value) {
         if (!value.isMapping()) {
-            Priority all = value.word(Priority.values());
+            RequestPriority all = value.word(RequestPriority.values());
             return all == null ? null : new PriorityConfig(all, /* header= */ null, List.of());
         }
         return value.object(section -> {
             String header = section.require("header", name -> name.text(TextRule.TOKEN));
             List<CidrBlock> from = section.require("from", networks -> networks.list(AddressReader::cidr));
-            Priority otherwise = section.word("otherwise", Priority.NORMAL, Priority.values());
+            RequestPriority otherwise = section.word("otherwise", RequestPriority.NORMAL, RequestPriority.values());
             return header == null || from == null
                     ? null
                     : new PriorityConfig(otherwise, header.toLowerCase(Locale.ROOT), from);
         });
     }
 
-    private static RetryPolicy retries(Section section) {
-        RetryPolicy otherwise = retries(RetryPolicy.DEFAULT_ATTEMPTS);
+    private static RetryConfig retries(YamlSection section) {
+        RetryConfig otherwise = retries(RetryConfig.DEFAULT_ATTEMPTS);
         return section.read("retries", otherwise, value -> {
             if (value.isMapping()) {
                 return value.object(RouteReader::retryPolicy);
             }
-            Integer attempts = value.integer(RetryPolicy.ATTEMPTS);
+            Integer attempts = value.integer(RetryConfig.ATTEMPTS);
             return attempts == null ? null : retries(attempts);
         });
     }
 
-    private static RetryPolicy retries(int attempts) {
-        return new RetryPolicy(attempts, Set.copyOf(RetryPolicy.DEFAULT_ON), Set.copyOf(RetryPolicy.DEFAULT_METHODS));
+    private static RetryConfig retries(int attempts) {
+        return new RetryConfig(attempts, Set.copyOf(RetryConfig.DEFAULT_ON), Set.copyOf(RetryConfig.DEFAULT_METHODS));
     }
 
-    private static RetryPolicy retryPolicy(Section section) {
+    private static RetryConfig retryPolicy(YamlSection section) {
         var on = section.read(
-                "on", RetryPolicy.DEFAULT_ON, value -> value.list(item -> item.word(RetryPolicy.Cause.values())));
+                "on", RetryConfig.DEFAULT_ON, value -> value.list(item -> item.word(RetryConfig.Cause.values())));
         var methods = section.read(
-                "methods", RetryPolicy.DEFAULT_METHODS, value -> value.list(item -> item.text(TextRule.METHOD)));
-        return new RetryPolicy(
-                section.integer("attempts", RetryPolicy.DEFAULT_ATTEMPTS, RetryPolicy.ATTEMPTS),
+                "methods", RetryConfig.DEFAULT_METHODS, value -> value.list(item -> item.text(TextRule.METHOD)));
+        return new RetryConfig(
+                section.integer("attempts", RetryConfig.DEFAULT_ATTEMPTS, RetryConfig.ATTEMPTS),
                 Set.copyOf(on),
                 Set.copyOf(methods));
     }
 
-    private static Action.Respond respond(Section section) {
-        int status = section.integer("status", Action.Respond.DEFAULT_STATUS, Action.Respond.STATUS);
+    private static ActionConfig.Respond respond(YamlSection section) {
+        int status = section.integer("status", ActionConfig.Respond.DEFAULT_STATUS, ActionConfig.Respond.STATUS);
         var bodyRule = new TextRule(
                 TextRule.ANY.pattern(),
-                Action.Respond.MAX_BODY_CHARACTERS,
-                "text of at most " + Action.Respond.MAX_BODY_CHARACTERS + " characters");
+                ActionConfig.Respond.MAX_BODY_CHARACTERS,
+                "text of at most " + ActionConfig.Respond.MAX_BODY_CHARACTERS + " characters");
         String body = section.read("body", "", value -> value.text(bodyRule));
         if (!body.isEmpty() && (status == 204 || status == 205 || status == 304)) {
             section.conflict("body", "with status " + status + ", which has none (expected: no body)");
         }
         String contentType = section.read(
-                "content-type", Action.Respond.DEFAULT_CONTENT_TYPE, value -> value.text(TextRule.CONTENT_TYPE));
-        return new Action.Respond(status, body, contentType);
+                "content-type", ActionConfig.Respond.DEFAULT_CONTENT_TYPE, value -> value.text(TextRule.CONTENT_TYPE));
+        return new ActionConfig.Respond(status, body, contentType);
     }
 }

@@ -5,22 +5,22 @@ import io.headgate.configuration.model.ScalingConfig.Actuator;
 import io.headgate.configuration.model.ScalingConfig.Behavior;
 import io.headgate.configuration.model.ScalingConfig.Metrics;
 import io.headgate.configuration.model.ScalingConfig.Replica;
-import io.headgate.configuration.model.ScalingConfig.Sleep;
-import io.headgate.configuration.yaml.DurationRange;
-import io.headgate.configuration.yaml.Problem.Kind;
-import io.headgate.configuration.yaml.Section;
+import io.headgate.configuration.model.ScalingConfig.ScaleToZero;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.TextRule;
-import io.headgate.configuration.yaml.Value;
-import io.headgate.configuration.yaml.Value.Named;
 import io.headgate.configuration.yaml.YamlNode.Scalar;
 import io.headgate.configuration.yaml.YamlNode.ScalarKind;
+import io.headgate.configuration.yaml.YamlSection;
+import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.configuration.yaml.YamlValue.Named;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads how a pool is scaled. What only shows with pools and sites in sight is up to {@link ScalingUses}. */
+/** Reads how a pool is scaled. What only shows with pools and sites in sight is up to {@link ScalingValidator}. */
 final class ScalingReader {
     private static final String ADVISE = "advise";
 
@@ -62,7 +62,7 @@ final class ScalingReader {
         return entry.value().object(section -> scaling(section, entry));
     }
 
-    private static @Nullable ScalingConfig scaling(Section section, Named entry) {
+    private static @Nullable ScalingConfig scaling(YamlSection section, Named entry) {
         String pool = section.require("pool", value -> value.text(TextRule.ANY));
         String site = section.read("site", value -> value.text(TextRule.ANY));
         int least = section.integer("min-replicas", ScalingConfig.DEFAULT_LEAST, ScalingConfig.LEAST);
@@ -72,7 +72,7 @@ final class ScalingReader {
         Replica replica = section.require("replica", value -> value.object(ScalingReader::replica));
         Metrics metrics = section.read("metrics", value -> value.object(ScalingReader::metrics));
         Behavior behavior = section.object("behavior", ScalingReader::behavior);
-        Sleep sleep = section.object("sleep", ScalingReader::sleep);
+        ScaleToZero sleep = section.object("sleep", ScalingReader::sleep);
         Actuator actuator = section.read("actuator", new Actuator.Advise(), ScalingReader::actuator);
         // Last: min-replicas would pass for a misspelt max-replicas before it was read.
         boolean isResized = "sizes".equals(section.exactlyOne("max-replicas", "sizes"));
@@ -107,7 +107,7 @@ final class ScalingReader {
     }
 
     /** The watermarks are a factor of two apart: over a wider gap a change could be undone by the next. */
-    private static @Nullable List<Integer> sizes(Value value) {
+    private static @Nullable List<Integer> sizes(YamlValue value) {
         String expected = "sizes in ascending order, each at most twice the one before, such as [1, 2, 4]";
         List<Integer> sizes = value.list(each -> each.integer(ScalingConfig.MOST));
         if (sizes == null || sizes.isEmpty()) {
@@ -123,7 +123,7 @@ final class ScalingReader {
     }
 
     /** Larger replicas do not answer to requests alone, and somebody has to make them larger. */
-    private static void checkResized(Section section, boolean isResized, Actuator actuator) {
+    private static void checkResized(YamlSection section, boolean isResized, Actuator actuator) {
         if (!isResized) {
             if (actuator instanceof Actuator.Kubernetes cluster && cluster.container() != null) {
                 section.conflict("actuator", "container without sizes (expected: both, or neither)");
@@ -138,14 +138,14 @@ final class ScalingReader {
             section.conflict("sizes", "without actuator.kubernetes.container (expected: whose size it is)");
         }
         section.read("replica", value -> {
-            Value requests = value.peek("requests");
+            YamlValue requests = value.peek("requests");
             return requests == null
                     ? null
                     : requests.error(Kind.CONFLICT, "with sizes (expected: cpu and memory, which each replica has)");
         });
     }
 
-    private static @Nullable Metrics metrics(Section section) {
+    private static @Nullable Metrics metrics(YamlSection section) {
         String address = section.require("prometheus", value -> value.text(ADDRESS));
         String cores = section.read("cpu", value -> value.text(EXPRESSION));
         String bytes = section.read("memory", value -> value.text(EXPRESSION));
@@ -170,7 +170,7 @@ final class ScalingReader {
                 : new Metrics(address, cores, bytes, label, interval, authority, user, passwordFile, tokenFile);
     }
 
-    private static @Nullable Replica replica(Section section) {
+    private static @Nullable Replica replica(YamlSection section) {
         Integer requests = section.read("requests", value -> value.integer(Replica.REQUESTS));
         Double cores = section.read("cpu", ScalingReader::cores);
         Long bytes = section.read("memory", ScalingReader::bytes);
@@ -180,7 +180,7 @@ final class ScalingReader {
         return requests == null && cores == null && bytes == null ? null : new Replica(requests, cores, bytes);
     }
 
-    private static @Nullable Double cores(Value value) {
+    private static @Nullable Double cores(YamlValue value) {
         String expected = "cores, such as 2, 0.5 or 500m";
         if (!(value.node() instanceof Scalar scalar)
                 || scalar.kind() == ScalarKind.BOOLEAN
@@ -195,23 +195,24 @@ final class ScalingReader {
         return number > 0 ? (Double) number : value.wrong(expected);
     }
 
-    private static @Nullable Long bytes(Value value) {
+    private static @Nullable Long bytes(YamlValue value) {
         String text = value.text(BYTES);
         return text == null
                 ? null
                 : (Long) (Long.parseLong(text.substring(0, text.length() - 3)) << (text.endsWith("GiB") ? 30 : 20));
     }
 
-    private static Behavior behavior(Section section) {
+    private static Behavior behavior(YamlSection section) {
         Behavior otherwise = Behavior.DEFAULT;
         Duration small = section.duration("small-window", otherwise.smallWindow(), Behavior.WINDOW);
         Duration large = section.duration("large-window", longer(small, otherwise.largeWindow()), Behavior.WINDOW);
         Duration median = section.duration("median", shorter(small, otherwise.median()), Behavior.WINDOW);
         if (large.compareTo(small) < 0) {
-            section.read("large-window", value -> value.wrong("at least small-window, " + DurationRange.format(small)));
+            section.read(
+                    "large-window", value -> value.wrong("at least small-window, " + DurationBounds.format(small)));
         }
         if (median.compareTo(small) > 0) {
-            section.read("median", value -> value.wrong("at most small-window, " + DurationRange.format(small)));
+            section.read("median", value -> value.wrong("at most small-window, " + DurationBounds.format(small)));
         }
         return new Behavior(
                 small,
@@ -231,16 +232,16 @@ final class ScalingReader {
         return one.compareTo(other) < 0 ? one : other;
     }
 
-    private static Sleep sleep(Section section) {
-        Sleep otherwise = Sleep.DEFAULT;
-        return new Sleep(
-                section.duration("after", otherwise.after(), Sleep.AFTER),
-                section.duration("max-wait", otherwise.maxWait(), Sleep.MAX_WAIT),
-                section.integer("max-waiting", otherwise.maxWaiting(), Sleep.MAX_WAITING),
+    private static ScaleToZero sleep(YamlSection section) {
+        ScaleToZero otherwise = ScaleToZero.DEFAULT;
+        return new ScaleToZero(
+                section.duration("after", otherwise.after(), ScaleToZero.AFTER),
+                section.duration("max-wait", otherwise.maxWait(), ScaleToZero.MAX_WAIT),
+                section.integer("max-waiting", otherwise.maxWaiting(), ScaleToZero.MAX_WAITING),
                 section.list("probes", value -> value.text(TextRule.PATH)));
     }
 
-    private static @Nullable Actuator actuator(Value value) {
+    private static @Nullable Actuator actuator(YamlValue value) {
         if (value.isWord(ADVISE)) {
             return new Actuator.Advise();
         }
@@ -263,11 +264,11 @@ final class ScalingReader {
     }
 
     /** What decides has to be measured by somebody, and nobody is asked for what does not. */
-    private static void checkMeasured(Section section, String key, boolean isByActuator) {
-        Value replica = section.find("replica");
-        Value metrics = section.find("metrics");
-        Value limit = replica == null ? null : replica.peek(key);
-        Value expression = metrics == null ? null : metrics.peek(key);
+    private static void checkMeasured(YamlSection section, String key, boolean isByActuator) {
+        YamlValue replica = section.find("replica");
+        YamlValue metrics = section.find("metrics");
+        YamlValue limit = replica == null ? null : replica.peek(key);
+        YamlValue expression = metrics == null ? null : metrics.peek(key);
         if (limit != null && (metrics == null ? !isByActuator : expression == null)) {
             limit.error(
                     Kind.CONFLICT,
@@ -279,7 +280,7 @@ final class ScalingReader {
         }
     }
 
-    private static @Nullable Actuator kubernetes(Section section) {
+    private static @Nullable Actuator kubernetes(YamlSection section) {
         String namespace = section.read("namespace", value -> value.text(KUBERNETES_NAME));
         String deployment = section.read("deployment", value -> value.text(KUBERNETES_NAME));
         String statefulSet = section.read("stateful-set", value -> value.text(KUBERNETES_NAME));
@@ -298,20 +299,20 @@ final class ScalingReader {
                         namespace, deployment == null, workload, service, port, container, kubeconfig);
     }
 
-    private static @Nullable Actuator exec(Section section) {
+    private static @Nullable Actuator exec(YamlSection section) {
         List<String> command = section.require("command", ScalingReader::command);
         Duration timeout = section.duration("timeout", Actuator.Exec.DEFAULT_TIMEOUT, Actuator.Exec.TIMEOUT);
         return command == null ? null : new Actuator.Exec(command, timeout);
     }
 
-    private static @Nullable Actuator local(Section section) {
+    private static @Nullable Actuator local(YamlSection section) {
         List<String> command = section.require("command", ScalingReader::command);
         Duration stopTimeout =
                 section.duration("stop-timeout", Actuator.Local.DEFAULT_STOP_TIMEOUT, Actuator.Local.STOP_TIMEOUT);
         return command == null ? null : new Actuator.Local(command, stopTimeout);
     }
 
-    private static @Nullable List<String> command(Value value) {
+    private static @Nullable List<String> command(YamlValue value) {
         List<String> words = value.list(word -> word.text(WORD));
         return words != null && value.isEmptyList()
                 ? value.error(Kind.VALUE, "an empty list (expected: a program and its arguments)")

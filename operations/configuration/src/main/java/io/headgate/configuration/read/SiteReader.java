@@ -3,8 +3,8 @@ package io.headgate.configuration.read;
 import io.headgate.configuration.model.SiteConfig;
 import io.headgate.configuration.model.SiteDrain;
 import io.headgate.configuration.yaml.TextRule;
-import io.headgate.configuration.yaml.Value;
-import io.headgate.configuration.yaml.Value.Named;
+import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.configuration.yaml.YamlValue.Named;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -19,7 +19,7 @@ final class SiteReader {
 
     private SiteReader() {}
 
-    private static @Nullable SiteDrain drain(Value value) {
+    private static @Nullable SiteDrain drain(YamlValue value) {
         if (!value.isMapping()) {
             return Boolean.TRUE.equals(value.flag()) ? SiteDrain.AT_ONCE : null;
         }
@@ -42,7 +42,7 @@ final class SiteReader {
         });
     }
 
-    private static @Nullable Instant time(Value value) {
+    private static @Nullable Instant time(YamlValue value) {
         String text = value.text(TIME);
         try {
             return text == null ? null : Instant.parse(text);

@@ -1,10 +1,10 @@
 package io.headgate.configuration.read;
 
 import io.headgate.configuration.model.ListenerConfig.Certificate;
-import io.headgate.configuration.yaml.Problem.Kind;
-import io.headgate.configuration.yaml.Value;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.pki.CertifiedKey;
-import io.headgate.proxy.tls.CertificateChoice;
+import io.headgate.proxy.tls.CertificateSelector;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -18,7 +18,7 @@ final class UnusedCertificates {
      * @param certificates of one listener, in order
      * @param entries where each of them stands
      */
-    static void warn(List<Certificate> certificates, List<Value> entries) {
+    static void warn(List<Certificate> certificates, List<YamlValue> entries) {
         if (certificates.size() < 2) {
             return;
         }
@@ -31,7 +31,7 @@ final class UnusedCertificates {
             return; // some are on the nodes only
         }
         try {
-            var choice = CertificateChoice.of(leaves);
+            var choice = CertificateSelector.of(leaves);
             for (int i = 0; i < leaves.size(); i++) {
                 if (choice.isNeverChosen(i)) {
                     entries.get(i)

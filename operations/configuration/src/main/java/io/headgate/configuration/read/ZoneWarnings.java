@@ -1,8 +1,8 @@
 package io.headgate.configuration.read;
 
 import io.headgate.dns.zone.Zone;
-import io.headgate.dns.zone.ZoneReview;
-import io.headgate.dns.zone.ZoneReview.Finding;
+import io.headgate.dns.zone.ZoneLinter;
+import io.headgate.dns.zone.ZoneLinter.Finding;
 import io.headgate.dns.zone.ZoneSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +22,7 @@ final class ZoneWarnings {
 
     /** Looks at all zones that were added. */
     void tell() {
-        var review = new ZoneReview(ZoneSet.of(authors.sequencedKeySet()));
+        var review = new ZoneLinter(ZoneSet.of(authors.sequencedKeySet()));
         authors.forEach((zone, author) -> {
             List<Finding> findings = review.of(zone);
             if (!findings.isEmpty()) {

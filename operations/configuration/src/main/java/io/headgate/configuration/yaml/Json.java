@@ -1,6 +1,6 @@
 package io.headgate.configuration.yaml;
 
-import io.headgate.telemetry.Shown;
+import io.headgate.telemetry.DisplayText;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -27,7 +27,7 @@ public final class Json {
      */
     private static final Pattern NOT_IN_YAML = Pattern.compile("[\\x7f-\\x9f\\ufeff\\ufffe\\uffff]");
 
-    /** That, and what moves something on a terminal, as {@link Shown} has it. */
+    /** That, and what moves something on a terminal, as {@link DisplayText} has it. */
     private static final Pattern NOT_SEEN =
             Pattern.compile("[\\x7f-\\x9f\\u2028-\\u202e\\u2066-\\u2069\\ufeff\\ufffe\\uffff]");
 

@@ -25,18 +25,18 @@ public final class TextFile {
         @Serial
         private static final long serialVersionUID = 1;
 
-        private final transient Source at;
+        private final transient SourcePosition at;
         private final String problem;
 
-        private Undecodable(Source at, String problem) {
+        private Undecodable(SourcePosition at, String problem) {
             super("line " + at.line() + ": " + problem);
             this.at = at;
             this.problem = problem;
         }
 
         /** The place of the first byte that is none. */
-        Source at(String file) {
-            return new Source(file, at.line(), at.column());
+        SourcePosition at(String file) {
+            return new SourcePosition(file, at.line(), at.column());
         }
 
         /** The message without its line, for who shows the place. */
@@ -88,7 +88,7 @@ public final class TextFile {
         }
         String before = decoded.flip().toString();
         throw new Undecodable(
-                Source.of("", before, before.length()),
+                SourcePosition.of("", before, before.length()),
                 String.format("byte 0x%02X is no %s (expected: text in UTF-8: save as UTF-8)", bytes.get(), charset));
     }
 }

@@ -7,7 +7,7 @@ import java.util.SequencedMap;
 public sealed interface YamlNode {
 
     /** Where the value begins. */
-    Source at();
+    SourcePosition at();
 
     /** What a plain scalar is by YAML 1.2's core schema; a quoted one is always {@code TEXT}. */
     enum ScalarKind {
@@ -35,14 +35,14 @@ public sealed interface YamlNode {
      * @param contentColumns columns from {@code at} to the first character of {@code text} when the text stands in the
      *     file character for character, otherwise -1
      */
-    record Scalar(Source at, ScalarKind kind, String text, int contentColumns) implements YamlNode {}
+    record Scalar(SourcePosition at, ScalarKind kind, String text, int contentColumns) implements YamlNode {}
 
     /** A list. */
-    record Sequence(Source at, List<YamlNode> items) implements YamlNode {}
+    record Sequence(SourcePosition at, List<YamlNode> items) implements YamlNode {}
 
     /** A mapping, in the order of the file. */
-    record Mapping(Source at, SequencedMap<String, Member> members) implements YamlNode {}
+    record Mapping(SourcePosition at, SequencedMap<String, Member> members) implements YamlNode {}
 
     /** One entry of a mapping; {@code keyAt} is where the key begins. */
-    record Member(Source keyAt, YamlNode value) {}
+    record Member(SourcePosition keyAt, YamlNode value) {}
 }

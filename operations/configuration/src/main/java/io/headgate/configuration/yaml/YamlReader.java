@@ -1,6 +1,6 @@
 package io.headgate.configuration.yaml;
 
-import io.headgate.configuration.yaml.Problem.Kind;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlNode.Member;
 import io.headgate.configuration.yaml.YamlNode.Scalar;
@@ -74,16 +74,16 @@ public final class YamlReader {
     /** Ends the reading at the first problem that leaves no tree to go on with. */
     private static final class Stop extends RuntimeException {
         private static final long serialVersionUID = 1L;
-        private final transient Source at;
+        private final transient SourcePosition at;
 
-        Stop(Source at, String message) {
+        Stop(SourcePosition at, String message) {
             super(message, null, false, false);
             this.at = at;
         }
     }
 
     private final String file;
-    private final Problems problems;
+    private final ProblemCollector problems;
     private final Iterator<Event> events;
     private final Map<Anchor, Anchored> anchors = new HashMap<>();
     /** What leads to the value being read: keys, and positions in lists. */
@@ -95,12 +95,12 @@ public final class YamlReader {
     /** Those that are there. */
     private int made;
 
-    private final HeapRoom room;
+    private final HeapBudget room;
 
-    private YamlReader(String file, String text, Problems problems) {
+    private YamlReader(String file, String text, ProblemCollector problems) {
         this.file = file;
         this.problems = problems;
-        this.room = HeapRoom.forText(text.length());
+        this.room = HeapBudget.forText(text.length());
         var settings = LoadSettings.builder()
                 .setLabel(file)
                 .setBufferSize(bufferSize(text))
@@ -109,8 +109,8 @@ public final class YamlReader {
         this.events = new Parse(settings).parseString(text).iterator();
     }
 
-    /** As {@link #read(String, String, Problems)}, from a file. */
-    public static @Nullable YamlNode read(Path file, Problems problems) {
+    /** As {@link #read(String, String, ProblemCollector)}, from a file. */
+    public static @Nullable YamlNode read(Path file, ProblemCollector problems) {
         String name = file.toString();
         try {
             long bytes = Files.size(file);
@@ -128,8 +128,8 @@ public final class YamlReader {
         return null;
     }
 
-    private static void unreadable(String name, String message, Problems problems) {
-        problems.error(Kind.FILE, Source.wholeFile(name), "", message);
+    private static void unreadable(String name, String message, ProblemCollector problems) {
+        problems.error(Kind.FILE, SourcePosition.wholeFile(name), "", message);
     }
 
     /**
@@ -150,11 +150,11 @@ public final class YamlReader {
     }
 
     /** The document's root, or null when there is none; then at least one error has been recorded. */
-    public static @Nullable YamlNode read(String file, String text, Problems problems) {
+    public static @Nullable YamlNode read(String file, String text, ProblemCollector problems) {
         if (text.length() > MAX_CHARACTERS) {
             problems.error(
                     Kind.SYNTAX,
-                    Source.wholeFile(file),
+                    SourcePosition.wholeFile(file),
                     "",
                     text.length() + " characters (expected: at most " + MAX_CHARACTERS + ")");
             return null;
@@ -169,7 +169,7 @@ public final class YamlReader {
         } catch (ReaderException _) {
             refuseUnprintable(file, text, problems);
         } catch (YamlEngineException e) {
-            problems.error(Kind.SYNTAX, Source.wholeFile(file), "", "not YAML: " + e.getMessage());
+            problems.error(Kind.SYNTAX, SourcePosition.wholeFile(file), "", "not YAML: " + e.getMessage());
         }
         return null;
     }
@@ -196,14 +196,14 @@ public final class YamlReader {
                 : "";
     }
 
-    private static void refuseUnprintable(String file, String text, Problems problems) {
+    private static void refuseUnprintable(String file, String text, ProblemCollector problems) {
         int index = 0;
         while (index < text.length() && StreamReader.isPrintable(text.codePointAt(index))) {
             index += Character.charCount(text.codePointAt(index));
         }
         problems.error(
                 Kind.SYNTAX,
-                Source.of(file, text, index),
+                SourcePosition.of(file, text, index),
                 "",
                 String.format(
                         "character U+%04X (expected: printable text; others as \"\\u0007\")",
@@ -222,13 +222,14 @@ public final class YamlReader {
             }
         }
         if (root == null) {
-            throw new Stop(new Source(file, 1, 1), "empty (expected: a mapping with listeners, hosts and pools)");
+            throw new Stop(
+                    new SourcePosition(file, 1, 1), "empty (expected: a mapping with listeners, hosts and pools)");
         }
         return root;
     }
 
     private YamlNode node(NodeEvent event, int depth) {
-        Source at = place(event);
+        SourcePosition at = place(event);
         if (depth > MAX_DEPTH) {
             throw new Stop(at, "nested deeper than " + MAX_DEPTH + " levels");
         }
@@ -253,7 +254,7 @@ public final class YamlReader {
         return node;
     }
 
-    private YamlNode aliased(AliasEvent alias, Source at, int depth) {
+    private YamlNode aliased(AliasEvent alias, SourcePosition at, int depth) {
         Anchored anchored = anchors.get(alias.getAlias());
         if (anchored == null) {
             throw new Stop(
@@ -280,14 +281,14 @@ public final class YamlReader {
         return below + 1;
     }
 
-    private void count(Source at, int more) {
+    private void count(SourcePosition at, int more) {
         nodes += more;
         if (nodes > MAX_NODES) {
             throw new Stop(at, "more than " + MAX_NODES + " values, aliases counted where they are used");
         }
     }
 
-    private Scalar scalar(ScalarEvent event, Source at) {
+    private Scalar scalar(ScalarEvent event, SourcePosition at) {
         refuseTag(event.getTag(), at);
         String text = event.getValue();
         if (event.getScalarStyle() == ScalarStyle.DOUBLE_QUOTED
@@ -325,7 +326,7 @@ public final class YamlReader {
         return onOneLine && written == text.codePointCount(0, text.length()) + 2 * quote ? quote : -1;
     }
 
-    private Sequence sequence(SequenceStartEvent start, Source at, int depth) {
+    private Sequence sequence(SequenceStartEvent start, SourcePosition at, int depth) {
         refuseTag(start.getTag(), at);
         List<YamlNode> items = new ArrayList<>(1); // as most are, in a large file
         while (events.next() instanceof NodeEvent event) {
@@ -336,11 +337,11 @@ public final class YamlReader {
         return new Sequence(at, items);
     }
 
-    private Mapping mapping(MappingStartEvent start, Source at, int depth) {
+    private Mapping mapping(MappingStartEvent start, SourcePosition at, int depth) {
         refuseTag(start.getTag(), at);
         var members = LinkedHashMap.<String, Member>newLinkedHashMap(1);
         while (events.next() instanceof NodeEvent event) {
-            Source keyAt = place(event);
+            SourcePosition keyAt = place(event);
             String key = key(node(event, depth + 1), keyAt);
             path.addLast(key);
             YamlNode value = node((NodeEvent) events.next(), depth + 1);
@@ -369,7 +370,7 @@ public final class YamlReader {
         return text.toString();
     }
 
-    private static String key(YamlNode key, Source at) {
+    private static String key(YamlNode key, SourcePosition at) {
         if (key instanceof Scalar(var _, var kind, var text, var _)) {
             if (kind == ScalarKind.TEXT) {
                 return text;
@@ -379,18 +380,18 @@ public final class YamlReader {
         throw new Stop(at, "a key that is a list or a mapping (expected: text)");
     }
 
-    private static void refuseTag(Optional<String> tag, Source at) {
+    private static void refuseTag(Optional<String> tag, SourcePosition at) {
         tag.ifPresent(name -> {
             throw new Stop(at, "tag " + name + " (expected: no tags)");
         });
     }
 
-    private Source place(Event event) {
+    private SourcePosition place(Event event) {
         return place(file, event.getStartMark());
     }
 
-    private static Source place(String file, Optional<Mark> mark) {
-        return mark.map(m -> new Source(file, m.getLine() + 1, m.getColumn() + 1))
-                .orElseGet(() -> Source.wholeFile(file));
+    private static SourcePosition place(String file, Optional<Mark> mark) {
+        return mark.map(m -> new SourcePosition(file, m.getLine() + 1, m.getColumn() + 1))
+                .orElseGet(() -> SourcePosition.wholeFile(file));
     }
 }

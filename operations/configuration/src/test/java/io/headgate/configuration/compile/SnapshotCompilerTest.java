@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.headgate.balance.EndpointSpec;
-import io.headgate.balance.NewWork;
+import io.headgate.balance.NewWorkPolicy;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
-import io.headgate.configuration.Configurations;
-import io.headgate.configuration.yaml.Problem;
-import io.headgate.proxy.resolve.HostNames;
+import io.headgate.configuration.TestConfigurations;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.proxy.resolve.HostNameResolver;
 import io.headgate.proxy.upstream.Pool;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node in west that compiles one configuration after the other. */
 class SnapshotCompilerTest {
-    private final SnapshotCompiler compiler = new SnapshotCompiler("west", PersistenceSecret.lasting(new byte[32]));
+    private final SnapshotCompiler compiler =
+            new SnapshotCompiler("west", PersistenceSecretSource.lasting(new byte[32]));
 
     private Pool compile(String sites) throws IOException {
         String text = """
@@ -29,7 +30,7 @@ class SnapshotCompilerTest {
             hosts: { "*": { routes: [{ pool: api }] } }
             pools: { api: { endpoints: { east: ["127.0.0.1:1"], west: ["127.0.0.1:2", { address: "127.0.0.1:3", drain: true }] } } }
             """.formatted(sites);
-        return compiler.compile(Configurations.valid(text).frontDoor(), 1)
+        return compiler.compile(TestConfigurations.valid(text).frontDoor(), 1)
                 .pools()
                 .getFirst();
     }
@@ -40,14 +41,15 @@ class SnapshotCompilerTest {
         Path resolver = Files.writeString(folder.resolve("resolv.conf"), "nameserver 127.0.0.1\n");
         // Nobody answers on this port.
         var named = new SnapshotCompiler(
-                "", PersistenceSecret.lasting(new byte[32]), List.of(), new HostNames(hosts, resolver, 1));
+                "", PersistenceSecretSource.lasting(new byte[32]), List.of(), new HostNameResolver(hosts, resolver, 1));
         String text = """
             listeners: { web: { bind: "127.0.0.1:1" } }
             hosts: { "*": { routes: [{ pool: api }] } }
             pools: { api: { endpoints: ["here.test:80", "nowhere.invalid:80"] } }
             """;
-        Pool pool =
-                named.compile(Configurations.valid(text).frontDoor(), 1).pools().getFirst();
+        Pool pool = named.compile(TestConfigurations.valid(text).frontDoor(), 1)
+                .pools()
+                .getFirst();
         assertThat(pool.plan().endpoints())
                 .extracting(EndpointSpec::id)
                 .containsExactly("here.test:80", "nowhere.invalid:80");
@@ -60,34 +62,34 @@ class SnapshotCompilerTest {
     /** Files may change after they were read. */
     @Test
     void whatCannotBeServedHasItsPlace(@TempDir Path folder) throws IOException {
-        Path authority = Files.copy(Configurations.FOLDER.resolve("shop.pem"), folder.resolve("ca.pem"));
+        Path authority = Files.copy(TestConfigurations.FOLDER.resolve("shop.pem"), folder.resolve("ca.pem"));
         String text = """
             listeners: { web: { bind: "127.0.0.1:1" } }
             hosts: { "*": { routes: [{ pool: api }] } }
             pools:
               api: { endpoints: ["name.invalid:1"], persistence: { cookie: a }, tls: { ca: ca.pem } }
             """;
-        var valid = (ConfigResult.Valid) ConfigReader.read("front.yaml", text, folder, Configurations.NOW);
+        var valid = (ConfigResult.Valid) ConfigReader.read("front.yaml", text, folder, TestConfigurations.NOW);
         assertThat(SnapshotCompiler.refusal(valid.frontDoor())).isNull();
         Files.writeString(authority, "something else");
-        Problem refusal = SnapshotCompiler.refusal(valid.frontDoor());
+        ConfigProblem refusal = SnapshotCompiler.refusal(valid.frontDoor());
         assertThat(refusal).asString().startsWith("front.yaml:4:3 pools.api: ").contains("ca.pem");
-        assertThatExceptionOfType(PartRefused.class)
+        assertThatExceptionOfType(ConfigCompileException.class)
                 .isThrownBy(() -> compiler.compile(valid.frontDoor(), 1))
                 .withMessage(String.valueOf(refusal));
     }
 
-    private static List<NewWork> newWork(Pool pool) {
+    private static List<NewWorkPolicy> newWork(Pool pool) {
         return pool.plan().endpoints().stream().map(EndpointSpec::newWork).toList();
     }
 
     @Test
     void aDrainedSiteHelpsOnlyInNeedButServesItsOwnNodes() throws IOException {
         assertThat(newWork(compile("east: {}, west: {}")))
-                .containsExactly(NewWork.ALWAYS, NewWork.ALWAYS, NewWork.NEVER);
+                .containsExactly(NewWorkPolicy.ALWAYS, NewWorkPolicy.ALWAYS, NewWorkPolicy.NEVER);
         assertThat(newWork(compile("east: { drain: true }, west: {}")))
-                .containsExactly(NewWork.IN_NEED, NewWork.ALWAYS, NewWork.NEVER);
+                .containsExactly(NewWorkPolicy.IN_NEED, NewWorkPolicy.ALWAYS, NewWorkPolicy.NEVER);
         assertThat(newWork(compile("east: {}, west: { drain: true }")))
-                .containsExactly(NewWork.ALWAYS, NewWork.ALWAYS, NewWork.NEVER);
+                .containsExactly(NewWorkPolicy.ALWAYS, NewWorkPolicy.ALWAYS, NewWorkPolicy.NEVER);
     }
 }

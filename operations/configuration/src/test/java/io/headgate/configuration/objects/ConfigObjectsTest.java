@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
-import io.headgate.configuration.Configurations;
-import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.TestConfigurations;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.PoolConfig;
-import io.headgate.configuration.read.AcceptedParts;
-import io.headgate.configuration.read.FileReader;
+import io.headgate.configuration.read.ConfigCache;
+import io.headgate.configuration.read.ReferencedFiles;
 import io.headgate.configuration.yaml.Json;
-import io.headgate.configuration.yaml.Problems;
-import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.yaml.ProblemCollector;
+import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.configuration.yaml.YamlNode;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlNode.Member;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 
 class ConfigObjectsTest {
     private static Mapping document(String text) {
-        var problems = new Problems();
+        var problems = new ProblemCollector();
         YamlNode node = YamlReader.read("front.yaml", text, problems);
         assertThat(problems.sorted()).isEmpty();
         return (Mapping) Objects.requireNonNull(node);
@@ -42,21 +42,22 @@ class ConfigObjectsTest {
 
     /** Written as JSON, each by itself, read back and put together: what nodes do with what somebody applied. */
     private static Mapping throughTheStore(Mapping document) {
-        SortedMap<ObjectId, Member> objects = new TreeMap<>();
+        SortedMap<ConfigObjectId, Member> objects = new TreeMap<>();
         ConfigObjects.split(document)
                 .forEach((id, member) -> objects.put(
-                        ObjectId.parse(id.toString()),
+                        ConfigObjectId.parse(id.toString()),
                         ConfigObjects.member(id.toString(), ConfigObjects.text(member.value()))));
-        return ConfigObjects.join(Source.wholeFile("shared"), objects);
+        return ConfigObjects.join(SourcePosition.wholeFile("shared"), objects);
     }
 
     @Test
     void everyKeyOfTheLanguageMeansTheSameAfterwards() {
-        Mapping written = document(Configurations.full());
+        Mapping written = document(TestConfigurations.full());
         Mapping read = throughTheStore(written);
         assertThat(ConfigObjects.plain(read)).isEqualTo(ConfigObjects.plain(written));
-        var files = new FileReader(Configurations.FOLDER, Configurations.NOW, _ -> {}, new AcceptedParts());
-        FrontDoor direct = Configurations.valid(Configurations.full()).frontDoor();
+        var files = new ReferencedFiles(TestConfigurations.FOLDER, TestConfigurations.NOW, _ -> {}, new ConfigCache());
+        Configuration direct =
+                TestConfigurations.valid(TestConfigurations.full()).frontDoor();
         assertThat(ConfigReader.read(read, files)).isInstanceOfSatisfying(ConfigResult.Valid.class, shared -> {
             assertThat(shared.frontDoor().summary()).isEqualTo(direct.summary());
             assertThat(shared.frontDoor().pools().stream().map(PoolConfig::name))
@@ -118,7 +119,9 @@ class ConfigObjectsTest {
         String text = Json.line(map(tc, 3));
         YamlNode node = ConfigObjects.member("object", text).value();
         assertThat(ConfigObjects.text(node)).isEqualTo(text);
-        assertThat(node).as("as YAML, with all places").isEqualTo(YamlReader.read("object", text, new Problems()));
+        assertThat(node)
+                .as("as YAML, with all places")
+                .isEqualTo(YamlReader.read("object", text, new ProblemCollector()));
     }
 
     /** Tools write "\\x92" for an apostrophe that they have misread. */
@@ -126,12 +129,12 @@ class ConfigObjectsTest {
     void charactersThatYamlWantsEscapedComeBack() {
         for (int character : new int[] {0, 0x1f, 0x7f, 0x80, 0x85, 0x92, 0x9f, 0xa0, 0x2028, 0xfeff, 0xfffe, 0x1f600}) {
             String value = "it" + Character.toString(character) + "s " + Character.toString(character);
-            var written = new Scalar(Source.wholeFile("front.yaml"), ScalarKind.TEXT, value, -1);
+            var written = new Scalar(SourcePosition.wholeFile("front.yaml"), ScalarKind.TEXT, value, -1);
             String text = ConfigObjects.text(written);
             assertThat(ConfigObjects.member("object", text).value())
                     .isInstanceOfSatisfying(
                             Scalar.class, read -> assertThat(read.text()).isEqualTo(value));
-            assertThat(YamlReader.read("object", text, new Problems()))
+            assertThat(YamlReader.read("object", text, new ProblemCollector()))
                     .as("by a release that reads it as YAML: %x", character)
                     .isEqualTo(ConfigObjects.member("object", text).value());
         }
@@ -141,9 +144,9 @@ class ConfigObjectsTest {
     void aDifferenceIsShownExactlyWhereThereIsOne(TestCase tc) {
         Object before = map(tc, 3);
         Object after = tc.draw(integers(0, 3)) == 0 ? before : map(tc, 3);
-        ConfigDiff diff = ConfigDiff.changed(new ObjectId("pools", "api"), before, after);
+        ConfigDiff diff = ConfigDiff.changed(new ConfigObjectId("pools", "api"), before, after);
         assertThat(diff.fields().isEmpty()).isEqualTo(before.equals(after));
-        ConfigDiff back = ConfigDiff.changed(new ObjectId("pools", "api"), after, before);
+        ConfigDiff back = ConfigDiff.changed(new ConfigObjectId("pools", "api"), after, before);
         assertThat(back.fields()).hasSameSizeAs(diff.fields());
     }
 
@@ -151,7 +154,7 @@ class ConfigObjectsTest {
     void aDifferenceNamesTheField() {
         Object before = ConfigObjects.plain(document("{ health: { interval: 2s }, endpoints: [a, b, c], weight: 1 }"));
         Object after = ConfigObjects.plain(document("{ health: { interval: 5s }, endpoints: [a, c], drain: true }"));
-        assertThat(ConfigDiff.text(List.of(ConfigDiff.changed(new ObjectId("pools", "api"), before, after))))
+        assertThat(ConfigDiff.text(List.of(ConfigDiff.changed(new ConfigObjectId("pools", "api"), before, after))))
                 .isEqualTo("""
                         ~ pools/api
                             health.interval: "2s" -> "5s"
@@ -164,8 +167,8 @@ class ConfigObjectsTest {
     /** What was read before is not read again, and must come out no different for it. */
     @HegelTest
     void aReadingAfterAnotherGivesWhatAFirstOneWould(TestCase tc) {
-        var kept = new FileReader(Configurations.FOLDER, Configurations.NOW, _ -> {}, new AcceptedParts());
-        SortedMap<ObjectId, Member> all = ConfigObjects.split(document("""
+        var kept = new ReferencedFiles(TestConfigurations.FOLDER, TestConfigurations.NOW, _ -> {}, new ConfigCache());
+        SortedMap<ConfigObjectId, Member> all = ConfigObjects.split(document("""
                 sites: { east: {}, west: {} }
                 listeners:
                   web: { bind: "127.0.0.1:80" }
@@ -178,14 +181,15 @@ class ConfigObjectsTest {
                   web: { persistence: { cookie: a }, slow-start: 5s, endpoints: { west: ["127.0.0.1:3"] } }
                 """));
         for (int reading = 0; reading < 4; reading++) {
-            SortedMap<ObjectId, Member> some = new TreeMap<>();
+            SortedMap<ConfigObjectId, Member> some = new TreeMap<>();
             all.forEach((id, member) -> {
                 if (tc.draw(integers(0, 4)) > 0) {
                     some.put(id, member);
                 }
             });
-            Mapping document = ConfigObjects.join(Source.wholeFile("shared"), some);
-            var fresh = new FileReader(Configurations.FOLDER, Configurations.NOW, _ -> {}, new AcceptedParts());
+            Mapping document = ConfigObjects.join(SourcePosition.wholeFile("shared"), some);
+            var fresh =
+                    new ReferencedFiles(TestConfigurations.FOLDER, TestConfigurations.NOW, _ -> {}, new ConfigCache());
             assertThat(ConfigReader.read(document, kept)).isEqualTo(ConfigReader.read(document, fresh));
         }
     }

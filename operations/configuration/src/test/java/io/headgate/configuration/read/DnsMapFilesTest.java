@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.headgate.configuration.BrokenFilesTest;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
-import io.headgate.configuration.Configurations;
-import io.headgate.configuration.yaml.Problem;
+import io.headgate.configuration.TestConfigurations;
+import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.dns.steering.SiteMap;
 import io.headgate.dns.wire.IpAddress;
 import io.headgate.dns.wire.IpPrefix;
@@ -44,8 +44,8 @@ class DnsMapFilesTest {
         return sixteen;
     }
 
-    private static TestDatabase database() throws IOException {
-        return new TestDatabase()
+    private static TestGeoIpDatabase database() throws IOException {
+        return new TestGeoIpDatabase()
                 .put(address("192.0.2.0"), 96 + 24, "DE", "EU")
                 .put(address("198.51.100.0"), 96 + 24, "CA", "NA")
                 .put(address("203.0.113.0"), 96 + 24, "JP", "AS")
@@ -57,13 +57,13 @@ class DnsMapFilesTest {
         Path file = folder.resolve("country.mmdb");
         database().write(file);
         // The full example names it.
-        Path ofExample = Configurations.FOLDER.resolve("country.mmdb");
+        Path ofExample = TestConfigurations.FOLDER.resolve("country.mmdb");
         if (System.getenv("HEADGATE_REWRITE") != null) {
             database().write(ofExample);
         }
         assertThat(file).hasSameBinaryContentAs(ofExample);
 
-        var places = new DnsMapDatabase(
+        var places = new GeoIpSiteMap(
                 Map.of("CA", List.of("west"), "FR", List.of("north", "east")),
                 Map.of("EU", List.of("east"), "NA", SITES));
         assertThat(places.read(file).map().networks())
@@ -80,13 +80,13 @@ class DnsMapFilesTest {
     @Test
     void aCodeIsFoundWhereverAProviderHasIt(@TempDir Path folder) throws IOException {
         Path file = folder.resolve("country.mmdb");
-        new TestDatabase()
+        new TestGeoIpDatabase()
                 .put(address("192.0.2.0"), 96 + 24, Map.of("country", "Germany", "country_code", "DE"))
                 .put(address("198.51.100.0"), 96 + 24, Map.of("country", "DE", "country_name", "Germany"))
                 .put(address("203.0.113.0"), 96 + 24, Map.of("registered_country", Map.of("iso_code", "DE")))
                 .put(address("10.0.0.0"), 96 + 8, Map.of("continent", "Europe", "continent_code", "EU"))
                 .write(file);
-        var places = new DnsMapDatabase(Map.of("DE", List.of("east")), Map.of("EU", List.of("west")));
+        var places = new GeoIpSiteMap(Map.of("DE", List.of("east")), Map.of("EU", List.of("west")));
         assertThat(places.read(file).map().networks())
                 .containsOnly(
                         Map.entry(IpPrefix.parse("192.0.2.0/24"), List.of("east")),
@@ -98,7 +98,7 @@ class DnsMapFilesTest {
     @Test
     void whatSendsNobodyAnywhereIsWarnedOf(@TempDir Path folder) throws IOException {
         database().write(folder.resolve("country.mmdb"));
-        new TestDatabase()
+        new TestGeoIpDatabase()
                 .put(address("192.0.2.0"), 96 + 24, Map.of("organization", "Example"))
                 .write(folder.resolve("asn.mmdb"));
         Path front = Files.writeString(folder.resolve("front.yaml"), """
@@ -111,7 +111,7 @@ class DnsMapFilesTest {
                     other: { database: asn.mmdb, countries: { DE: [east] } }
                   zones: { example.com: { name-servers: [ns.example.net] } }
                 """);
-        var accepted = new AcceptedParts();
+        var accepted = new ConfigCache();
         for (int reading = 0; reading < 2; reading++) {
             assertThat(BrokenFilesTest.problems(ConfigReader.read(front, _ -> {}, accepted)))
                     .extracting(problem -> problem.toString().replace(front + ":", ""))
@@ -130,7 +130,7 @@ class DnsMapFilesTest {
     /** The format leaves records free: some providers write a country as text. */
     @Test
     void aDatabaseWithOtherRecordsIsRefusedInWords(@TempDir Path folder) throws IOException {
-        new TestDatabase()
+        new TestGeoIpDatabase()
                 .put(address("192.0.2.0"), 96 + 24, Map.of("country", "Germany"))
                 .write(folder.resolve("country.mmdb"));
         Path front = Files.writeString(folder.resolve("front.yaml"), """
@@ -141,7 +141,7 @@ class DnsMapFilesTest {
                   zones: { example.com: { name-servers: [ns.example.net] } }
                 """);
         assertThat(BrokenFilesTest.problems(ConfigReader.read(front)))
-                .extracting(Problem::toString)
+                .extracting(ConfigProblem::toString)
                 .anySatisfy(problem -> assertThat(problem)
                         .contains("front.yaml:4:")
                         .contains("country.mmdb cannot be used")
@@ -171,7 +171,7 @@ class DnsMapFilesTest {
         Files.writeString(folder.resolve("world.map"), "10.0.0.0/24 west\n");
         Path database = folder.resolve("country.mmdb");
         IpAddress client = IpAddress.parse("192.0.2.7");
-        var accepted = new AcceptedParts();
+        var accepted = new ConfigCache();
         var opened = new ArrayList<Path>();
         assertThat(only(ConfigReader.read(front, opened::add, accepted)).orderOf(client))
                 .isEmpty();
@@ -187,7 +187,7 @@ class DnsMapFilesTest {
         assertThat(opened).contains(database);
         assertThat(only(ConfigReader.read(front, opened::add, accepted))).isSameAs(first);
 
-        new TestDatabase().put(address("192.0.2.0"), 96 + 24, "US", "NA").write(database);
+        new TestGeoIpDatabase().put(address("192.0.2.0"), 96 + 24, "US", "NA").write(database);
         assertThat(only(ConfigReader.read(front, opened::add, accepted)).orderOf(client))
                 .containsExactly("west");
     }

@@ -2,7 +2,7 @@ package io.headgate.configuration.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.configuration.Configurations;
+import io.headgate.configuration.TestConfigurations;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,6 +34,6 @@ final class ForeignSyntaxTest {
                 hosts: { "*": { routes: [{ match: { path: /other }, pool: app }, { %s }] } }
                 pools: { app: { endpoints: ["127.0.0.1:9001"] } }
                 """.formatted(route);
-        assertThat(Configurations.valid(file).warnings()).isEmpty();
+        assertThat(TestConfigurations.valid(file).warnings()).isEmpty();
     }
 }

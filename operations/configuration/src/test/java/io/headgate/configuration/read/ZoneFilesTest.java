@@ -6,8 +6,8 @@ import io.headgate.configuration.BrokenFilesTest;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.model.ZoneConfig;
-import io.headgate.configuration.yaml.Problem;
-import io.headgate.configuration.yaml.Problems;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.YamlNode;
 import io.headgate.configuration.yaml.YamlReader;
 import java.io.IOException;
@@ -39,7 +39,7 @@ class ZoneFilesTest {
 
     private static final String ZONE = "$TTL 1h\n@ SOA ns admin 1 2 3 4 5\n  NS ns\nns A 192.0.2.53\n";
 
-    private final AcceptedParts accepted = new AcceptedParts();
+    private final ConfigCache accepted = new ConfigCache();
     private final List<Path> opened = new ArrayList<>();
     private int replaced;
 
@@ -146,20 +146,20 @@ class ZoneFilesTest {
     @Test
     void aFileThatOnlyNodesHaveIsAWarningForTheAuthor() throws IOException {
         Files.delete(folder.resolve("zones/com"));
-        var problems = new Problems();
+        var problems = new ProblemCollector();
         YamlNode root = Objects.requireNonNull(YamlReader.read("front.yaml", FRONT, problems));
         ConfigResult result = ConfigReader.read(
                 root,
-                new FileReader(
+                new ReferencedFiles(
                         folder,
                         Instant.now(),
                         _ -> {},
                         accepted,
-                        FileReader.Missing.ELSEWHERE,
+                        ReferencedFiles.Missing.ELSEWHERE,
                         null,
                         /* isFromOthers= */ false));
         assertThat(BrokenFilesTest.problems(result))
-                .extracting(Problem::toString)
+                .extracting(ConfigProblem::toString)
                 .containsExactly(
                         "front.yaml:5:26 dns.zones.example.com.file: warning: com is not here (expected: a file of"
                                 + " every node, beside its own configuration)");

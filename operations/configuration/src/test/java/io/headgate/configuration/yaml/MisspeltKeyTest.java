@@ -4,8 +4,8 @@ import static io.headgate.property.Generators.integers;
 import static io.headgate.property.Generators.sampledFrom;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.configuration.Configurations;
-import io.headgate.configuration.read.Places;
+import io.headgate.configuration.TestConfigurations;
+import io.headgate.configuration.read.KeyPositions;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import java.util.List;
@@ -44,14 +44,16 @@ final class MisspeltKeyTest {
             "records",
             "weights");
 
-    private final JsonNode full = YAML.readTree(Configurations.full());
-    private final List<Places.Place> places =
-            Places.of(full).stream().filter(MisspeltKeyTest::isOfTheLanguage).toList();
-    private final Set<String> keys = places.stream().map(Places.Place::key).collect(Collectors.toSet());
+    private final JsonNode full = YAML.readTree(TestConfigurations.full());
+    private final List<KeyPositions.Place> places = KeyPositions.of(full).stream()
+            .filter(MisspeltKeyTest::isOfTheLanguage)
+            .toList();
+    private final Set<String> keys =
+            places.stream().map(KeyPositions.Place::key).collect(Collectors.toSet());
 
     @HegelTest(testCases = 500)
     void aKeyWithOneLetterWrongIsReportedAtItsPlaceWithTheRightOne(TestCase tc) {
-        Places.Place place = tc.draw(sampledFrom(places), "place");
+        KeyPositions.Place place = tc.draw(sampledFrom(places), "place");
         String wrong = misspelt(tc, place.key());
         // A misspelling that is itself a key somewhere may be right where it stands.
         tc.assume(!keys.contains(wrong) && !wrong.isEmpty());
@@ -64,22 +66,22 @@ final class MisspeltKeyTest {
         assertThat(places).allSatisfy(place -> assertReported(place, place.key() + "q"));
     }
 
-    private void assertReported(Places.Place place, String wrong) {
+    private void assertReported(KeyPositions.Place place, String wrong) {
         JsonNode changed = full.deepCopy();
-        ObjectNode parent = Places.find(changed, place);
+        ObjectNode parent = KeyPositions.find(changed, place);
         parent.set(wrong, parent.remove(place.key()));
         String text = changed.toString();
 
-        assertThat(Configurations.problems(text)).anySatisfy(problem -> {
-            assertThat(problem.kind()).isEqualTo(Problem.Kind.UNKNOWN_KEY);
-            assertThat(problem.key()).isEqualTo(new Places.Place("", place.path(), wrong).toString());
+        assertThat(TestConfigurations.problems(text)).anySatisfy(problem -> {
+            assertThat(problem.kind()).isEqualTo(ConfigProblem.Kind.UNKNOWN_KEY);
+            assertThat(problem.key()).isEqualTo(new KeyPositions.Place("", place.path(), wrong).toString());
             assertThat(problem.suggestions()).contains(place.key());
             int at = problem.at().column() - 1;
             assertThat(text.substring(at, at + wrong.length() + 2)).isEqualTo('"' + wrong + '"');
         });
     }
 
-    private static boolean isOfTheLanguage(Places.Place place) {
+    private static boolean isOfTheLanguage(KeyPositions.Place place) {
         String path = place.path();
         String last = path.substring(path.lastIndexOf('.') + 1);
         boolean bothDirections = last.equals("headers")

@@ -107,7 +107,7 @@ final class TextFileTest {
 
     private static List<String> problems(Path file) {
         return BrokenFilesTest.problems(ConfigReader.read(file)).stream()
-                .map(Problem::toString)
+                .map(ConfigProblem::toString)
                 .toList();
     }
 }

@@ -22,7 +22,7 @@ final class WrittenValuesTest {
     void aFormattedDurationIsReadAsItself(TestCase tc) {
         long unitMillis = tc.draw(sampledFrom(1, 1_000, 60_000, 3_600_000), "unitMillis");
         Duration duration = Duration.ofMillis(tc.draw(integers(0, 99_999), "units") * unitMillis);
-        assertThat(DurationRange.parse(DurationRange.format(duration))).isEqualTo(duration);
+        assertThat(DurationBounds.parse(DurationBounds.format(duration))).isEqualTo(duration);
     }
 
     @HegelTest(testCases = 500)
@@ -34,7 +34,7 @@ final class WrittenValuesTest {
         String text = whole + "." + decimals;
         BigDecimal millis = new BigDecimal(text).multiply(BigDecimal.valueOf(3_600_000));
         boolean isWhole = millis.stripTrailingZeros().scale() <= 0;
-        assertThat(DurationRange.parse(text + "h")).isEqualTo(isWhole ? Duration.ofMillis(millis.longValue()) : null);
+        assertThat(DurationBounds.parse(text + "h")).isEqualTo(isWhole ? Duration.ofMillis(millis.longValue()) : null);
     }
 
     @ParameterizedTest
@@ -56,7 +56,7 @@ final class WrittenValuesTest {
                 "٥s"
             })
     void aDurationIsNumbersWithTheirUnits(String text) {
-        assertThat(DurationRange.parse(text)).isNull();
+        assertThat(DurationBounds.parse(text)).isNull();
     }
 
     @ParameterizedTest
@@ -76,7 +76,7 @@ final class WrittenValuesTest {
         "999999999d 999999999d 999999999d 999999999d 999999999d, 431999999568000000"
     })
     void aDurationIsReadAsPeopleWriteIt(String text, long millis) {
-        assertThat(DurationRange.parse(text)).isEqualTo(Duration.ofMillis(millis));
+        assertThat(DurationBounds.parse(text)).isEqualTo(Duration.ofMillis(millis));
     }
 
     @ParameterizedTest

@@ -1,8 +1,8 @@
 package io.headgate.fleet.config;
 
-import io.headgate.configuration.model.Address;
+import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.model.SiteDrain;
-import io.headgate.configuration.objects.ObjectId;
+import io.headgate.configuration.objects.ConfigObjectId;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a program wants of one object of the shared configuration. Whatever a change says nothing of stays as its author
- * wrote it, in the same order. {@link ConfigEditor#apply(List, boolean, ConfigEditor.Signature)} makes changes, and
+ * wrote it, in the same order. {@link ConfigEditor#apply(List, boolean, ConfigEditor.Attribution)} makes changes, and
  * checks the whole configuration as it does for people.
  */
 public sealed interface ConfigChange {
     /** The object that it changes. */
-    ObjectId object();
+    ConfigObjectId object();
 
     /**
      * Has a site drained, or brings it back.
@@ -25,8 +25,8 @@ public sealed interface ConfigChange {
      */
     record Drain(String site, @Nullable SiteDrain how) implements ConfigChange {
         @Override
-        public ObjectId object() {
-            return new ObjectId("sites", site);
+        public ConfigObjectId object() {
+            return new ConfigObjectId("sites", site);
         }
     }
 
@@ -37,14 +37,14 @@ public sealed interface ConfigChange {
      * @param site whose endpoints these are; null: the pool's endpoints have no sites
      * @param endpoints all that shall be there, in the order in which new ones are added
      */
-    record Endpoints(String pool, @Nullable String site, List<Address> endpoints) implements ConfigChange {
+    record Endpoints(String pool, @Nullable String site, List<EndpointAddress> endpoints) implements ConfigChange {
         public Endpoints {
             endpoints = List.copyOf(endpoints);
         }
 
         @Override
-        public ObjectId object() {
-            return new ObjectId("pools", pool);
+        public ConfigObjectId object() {
+            return new ConfigObjectId("pools", pool);
         }
     }
 
@@ -57,8 +57,8 @@ public sealed interface ConfigChange {
     record Quota(
             String limit, @Nullable String rate, @Nullable Integer burst) implements ConfigChange {
         @Override
-        public ObjectId object() {
-            return new ObjectId("limits", limit);
+        public ConfigObjectId object() {
+            return new ConfigObjectId("limits", limit);
         }
     }
 
@@ -67,12 +67,12 @@ public sealed interface ConfigChange {
      *
      * @param value as JSON has it: maps, lists, texts, numbers, booleans and nulls
      */
-    record Put(ObjectId object, SequencedMap<String, @Nullable Object> value) implements ConfigChange {
+    record Put(ConfigObjectId object, SequencedMap<String, @Nullable Object> value) implements ConfigChange {
         public Put {
             value = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(value));
         }
     }
 
     /** Takes an object away. */
-    record Remove(ObjectId object) implements ConfigChange {}
+    record Remove(ConfigObjectId object) implements ConfigChange {}
 }

@@ -2,19 +2,19 @@ package io.headgate.fleet.config;
 
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
-import io.headgate.configuration.error.ConfigRefused;
+import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.model.ConfigRisks;
 import io.headgate.configuration.objects.ConfigDiff;
+import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.objects.ConfigObjects;
-import io.headgate.configuration.objects.ObjectId;
-import io.headgate.configuration.read.FileReader;
-import io.headgate.configuration.yaml.Nearest;
-import io.headgate.configuration.yaml.Problem;
-import io.headgate.configuration.yaml.Problems;
-import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.read.ReferencedFiles;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.configuration.yaml.ProblemCollector;
+import io.headgate.configuration.yaml.SourcePosition;
+import io.headgate.configuration.yaml.SpellingSuggestions;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlNode.Member;
-import io.headgate.fleet.config.SharedConfiguration.Difference;
+import io.headgate.fleet.config.ConfigRepository.Difference;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,20 +33,20 @@ import org.jspecify.annotations.Nullable;
  * and says what differs. Confined to one thread.
  */
 public final class ConfigEditor {
-    private final SharedConfiguration shared;
-    private final FileReader files;
+    private final ConfigRepository shared;
+    private final ReferencedFiles files;
 
     /** Objects that have been read, by where they are kept: those never change. */
     private final Map<String, Piece> known = new HashMap<>();
 
     /** @param files looks for what the configuration names; it may be on the nodes only */
-    public ConfigEditor(SharedConfiguration shared, FileReader files) {
+    public ConfigEditor(ConfigRepository shared, ReferencedFiles files) {
         this.shared = shared;
         this.files = files;
     }
 
     /** Who changes the configuration, and why. */
-    public record Signature(String time, String author, String message) {}
+    public record Attribution(String time, String author, String message) {}
 
     /**
      * What somebody wants.
@@ -59,17 +59,17 @@ public final class ConfigEditor {
      * @param isDecision whether this decides which sites are drained; if not, a site of which that is not said stays as
      *     it is
      */
-    public record Wish(
-            SortedMap<ObjectId, Member> objects,
-            Set<ObjectId> removed,
+    public record EditRequest(
+            SortedMap<ConfigObjectId, Member> objects,
+            Set<ConfigObjectId> removed,
             boolean isWhole,
             @Nullable Long base,
             boolean force,
             boolean isDecision) {
         /** What somebody has written down, who may know nothing of the moment. */
-        public Wish(
-                SortedMap<ObjectId, Member> objects,
-                Set<ObjectId> removed,
+        public EditRequest(
+                SortedMap<ConfigObjectId, Member> objects,
+                Set<ConfigObjectId> removed,
                 boolean isWhole,
                 @Nullable Long base,
                 boolean force) {
@@ -85,7 +85,7 @@ public final class ConfigEditor {
      * @param warnings of the whole configuration
      */
     public record Outcome(
-            ConfigRevision before, ConfigRevision after, List<ConfigDiff> diffs, List<Problem> warnings) {}
+            ConfigRevision before, ConfigRevision after, List<ConfigDiff> diffs, List<ConfigProblem> warnings) {}
 
     /** An object, read, and its text. */
     private record Piece(Member member, String text) {
@@ -96,15 +96,15 @@ public final class ConfigEditor {
 
     /** What would become of a revision. */
     private record Plan(
-            ConfigRevision current, Difference difference, List<ConfigDiff> diffs, List<Problem> warnings) {}
+            ConfigRevision current, Difference difference, List<ConfigDiff> diffs, List<ConfigProblem> warnings) {}
 
     /**
      * Fulfils a wish, whole or not at all. Who else has changed one of its objects since {@code base} is not
      * overwritten.
      *
-     * @throws ConfigRefused saying what is in the way
+     * @throws ConfigRejectedException saying what is in the way
      */
-    public Outcome apply(Wish wish, Signature signature) {
+    public Outcome apply(EditRequest wish, Attribution signature) {
         var base = new Base(wish.base());
         return commit(signature, current -> plan(current, wish, base));
     }
@@ -113,16 +113,16 @@ public final class ConfigEditor {
      * Makes changes for a program, all or none. What else is said of the objects stays as it is.
      *
      * @param force whether clients may lose what they would lose
-     * @throws ConfigRefused saying what is in the way
+     * @throws ConfigRejectedException saying what is in the way
      */
-    public Outcome apply(List<? extends ConfigChange> changes, boolean force, Signature signature) {
+    public Outcome apply(List<? extends ConfigChange> changes, boolean force, Attribution signature) {
         ConfigRevision newest = shared.newest();
-        SortedMap<ObjectId, Member> objects = new TreeMap<>();
-        Set<ObjectId> removed = new HashSet<>();
+        SortedMap<ConfigObjectId, Member> objects = new TreeMap<>();
+        Set<ConfigObjectId> removed = new HashSet<>();
         for (ConfigChange change : changes) {
-            ObjectId id = change.object();
+            ConfigObjectId id = change.object();
             Member there = objects.containsKey(id) ? objects.get(id) : object(newest, id);
-            Member next = ChangedObject.of(change, there, newest);
+            Member next = ConfigChangeApplier.of(change, there, newest);
             if (next == null) {
                 objects.remove(id);
                 removed.add(id);
@@ -132,12 +132,12 @@ public final class ConfigEditor {
             }
         }
         return apply(
-                new Wish(objects, removed, /* isWhole= */ false, newest.number(), force, /* isDecision= */ true),
+                new EditRequest(objects, removed, /* isWhole= */ false, newest.number(), force, /* isDecision= */ true),
                 signature);
     }
 
-    /** As {@link #apply(Wish, Signature)}, but writes nothing. */
-    public Outcome preview(Wish wish) {
+    /** As {@link #apply(EditRequest, Attribution)}, but writes nothing. */
+    public Outcome preview(EditRequest wish) {
         Plan plan = plan(shared.newest(), wish, new Base(wish.base()));
         return new Outcome(plan.current, plan.current, plan.diffs, plan.warnings);
     }
@@ -146,18 +146,18 @@ public final class ConfigEditor {
      * Makes a new revision that equals an old one, but for which sites are drained: that was decided for the moment,
      * and stays as it is.
      *
-     * @throws ConfigRefused saying what is in the way
+     * @throws ConfigRejectedException saying what is in the way
      */
-    public Outcome rollback(long number, boolean force, Signature signature) {
+    public Outcome rollback(long number, boolean force, Attribution signature) {
         ConfigRevision old = required(number);
         return commit(signature, current -> {
-            SortedMap<ObjectId, Piece> now = pieces(current);
-            SortedMap<ObjectId, Piece> next = pieces(old);
+            SortedMap<ConfigObjectId, Piece> now = pieces(current);
+            SortedMap<ConfigObjectId, Piece> next = pieces(old);
             next.replaceAll((id, piece) -> {
-                Piece there = SiteState.isSite(id) ? now.get(id) : null;
-                return there == null || SiteState.areDrainedAlike(there.member, piece.member)
+                Piece there = SiteDrainState.isSite(id) ? now.get(id) : null;
+                return there == null || SiteDrainState.areDrainedAlike(there.member, piece.member)
                         ? piece
-                        : piece(SiteState.carried(there.member, piece.member), there);
+                        : piece(SiteDrainState.carried(there.member, piece.member), there);
             });
             return plan(current, now, next, force, List.of());
         });
@@ -165,8 +165,9 @@ public final class ConfigEditor {
 
     private ConfigRevision required(long number) {
         return shared.revision(number)
-                .orElseThrow(() -> new ConfigRefused(List.of("revision " + number + " (expected: one of the newest "
-                        + SharedConfiguration.KEPT + "; headgate history lists them)")));
+                .orElseThrow(() ->
+                        new ConfigRejectedException(List.of("revision " + number + " (expected: one of the newest "
+                                + ConfigRepository.KEPT + "; headgate history lists them)")));
     }
 
     @FunctionalInterface
@@ -174,7 +175,7 @@ public final class ConfigEditor {
         Plan of(ConfigRevision current);
     }
 
-    private Outcome commit(Signature signature, Planner planner) {
+    private Outcome commit(Attribution signature, Planner planner) {
         var last = new Plan[1];
         ConfigRevision after = shared.commit(signature.time(), signature.author(), signature.message(), current -> {
             last[0] = planner.of(current);
@@ -201,19 +202,19 @@ public final class ConfigEditor {
         }
     }
 
-    private Plan plan(ConfigRevision current, Wish wish, Base base) {
+    private Plan plan(ConfigRevision current, EditRequest wish, Base base) {
         ConfigRevision from = base.or(current);
-        SortedMap<ObjectId, Piece> before = pieces(current);
-        SortedMap<ObjectId, Piece> next = new TreeMap<>(before);
+        SortedMap<ConfigObjectId, Piece> before = pieces(current);
+        SortedMap<ConfigObjectId, Piece> next = new TreeMap<>(before);
         List<String> conflicts = new ArrayList<>();
-        List<Problem> notes = new ArrayList<>();
+        List<ConfigProblem> notes = new ArrayList<>();
         wish.objects().forEach((id, written) -> {
             Piece there = next.get(id);
             Member member = written;
-            if (there != null && SiteState.isSite(id) && !wish.isDecision() && !SiteState.isIn(written)) {
-                member = SiteState.carried(there.member, written);
-                if (SiteState.isDrained(member.value())) {
-                    notes.add(SiteState.staysDrained(id, written));
+            if (there != null && SiteDrainState.isSite(id) && !wish.isDecision() && !SiteDrainState.isIn(written)) {
+                member = SiteDrainState.carried(there.member, written);
+                if (SiteDrainState.isDrained(member.value())) {
+                    notes.add(SiteDrainState.staysDrained(id, written));
                 }
             }
             Piece piece = piece(member, there);
@@ -222,23 +223,24 @@ public final class ConfigEditor {
             }
             next.put(id, piece);
         });
-        Set<ObjectId> removed = new HashSet<>(wish.removed());
+        Set<ConfigObjectId> removed = new HashSet<>(wish.removed());
         if (wish.isWhole()) {
             removed.addAll(next.keySet());
             removed.removeAll(wish.objects().keySet());
         }
-        for (ObjectId id : removed) {
+        for (ConfigObjectId id : removed) {
             if (next.remove(id) != null) {
                 conflict(id, from, current).ifPresent(conflicts::add);
             } else {
                 List<String> names =
-                        next.keySet().stream().map(ObjectId::toString).toList();
-                conflicts.add(id + ": no such object" + Problems.didYouMean(Nearest.to(id.toString(), names))
+                        next.keySet().stream().map(ConfigObjectId::toString).toList();
+                conflicts.add(id + ": no such object"
+                        + ProblemCollector.didYouMean(SpellingSuggestions.to(id.toString(), names))
                         + " (expected: one of headgate get)");
             }
         }
         if (!conflicts.isEmpty()) {
-            throw new ConfigRefused(conflicts);
+            throw new ConfigRejectedException(conflicts);
         }
         return plan(current, before, next, wish.force(), notes);
     }
@@ -249,7 +251,7 @@ public final class ConfigEditor {
         boolean isSame = there != null
                 && (there.text.equals(text)
                         // What was decided about a site may stand at another place in it.
-                        || (SiteState.isIn(member)
+                        || (SiteDrainState.isIn(member)
                                 && Objects.equals(
                                         ConfigObjects.plain(there.member.value()),
                                         ConfigObjects.plain(member.value()))));
@@ -260,19 +262,21 @@ public final class ConfigEditor {
      * Whether nothing of a site is otherwise than at a revision but that it is drained, or is not: who leaves that as
      * it is overwrites nothing.
      */
-    private boolean isOnlyDrainedSince(ObjectId id, ConfigRevision from, ConfigRevision current) {
-        if (!SiteState.isSite(id) || from.number() == current.number()) {
+    private boolean isOnlyDrainedSince(ConfigObjectId id, ConfigRevision from, ConfigRevision current) {
+        if (!SiteDrainState.isSite(id) || from.number() == current.number()) {
             return false;
         }
         Member was = object(from, id);
         Member is = object(current, id);
-        return was != null && is != null && Objects.equals(SiteState.withoutState(was), SiteState.withoutState(is));
+        return was != null
+                && is != null
+                && Objects.equals(SiteDrainState.withoutState(was), SiteDrainState.withoutState(is));
     }
 
     /** What to say if somebody has changed an object since. */
-    private static Optional<String> conflict(ObjectId id, ConfigRevision from, ConfigRevision current) {
-        ConfigRevision.Kept was = from.objects().get(id.toString());
-        ConfigRevision.Kept is = current.objects().get(id.toString());
+    private static Optional<String> conflict(ConfigObjectId id, ConfigRevision from, ConfigRevision current) {
+        ConfigRevision.ObjectRef was = from.objects().get(id.toString());
+        ConfigRevision.ObjectRef is = current.objects().get(id.toString());
         if (was == null ? is == null : isKeptAlike(was, is)) {
             return Optional.empty();
         }
@@ -289,46 +293,49 @@ public final class ConfigEditor {
      */
     private Plan plan(
             ConfigRevision current,
-            SortedMap<ObjectId, Piece> before,
-            SortedMap<ObjectId, Piece> next,
+            SortedMap<ConfigObjectId, Piece> before,
+            SortedMap<ConfigObjectId, Piece> next,
             boolean force,
-            List<Problem> notes) {
+            List<ConfigProblem> notes) {
         ConfigResult.Valid valid = switch (read(next)) {
             case ConfigResult.Valid accepted -> accepted;
             case ConfigResult.Invalid(var problems) ->
-                throw new ConfigRefused(problems.stream().map(Problem::toString).toList());
+                throw new ConfigRejectedException(
+                        problems.stream().map(ConfigProblem::toString).toList());
         };
         List<String> risks = force || current.number() == 0 ? List.of() : ConfigRisks.of(valid.frontDoor());
         if (!risks.isEmpty() && read(before) instanceof ConfigResult.Valid(var served, var _)) {
             List<String> fresh = new ArrayList<>(risks);
             fresh.removeAll(ConfigRisks.of(served));
             if (!fresh.isEmpty()) {
-                throw new ConfigRefused(fresh.stream()
+                throw new ConfigRejectedException(fresh.stream()
                         .map(risk -> risk + " (expected: --force, if that is meant)")
                         .toList());
             }
         }
-        List<Problem> warnings = new ArrayList<>(notes);
+        List<ConfigProblem> warnings = new ArrayList<>(notes);
         warnings.addAll(valid.warnings());
         return new Plan(current, difference(before, next), diffs(before, next), warnings);
     }
 
-    private static Difference difference(SortedMap<ObjectId, Piece> before, SortedMap<ObjectId, Piece> next) {
-        SortedMap<ObjectId, String> written = new TreeMap<>();
+    private static Difference difference(
+            SortedMap<ConfigObjectId, Piece> before, SortedMap<ConfigObjectId, Piece> next) {
+        SortedMap<ConfigObjectId, String> written = new TreeMap<>();
         next.forEach((id, piece) -> {
             if (!piece.isLike(before.get(id))) {
                 written.put(id, piece.text);
             }
         });
-        Set<ObjectId> removed = new HashSet<>(before.keySet());
+        Set<ConfigObjectId> removed = new HashSet<>(before.keySet());
         removed.removeAll(next.keySet());
         return new Difference(written, removed);
     }
 
-    private ConfigResult read(SortedMap<ObjectId, Piece> pieces) {
-        SortedMap<ObjectId, Member> members = new TreeMap<>();
+    private ConfigResult read(SortedMap<ConfigObjectId, Piece> pieces) {
+        SortedMap<ConfigObjectId, Member> members = new TreeMap<>();
         pieces.forEach((id, piece) -> members.put(id, piece.member));
-        return ConfigReader.read(ConfigObjects.join(Source.wholeFile("the shared configuration"), members), files);
+        return ConfigReader.read(
+                ConfigObjects.join(SourcePosition.wholeFile("the shared configuration"), members), files);
     }
 
     /** The newest revision. */
@@ -343,11 +350,11 @@ public final class ConfigEditor {
      * What has changed an object of the newest revision, newest first, at most {@code most}; none if there is no such
      * object.
      */
-    public List<Change> changes(ObjectId id, int most) {
+    public List<Change> changes(ConfigObjectId id, int most) {
         List<Change> changes = new ArrayList<>();
         Optional<ConfigRevision> at = Optional.of(shared.newest());
         while (changes.size() < most && at.isPresent()) {
-            ConfigRevision.Kept kept = at.get().objects().get(id.toString());
+            ConfigRevision.ObjectRef kept = at.get().objects().get(id.toString());
             Optional<ConfigRevision> change = kept == null ? Optional.empty() : shared.revision(kept.changed());
             if (change.isEmpty()) {
                 break;
@@ -365,29 +372,30 @@ public final class ConfigEditor {
     public List<ConfigDiff> diff(long from, long to) {
         ConfigRevision before = required(from);
         ConfigRevision after = required(to);
-        Set<ObjectId> others = new HashSet<>();
+        Set<ConfigObjectId> others = new HashSet<>();
         for (ConfigRevision each : List.of(before, after)) {
             each.objects().keySet().stream()
                     .filter(name -> !isKeptAlike(
                             before.objects().get(name), after.objects().get(name)))
-                    .forEach(name -> others.add(ObjectId.parse(name)));
+                    .forEach(name -> others.add(ConfigObjectId.parse(name)));
         }
         return diffs(before, after, others);
     }
 
-    private static boolean isKeptAlike(ConfigRevision.@Nullable Kept was, ConfigRevision.@Nullable Kept is) {
+    private static boolean isKeptAlike(ConfigRevision.@Nullable ObjectRef was, ConfigRevision.@Nullable ObjectRef is) {
         return was != null && is != null && was.batch().equals(is.batch());
     }
 
-    private List<ConfigDiff> diffs(ConfigRevision before, ConfigRevision after, Set<ObjectId> ids) {
+    private List<ConfigDiff> diffs(ConfigRevision before, ConfigRevision after, Set<ConfigObjectId> ids) {
         return diffs(pieces(before, ids::contains), pieces(after, ids::contains));
     }
 
-    private static List<ConfigDiff> diffs(SortedMap<ObjectId, Piece> before, SortedMap<ObjectId, Piece> after) {
+    private static List<ConfigDiff> diffs(
+            SortedMap<ConfigObjectId, Piece> before, SortedMap<ConfigObjectId, Piece> after) {
         List<ConfigDiff> diffs = new ArrayList<>();
-        SortedMap<ObjectId, Piece> all = new TreeMap<>(before);
+        SortedMap<ConfigObjectId, Piece> all = new TreeMap<>(before);
         all.putAll(after);
-        for (ObjectId id : all.keySet()) {
+        for (ConfigObjectId id : all.keySet()) {
             Piece was = before.get(id);
             Piece is = after.get(id);
             if (was == null) {
@@ -404,29 +412,33 @@ public final class ConfigEditor {
 
     /** An object of a revision; null if there is none. */
     @Nullable
-    Member object(ConfigRevision revision, ObjectId id) {
+    Member object(ConfigRevision revision, ConfigObjectId id) {
         Piece piece = pieces(revision, id::equals).get(id);
         return piece == null ? null : piece.member;
     }
 
     /** Some objects of a revision, or all, as a document. */
-    public Mapping document(ConfigRevision revision, Set<ObjectId> wanted) {
-        SortedMap<ObjectId, Member> members = new TreeMap<>();
-        pieces(revision, id -> wanted.isEmpty() || wanted.contains(id) || wanted.contains(new ObjectId(id.kind(), "")))
+    public Mapping document(ConfigRevision revision, Set<ConfigObjectId> wanted) {
+        SortedMap<ConfigObjectId, Member> members = new TreeMap<>();
+        pieces(
+                        revision,
+                        id -> wanted.isEmpty()
+                                || wanted.contains(id)
+                                || wanted.contains(new ConfigObjectId(id.kind(), "")))
                 .forEach((id, piece) -> members.put(id, piece.member));
-        return ConfigObjects.join(Source.wholeFile("revision " + revision.number()), members);
+        return ConfigObjects.join(SourcePosition.wholeFile("revision " + revision.number()), members);
     }
 
-    private SortedMap<ObjectId, Piece> pieces(ConfigRevision revision) {
+    private SortedMap<ConfigObjectId, Piece> pieces(ConfigRevision revision) {
         return pieces(revision, _ -> true);
     }
 
     /** Objects of a revision; those that are known are not read again. */
-    private SortedMap<ObjectId, Piece> pieces(ConfigRevision revision, Predicate<ObjectId> wanted) {
-        SortedMap<ObjectId, Piece> pieces = new TreeMap<>();
-        List<ObjectId> unknown = new ArrayList<>();
+    private SortedMap<ConfigObjectId, Piece> pieces(ConfigRevision revision, Predicate<ConfigObjectId> wanted) {
+        SortedMap<ConfigObjectId, Piece> pieces = new TreeMap<>();
+        List<ConfigObjectId> unknown = new ArrayList<>();
         revision.objects().forEach((name, kept) -> {
-            ObjectId id = ObjectId.parse(name);
+            ConfigObjectId id = ConfigObjectId.parse(name);
             if (wanted.test(id)) {
                 Piece piece = known.get(place(kept, id));
                 if (piece == null) {
@@ -437,7 +449,7 @@ public final class ConfigEditor {
             }
         });
         shared.texts(revision, unknown).forEach((id, text) -> {
-            ConfigRevision.Kept kept = revision.kept(id);
+            ConfigRevision.ObjectRef kept = revision.kept(id);
             String name = "revision " + kept.changed() + " of " + id;
             var piece = new Piece(ConfigObjects.member(name, text), text);
             known.put(place(kept, id), piece);
@@ -446,7 +458,7 @@ public final class ConfigEditor {
         return pieces;
     }
 
-    private static String place(ConfigRevision.Kept kept, ObjectId id) {
+    private static String place(ConfigRevision.ObjectRef kept, ConfigObjectId id) {
         return kept.batch() + "/" + id;
     }
 }

@@ -1,6 +1,6 @@
 package io.headgate.fleet.config;
 
-import io.headgate.configuration.objects.ObjectId;
+import io.headgate.configuration.objects.ConfigObjectId;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -17,10 +17,10 @@ import java.util.TreeMap;
  * @param time when it was made, in ISO 8601, by the clock of who made it
  * @param author who made it, as {@code user@machine}
  * @param message why, in the author's words; may be empty
- * @param objects where each object is kept, by {@link ObjectId}
+ * @param objects where each object is kept, by {@link ConfigObjectId}
  */
 public record ConfigRevision(
-        long number, String id, String time, String author, String message, SortedMap<String, Kept> objects) {
+        long number, String id, String time, String author, String message, SortedMap<String, ObjectRef> objects) {
     /** Before the first change. */
     public static final ConfigRevision NONE = new ConfigRevision(0, "", "", "", "", new TreeMap<>());
 
@@ -30,7 +30,7 @@ public record ConfigRevision(
      * @param changed the revision since which it is as it is
      * @param batch with which it was written
      */
-    public record Kept(long changed, String batch) {}
+    public record ObjectRef(long changed, String batch) {}
 
     public ConfigRevision {
         objects = Collections.unmodifiableSortedMap(new TreeMap<>(objects));
@@ -42,15 +42,15 @@ public record ConfigRevision(
     }
 
     /** Its objects. */
-    public Set<ObjectId> ids() {
-        Set<ObjectId> ids = new HashSet<>();
-        objects.keySet().forEach(id -> ids.add(ObjectId.parse(id)));
+    public Set<ConfigObjectId> ids() {
+        Set<ConfigObjectId> ids = new HashSet<>();
+        objects.keySet().forEach(id -> ids.add(ConfigObjectId.parse(id)));
         return ids;
     }
 
     /** Where an object is kept that it has. */
-    public Kept kept(ObjectId id) {
-        Kept kept = objects.get(id.toString());
+    public ObjectRef kept(ConfigObjectId id) {
+        ObjectRef kept = objects.get(id.toString());
         if (kept == null) {
             throw new IllegalArgumentException(id + " (expected: an object of revision " + number + ")");
         }

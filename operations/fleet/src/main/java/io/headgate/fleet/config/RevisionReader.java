@@ -1,7 +1,7 @@
 package io.headgate.fleet.config;
 
 import io.headgate.configuration.yaml.Json;
-import io.headgate.fleet.config.ConfigRevision.Kept;
+import io.headgate.fleet.config.ConfigRevision.ObjectRef;
 import io.headgate.fleet.config.StoredRevision.Changed;
 import io.headgate.fleet.config.StoredRevision.Whole;
 import io.headgate.store.Bytes;
@@ -28,13 +28,13 @@ final class RevisionReader {
     }
 
     /** A part of a list of objects. */
-    record ListPart(SortedMap<String, Kept> objects) {}
+    record ListPart(SortedMap<String, ObjectRef> objects) {}
 
     /** A revision as the store has it, if it does. */
     Optional<StoredRevision> stored(long number) {
         return number == 0
                 ? Optional.of(StoredRevision.NONE)
-                : store.get(Keys.revision(number)).map(RevisionReader::read);
+                : store.get(ConfigStoreKeys.revision(number)).map(RevisionReader::read);
     }
 
     private static StoredRevision read(KeyValue found) {
@@ -44,7 +44,7 @@ final class RevisionReader {
     private List<StoredRevision> stored(long first, long last) {
         return first > last
                 ? List.of()
-                : store.range(Keys.revisions(first, last), 0).stream()
+                : store.range(ConfigStoreKeys.revisions(first, last), 0).stream()
                         .map(RevisionReader::read)
                         .toList();
     }
@@ -81,11 +81,11 @@ final class RevisionReader {
         }
         List<StoredRevision> steps = new ArrayList<>(stored(earlier.number() + 1, wanted.number() - 1));
         steps.add(wanted);
-        SortedMap<String, Kept> objects = new TreeMap<>(earlier.objects());
+        SortedMap<String, ObjectRef> objects = new TreeMap<>(earlier.objects());
         long number = earlier.number();
         String id = earlier.id();
         for (StoredRevision step : steps) {
-            SortedMap<String, @Nullable Kept> changes = step instanceof Changed changed
+            SortedMap<String, @Nullable ObjectRef> changes = step instanceof Changed changed
                             && step.number() == number + 1
                             && changed.before().equals(id)
                     ? changed.changes()
@@ -101,13 +101,14 @@ final class RevisionReader {
     }
 
     /** Objects after a change. */
-    static SortedMap<String, Kept> changed(SortedMap<String, Kept> objects, SortedMap<String, @Nullable Kept> changes) {
-        SortedMap<String, Kept> changed = new TreeMap<>(objects);
+    static SortedMap<String, ObjectRef> changed(
+            SortedMap<String, ObjectRef> objects, SortedMap<String, @Nullable ObjectRef> changes) {
+        SortedMap<String, ObjectRef> changed = new TreeMap<>(objects);
         change(changed, changes);
         return changed;
     }
 
-    private static void change(SortedMap<String, Kept> objects, SortedMap<String, @Nullable Kept> changes) {
+    private static void change(SortedMap<String, ObjectRef> objects, SortedMap<String, @Nullable ObjectRef> changes) {
         changes.forEach((id, kept) -> {
             if (kept == null) {
                 objects.remove(id);
@@ -126,8 +127,8 @@ final class RevisionReader {
     }
 
     /** All objects of a revision, if the store has that list whole. */
-    private Optional<SortedMap<String, Kept>> list(Changed base) {
-        SortedMap<String, Kept> objects = new TreeMap<>();
+    private Optional<SortedMap<String, ObjectRef>> list(Changed base) {
+        SortedMap<String, ObjectRef> objects = new TreeMap<>();
         for (Bytes part : listKeys(base)) {
             Optional<KeyValue> found = store.get(part);
             if (found.isEmpty()) {
@@ -143,16 +144,16 @@ final class RevisionReader {
     static List<Bytes> listKeys(StoredRevision revision) {
         int parts = revision instanceof Changed changed ? changed.parts() : 0;
         return IntStream.range(0, parts)
-                .mapToObj(part -> Keys.list(revision.id(), part))
+                .mapToObj(part -> ConfigStoreKeys.list(revision.id(), part))
                 .toList();
     }
 
     /** The objects that a revision's own keys name: all that it has, or all that are new with it. */
-    SortedMap<String, Kept> named(StoredRevision revision) {
+    SortedMap<String, ObjectRef> named(StoredRevision revision) {
         return switch (revision) {
             case Whole(var whole) -> whole.objects();
             case Changed changed -> {
-                SortedMap<String, Kept> all = list(changed).orElseGet(TreeMap::new);
+                SortedMap<String, ObjectRef> all = list(changed).orElseGet(TreeMap::new);
                 yield changed.changes() == null ? all : changed(all, changed.changes());
             }
         };

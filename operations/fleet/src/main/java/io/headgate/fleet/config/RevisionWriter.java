@@ -1,7 +1,7 @@
 package io.headgate.fleet.config;
 
 import io.headgate.configuration.yaml.Json;
-import io.headgate.fleet.config.ConfigRevision.Kept;
+import io.headgate.fleet.config.ConfigRevision.ObjectRef;
 import io.headgate.fleet.config.RevisionReader.ListPart;
 import io.headgate.fleet.config.StoredRevision.Changed;
 import io.headgate.fleet.config.StoredRevision.Whole;
@@ -46,13 +46,13 @@ final class RevisionWriter {
     static Written write(
             StoredRevision before,
             ConfigRevision next,
-            SortedMap<String, @Nullable Kept> changes,
+            SortedMap<String, @Nullable ObjectRef> changes,
             boolean isForAll,
-            Sizes sizes) {
+            RevisionLimits sizes) {
         int count = next.objects().size();
         if (count <= sizes.listed() || isForAll) {
             var whole = new Whole(next);
-            if (whole.text().size() <= Sizes.MAX_VALUE_BYTES) {
+            if (whole.text().size() <= RevisionLimits.MAX_VALUE_BYTES) {
                 return new Written(whole, Map.of());
             }
         }
@@ -70,22 +70,22 @@ final class RevisionWriter {
 
     private static Map<Bytes, Bytes> list(ConfigRevision revision, int partBytes) {
         Map<Bytes, Bytes> parts = new TreeMap<>();
-        SortedMap<String, Kept> part = new TreeMap<>();
+        SortedMap<String, ObjectRef> part = new TreeMap<>();
         int bytes = 0;
         for (var object : revision.objects().entrySet()) {
             if (bytes >= partBytes) {
-                parts.put(Keys.list(revision.id(), parts.size()), text(part));
+                parts.put(ConfigStoreKeys.list(revision.id(), parts.size()), text(part));
                 part.clear();
                 bytes = 0;
             }
             part.put(object.getKey(), object.getValue());
             bytes += ENTRY_BYTES + object.getKey().length();
         }
-        parts.put(Keys.list(revision.id(), parts.size()), text(part));
+        parts.put(ConfigStoreKeys.list(revision.id(), parts.size()), text(part));
         return parts;
     }
 
-    private static Bytes text(SortedMap<String, Kept> part) {
+    private static Bytes text(SortedMap<String, ObjectRef> part) {
         return Bytes.of(Json.line(new ListPart(part)));
     }
 }

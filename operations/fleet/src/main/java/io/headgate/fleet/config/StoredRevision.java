@@ -2,7 +2,7 @@ package io.headgate.fleet.config;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.headgate.configuration.yaml.Json;
-import io.headgate.fleet.config.ConfigRevision.Kept;
+import io.headgate.fleet.config.ConfigRevision.ObjectRef;
 import io.headgate.store.Bytes;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -98,7 +98,7 @@ sealed interface StoredRevision {
             int parts,
             long weight,
             String before,
-            @Nullable SortedMap<String, @Nullable Kept> changes)
+            @Nullable SortedMap<String, @Nullable ObjectRef> changes)
             implements StoredRevision {
         private static final Bytes BEGINNING = Bytes.of("{\"layout\":");
         private static final String WORDS = "this configuration takes a newer release of headgate";
@@ -114,7 +114,7 @@ sealed interface StoredRevision {
                 int parts,
                 long weight,
                 String before,
-                @Nullable SortedMap<String, @Nullable Kept> changes) {
+                @Nullable SortedMap<String, @Nullable ObjectRef> changes) {
             return new Changed(
                     LAYOUT,
                     WORDS,
@@ -136,7 +136,7 @@ sealed interface StoredRevision {
         }
 
         /** The revision, given all its objects. */
-        ConfigRevision with(SortedMap<String, Kept> all) {
+        ConfigRevision with(SortedMap<String, ObjectRef> all) {
             return new ConfigRevision(number, id, time, author, message, all);
         }
     }

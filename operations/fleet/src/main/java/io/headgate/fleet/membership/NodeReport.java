@@ -1,10 +1,10 @@
 package io.headgate.fleet.membership;
 
-import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.yaml.Json;
+import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.config.ConfigRevision;
-import io.headgate.fleet.config.SharedConfiguration;
-import io.headgate.fleet.secrets.NodeSecrets;
+import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.store.Bytes;
 import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *     numbers; null: it does not say
  * @param refusedId likewise
  * @param zones that it reads from files of its own, which may differ from node to node; null: it does not say
- * @param layout the newest {@link SharedConfiguration#LAYOUT} that it reads; null: the first one
+ * @param layout the newest {@link ConfigRepository#LAYOUT} that it reads; null: the first one
  * @param secrets null: it is of a release that learns no other secret while it runs
  * @param answers where it answers what other nodes ask, as {@code HOST:PORT}; null: it does not
  */
@@ -45,9 +45,9 @@ public record NodeReport(
         @Nullable String refusedId,
         @Nullable List<ZoneSerial> zones,
         @Nullable Integer layout,
-        NodeSecrets.@Nullable Known secrets,
+        FleetSecrets.@Nullable Known secrets,
         @Nullable String answers)
-        implements NodeSecrets.Holder {
+        implements FleetSecrets.Holder {
     private static final Bytes ROOT = Bytes.of("/headgate/node/");
 
     /** What is worth a line in somebody's terminal. */
@@ -59,7 +59,7 @@ public record NodeReport(
     /** The serial number that a node serves a zone with. */
     public record ZoneSerial(String zone, long serial) {
         /** Of the zones that a node reads from files. */
-        public static List<ZoneSerial> of(FrontDoor frontDoor) {
+        public static List<ZoneSerial> of(Configuration frontDoor) {
             return frontDoor.dns() == null
                     ? List.of()
                     : frontDoor.dns().zones().stream()
@@ -89,7 +89,7 @@ public record NodeReport(
                 null,
                 null,
                 List.of(),
-                SharedConfiguration.LAYOUT,
+                ConfigRepository.LAYOUT,
                 null,
                 null);
     }
@@ -150,7 +150,7 @@ public record NodeReport(
     }
 
     /** The same, with what it says of its secrets. */
-    public NodeReport knowing(NodeSecrets.Known known) {
+    public NodeReport knowing(FleetSecrets.Known known) {
         return new NodeReport(
                 node,
                 site,

@@ -1,23 +1,23 @@
 package io.headgate.fleet.membership;
 
-import static io.headgate.telemetry.Appearance.shown;
-import static io.headgate.telemetry.Column.count;
-import static io.headgate.telemetry.Column.number;
-import static io.headgate.telemetry.Column.optionalCount;
-import static io.headgate.telemetry.Column.optionalItems;
-import static io.headgate.telemetry.Column.optionalText;
-import static io.headgate.telemetry.Column.part;
-import static io.headgate.telemetry.Column.text;
-import static io.headgate.telemetry.Column.word;
-import static io.headgate.telemetry.Column.words;
+import static io.headgate.telemetry.ColumnOutput.shown;
+import static io.headgate.telemetry.StatusColumn.count;
+import static io.headgate.telemetry.StatusColumn.number;
+import static io.headgate.telemetry.StatusColumn.optionalCount;
+import static io.headgate.telemetry.StatusColumn.optionalItems;
+import static io.headgate.telemetry.StatusColumn.optionalText;
+import static io.headgate.telemetry.StatusColumn.part;
+import static io.headgate.telemetry.StatusColumn.text;
+import static io.headgate.telemetry.StatusColumn.word;
+import static io.headgate.telemetry.StatusColumn.words;
 
-import io.headgate.configuration.objects.ObjectId;
-import io.headgate.configuration.yaml.Nearest;
-import io.headgate.configuration.yaml.Problems;
+import io.headgate.configuration.objects.ConfigObjectId;
+import io.headgate.configuration.yaml.ProblemCollector;
+import io.headgate.configuration.yaml.SpellingSuggestions;
 import io.headgate.fleet.config.ConfigRevision;
-import io.headgate.telemetry.Cells;
-import io.headgate.telemetry.Column;
 import io.headgate.telemetry.Relation;
+import io.headgate.telemetry.RowCells;
+import io.headgate.telemetry.StatusColumn;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -40,28 +40,32 @@ public final class NodeRow {
     public static final Relation<NodeReport> PRESENT = present(ConfigRevision.NONE, Instant.MAX);
 
     /** Nodes that are lost or stopped. */
-    public static final Relation<NodeRoster.Entry> ABSENT = Relation.<NodeRoster.Entry>of("NodeRoster.Entry")
+    public static final Relation<NodeRegistry.Entry> ABSENT = Relation.<NodeRegistry.Entry>of("NodeRoster.Entry")
             .with(
-                    text("node", "The name of the node.", NodeRoster.Entry::node, shown("NODE")),
-                    optionalText("site", "Where it was; null: none was given.", NodeRoster.Entry::site, shown("SITE")),
+                    text("node", "The name of the node.", NodeRegistry.Entry::node, shown("NODE")),
+                    optionalText(
+                            "site", "Where it was; null: none was given.", NodeRegistry.Entry::site, shown("SITE")),
                     count(
                             "revision",
                             "The last revision that it was seen to serve; 0 for none.",
-                            NodeRoster.Entry::revision,
+                            NodeRegistry.Entry::revision,
                             shown("REVISION")),
                     word(
                             "state",
                             "How it is, as far as the others know.",
-                            Arrays.stream(NodeRoster.State.values())
-                                    .map(NodeRoster.State::code)
+                            Arrays.stream(NodeRegistry.State.values())
+                                    .map(NodeRegistry.State::code)
                                     .toList(),
                             entry -> entry.state().code()),
-                    text("since", "When that was noticed; empty: nobody was there to see it.", NodeRoster.Entry::since),
+                    text(
+                            "since",
+                            "When that was noticed; empty: nobody was there to see it.",
+                            NodeRegistry.Entry::since),
                     words(SINCE, _ -> NOTHING),
                     number(SECRET, _ -> NOTHING),
                     words(
                             PROBLEM,
-                            row -> NodeRoster.Entry.words(row.text("state"), row.text("since"))
+                            row -> NodeRegistry.Entry.words(row.text("state"), row.text("since"))
                                     + " (headgate nodes remove " + row.text("node") + ", if it will not come back)"));
 
     private NodeRow() {}
@@ -89,7 +93,7 @@ public final class NodeRow {
                                 shown("REVISION")),
                         text("time", "When that came into force there.", NodeReport::time, shown(SINCE)),
                         count("refused", "A newer revision that it does not take; 0 for none.", NodeReport::refused),
-                        Column.items("problems", "Why it does not take it.", String.class, NodeReport::problems),
+                        StatusColumn.items("problems", "Why it does not take it.", String.class, NodeReport::problems),
                         optionalText("revisionId", "The id of the revision that it serves.", NodeReport::revisionId),
                         optionalText("refusedId", "The id of the revision that it refuses.", NodeReport::refusedId),
                         optionalItems(
@@ -104,7 +108,7 @@ public final class NodeRow {
                         part(
                                 "secrets",
                                 "The nodes' secrets; null: it learns no other while it runs.",
-                                SharedRow.SECRETS,
+                                SharedConfigRow.SECRETS,
                                 NodeReport::secrets),
                         optionalText(
                                 "answers",
@@ -114,13 +118,13 @@ public final class NodeRow {
                         words(PROBLEM, row -> problem(row, newest, now)));
     }
 
-    private static String secret(Cells node) {
-        Cells secrets = node.part("secrets");
+    private static String secret(RowCells node) {
+        RowCells secrets = node.part("secrets");
         return secrets == null ? NOTHING : Long.toString(secrets.count("uses"));
     }
 
     /** What keeps a node from doing its part. */
-    private static String problem(Cells node, ConfigRevision newest, Instant now) {
+    private static String problem(RowCells node, ConfigRevision newest, Instant now) {
         if (node.count("refused") != 0) {
             return "refuses " + node.count("refused") + ": "
                     + node.texts("problems").getFirst();
@@ -131,19 +135,19 @@ public final class NodeRow {
         }
         List<String> sites = newest.ids().stream()
                 .filter(id -> id.kind().equals("sites"))
-                .map(ObjectId::name)
+                .map(ConfigObjectId::name)
                 .sorted()
                 .toList();
         String site = node.text("site");
         // Such a node prefers no endpoints, and stands for a site that nobody is sent to.
         return site.isEmpty() || sites.isEmpty() || sites.contains(site)
                 ? NOTHING
-                : "no site " + site + Problems.didYouMean(Nearest.to(site, sites)) + " (expected: one of "
-                        + Problems.listed(sites) + ")";
+                : "no site " + site + ProblemCollector.didYouMean(SpellingSuggestions.to(site, sites))
+                        + " (expected: one of " + ProblemCollector.listed(sites) + ")";
     }
 
     /** What is wrong with a node's clock, if that can be told: a node serves no revision before it is made. */
-    private static String clock(Cells node, ConfigRevision newest, Instant now) {
+    private static String clock(RowCells node, ConfigRevision newest, Instant now) {
         if (node.text("time").isEmpty()) {
             return "";
         }

@@ -1,6 +1,6 @@
 package io.headgate.fleet.quota;
 
-import io.headgate.limit.Share;
+import io.headgate.limit.RateShare;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -21,7 +21,7 @@ final class KeyDemand {
     private static final long MAX_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final LongAdder requests = new LongAdder();
-    private final ShareMeter meter;
+    private final RequestRateMeter meter;
 
     /** Read by any thread. */
     private volatile long sinceNanos;
@@ -32,8 +32,8 @@ final class KeyDemand {
     private long runStartNanos;
     private boolean isQuiet = true;
 
-    KeyDemand(Share quota, long nowNanos) {
-        meter = new ShareMeter(quota.perSecond(), nowNanos);
+    KeyDemand(RateShare quota, long nowNanos) {
+        meter = new RequestRateMeter(quota.perSecond(), nowNanos);
         sinceNanos = nowNanos;
     }
 

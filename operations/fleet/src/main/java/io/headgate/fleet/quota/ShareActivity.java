@@ -1,6 +1,6 @@
 package io.headgate.fleet.quota;
 
-import io.headgate.limit.Bans;
+import io.headgate.limit.KeyBans;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -14,7 +14,7 @@ import java.util.SortedSet;
  * @param tallies its contributions to audits, by key
  */
 public record ShareActivity(
-        SortedSet<String> busy, SortedSet<String> quiet, boolean hasSavings, SortedMap<String, Bans.Tally> tallies) {
+        SortedSet<String> busy, SortedSet<String> quiet, boolean hasSavings, SortedMap<String, KeyBans.Tally> tallies) {
     static final ShareActivity NONE = new ShareActivity(
             Collections.emptySortedSet(), Collections.emptySortedSet(), false, Collections.emptySortedMap());
 }

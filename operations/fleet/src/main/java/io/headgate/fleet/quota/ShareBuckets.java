@@ -1,10 +1,10 @@
 package io.headgate.fleet.quota;
 
-import io.headgate.limit.Allowance;
-import io.headgate.limit.Balances;
-import io.headgate.limit.Buckets;
-import io.headgate.limit.Share;
-import io.headgate.limit.Tokens;
+import io.headgate.limit.BucketAllowance;
+import io.headgate.limit.BucketBalances;
+import io.headgate.limit.RateShare;
+import io.headgate.limit.TokenAmounts;
+import io.headgate.limit.TokenBuckets;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -24,42 +24,42 @@ final class ShareBuckets {
     /** The separate buckets, sorted by key. Immutable. */
     private static final class Separate {
         private final long[] keys;
-        private final Buckets[] buckets;
+        private final TokenBuckets[] buckets;
 
-        Separate(SortedMap<Long, Buckets> byKey) {
+        Separate(SortedMap<Long, TokenBuckets> byKey) {
             keys = byKey.keySet().stream().mapToLong(Long::longValue).toArray();
-            buckets = byKey.values().toArray(Buckets[]::new);
+            buckets = byKey.values().toArray(TokenBuckets[]::new);
         }
 
         @Nullable
-        Buckets of(long key) {
+        TokenBuckets of(long key) {
             int index = Arrays.binarySearch(keys, key);
             return index < 0 ? null : buckets[index];
         }
     }
 
-    private volatile ShareQuotas quotas;
-    private volatile Buckets common;
+    private volatile GlobalQuotas quotas;
+    private volatile TokenBuckets common;
     private volatile Separate separate = new Separate(Collections.emptySortedMap());
 
     /** Creates empty buckets of size 0. */
-    ShareBuckets(ShareQuotas quotas, int keys, long nowNanos) {
+    ShareBuckets(GlobalQuotas quotas, int keys, long nowNanos) {
         this.quotas = quotas;
         // A table for 0 keys cannot tell which key has used it.
-        common = new Buckets(Allowance.empty(nowNanos), Math.max(1, keys));
+        common = new TokenBuckets(BucketAllowance.empty(nowNanos), Math.max(1, keys));
     }
 
-    ShareQuotas quotas() {
+    GlobalQuotas quotas() {
         return quotas;
     }
 
-    Buckets common() {
+    TokenBuckets common() {
         return common;
     }
 
     /** Returns the table with a key's bucket. Takes no lock and allocates nothing. */
-    Buckets of(long key) {
-        Buckets own = separate.of(key);
+    TokenBuckets of(long key) {
+        TokenBuckets own = separate.of(key);
         return own == null ? common : own;
     }
 
@@ -69,7 +69,7 @@ final class ShareBuckets {
     }
 
     /** Changes the quotas and the size of the table. Buckets keep their tokens. */
-    void configure(ShareQuotas next, int keys, long nowNanos) {
+    void configure(GlobalQuotas next, int keys, long nowNanos) {
         quotas = next;
         common = common.resized(Math.max(1, keys), nowNanos);
     }
@@ -77,37 +77,37 @@ final class ShareBuckets {
     /** Gives separate buckets to these keys and to those with an override, and to no others. */
     void separate(LongStream negotiated, long nowNanos) {
         Separate before = separate;
-        SortedMap<Long, Buckets> after = new TreeMap<>();
+        SortedMap<Long, TokenBuckets> after = new TreeMap<>();
         LongStream.concat(negotiated, quotas.overriddenKeys()).distinct().forEach(key -> {
-            Buckets own = before.of(key);
+            TokenBuckets own = before.of(key);
             after.put(key, own == null ? split(key, nowNanos) : own);
         });
-        var shared = new Balances(common, nowNanos);
+        var shared = new BucketBalances(common, nowNanos);
         for (int i = 0; i < before.keys.length; i++) {
             long key = before.keys[i];
             if (!after.containsKey(key)) {
-                shared.add(key, drain(new Balances(before.buckets[i], nowNanos), key) - shared.of(key));
+                shared.add(key, drain(new BucketBalances(before.buckets[i], nowNanos), key) - shared.of(key));
             }
         }
         separate = new Separate(after);
     }
 
     /** Moves a key's tokens from the common table into a new bucket for the same share of its own quota. */
-    private Buckets split(long key, long nowNanos) {
-        Share share = common.allowance().share(nowNanos);
+    private TokenBuckets split(long key, long nowNanos) {
+        RateShare share = common.allowance().share(nowNanos);
         double scale = quotas.of(key).burst() / quotas.whole().burst();
-        Allowance allowance = Allowance.empty(nowNanos);
-        allowance.set(new Share(0, Math.min(Share.MOST_BURST, share.burst() * scale)), nowNanos);
-        var own = new Buckets(allowance, 0);
-        double tokens = drain(new Balances(common, nowNanos), key) * scale;
-        var balances = new Balances(own, nowNanos);
-        balances.deposit(Tokens.of(Math.max(0, tokens)));
+        BucketAllowance allowance = BucketAllowance.empty(nowNanos);
+        allowance.set(new RateShare(0, Math.min(RateShare.MOST_BURST, share.burst() * scale)), nowNanos);
+        var own = new TokenBuckets(allowance, 0);
+        double tokens = drain(new BucketBalances(common, nowNanos), key) * scale;
+        var balances = new BucketBalances(own, nowNanos);
+        balances.deposit(TokenAmounts.of(Math.max(0, tokens)));
         balances.add(key, Math.min(0, tokens));
         return own;
     }
 
     /** Empties a bucket, and returns its tokens or its debt. */
-    private static double drain(Balances balances, long key) {
+    private static double drain(BucketBalances balances, long key) {
         double tokens = balances.of(key);
         balances.add(key, -Math.max(0, tokens));
         // Concurrent requests may have taken some since the first read.
@@ -115,61 +115,62 @@ final class ShareBuckets {
     }
 
     /** Returns the size of each bucket. */
-    Tokens capacity(long nowNanos) {
+    TokenAmounts capacity(long nowNanos) {
         return perTable(nowNanos, (balances, _) -> balances.capacity());
     }
 
     /** Returns the tokens of each separate bucket, and those of an unused key as the default. */
-    Tokens level(long nowNanos) {
+    TokenAmounts level(long nowNanos) {
         return perTable(nowNanos, (balances, key) -> key == null ? balances.unused() : Math.max(0, balances.of(key)));
     }
 
-    private Tokens perTable(long nowNanos, ToDoubleBiFunction<Balances, @Nullable Long> tokens) {
-        return Tokens.of(
-                tokens.applyAsDouble(new Balances(common, nowNanos), null)
+    private TokenAmounts perTable(long nowNanos, ToDoubleBiFunction<BucketBalances, @Nullable Long> tokens) {
+        return TokenAmounts.of(
+                tokens.applyAsDouble(new BucketBalances(common, nowNanos), null)
                         / quotas.whole().burst(),
                 separateKeys(),
-                key -> tokens.applyAsDouble(new Balances(of(key), nowNanos), key)
+                key -> tokens.applyAsDouble(new BucketBalances(of(key), nowNanos), key)
                         / quotas.of(key).burst());
     }
 
     /** Returns the tokens of every key. Scans the whole table. */
-    Tokens tokens(long nowNanos) {
-        Tokens level = level(nowNanos);
-        return merged(new Balances(common, nowNanos).all(), level::get).map(amount -> Math.max(0, amount));
+    TokenAmounts tokens(long nowNanos) {
+        TokenAmounts level = level(nowNanos);
+        return merged(new BucketBalances(common, nowNanos).all(), level::get).map(amount -> Math.max(0, amount));
     }
 
     /** Removes up to the default amount from each common bucket, and its own amount from each separate one. */
-    Tokens withdraw(Tokens amounts, long nowNanos) {
-        Tokens taken = new Balances(common, nowNanos)
+    TokenAmounts withdraw(TokenAmounts amounts, long nowNanos) {
+        TokenAmounts taken = new BucketBalances(common, nowNanos)
                 .withdraw(amounts.others() * quotas.whole().burst());
         return merged(taken, key -> {
             double burst = quotas.of(key).burst();
-            Tokens its = new Balances(of(key), nowNanos).withdraw(amounts.get(key) * burst);
-            return its.get(Balances.OVERFLOW) / burst;
+            TokenAmounts its = new BucketBalances(of(key), nowNanos).withdraw(amounts.get(key) * burst);
+            return its.get(BucketBalances.OVERFLOW) / burst;
         });
     }
 
     /** Combines token counts of the common table with the fractions of the separate buckets. */
-    private Tokens merged(Tokens inCommon, LongToDoubleFunction ofSeparate) {
+    private TokenAmounts merged(TokenAmounts inCommon, LongToDoubleFunction ofSeparate) {
         double burst = quotas.whole().burst();
-        return Tokens.of(
+        return TokenAmounts.of(
                 // A key that found no place in the table looks unused, but has only what the overflow bucket has.
-                Math.min(inCommon.others(), inCommon.get(Balances.OVERFLOW)) / burst,
+                Math.min(inCommon.others(), inCommon.get(BucketBalances.OVERFLOW)) / burst,
                 LongStream.concat(inCommon.keys(), separateKeys()),
                 key -> separate.of(key) == null ? inCommon.get(key) / burst : ofSeparate.applyAsDouble(key));
     }
 
     /** Adds tokens. Those that do not fit are lost. */
-    void deposit(Tokens amounts, long nowNanos) {
+    void deposit(TokenAmounts amounts, long nowNanos) {
         double burst = quotas.whole().burst();
-        new Balances(common, nowNanos)
-                .deposit(Tokens.of(
+        new BucketBalances(common, nowNanos)
+                .deposit(TokenAmounts.of(
                         amounts.others() * burst,
                         amounts.keys().filter(key -> separate.of(key) == null),
                         key -> amounts.get(key) * burst));
         separateKeys()
-                .forEach(key -> new Balances(of(key), nowNanos)
-                        .deposit(Tokens.of(amounts.get(key) * quotas.of(key).burst())));
+                .forEach(key -> new BucketBalances(of(key), nowNanos)
+                        .deposit(TokenAmounts.of(
+                                amounts.get(key) * quotas.of(key).burst())));
     }
 }

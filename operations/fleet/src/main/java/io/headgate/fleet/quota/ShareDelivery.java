@@ -10,8 +10,8 @@ import java.util.SortedMap;
  * @param tokens fill the part by which the node's buckets grow
  * @param isLevelling whether a node whose equal share shrinks gives up tokens in proportion, because another node has
  *     none. Otherwise it keeps as many as fit.
- * @param audits the ID of the running audit of each key; see {@link BanAudits}
+ * @param audits the ID of the running audit of each key; see {@link BanAuditor}
  */
-public record ShareDelivery(TokenParcel tokens, boolean isLevelling, SortedMap<String, Long> audits) {
-    static final ShareDelivery NONE = new ShareDelivery(TokenParcel.EMPTY, false, Collections.emptySortedMap());
+public record ShareDelivery(TokenTransfer tokens, boolean isLevelling, SortedMap<String, Long> audits) {
+    static final ShareDelivery NONE = new ShareDelivery(TokenTransfer.EMPTY, false, Collections.emptySortedMap());
 }

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /**
  * What a node says about its shares, in the store and under its lease. Immutable.
  *
- * @param confirmed the version of {@link ShareGiven} that it has taken up: it uses nothing older
+ * @param confirmed the version of {@link ShareGrant} that it has taken up: it uses nothing older
  * @param clockMillis its monotonic clock when it said so, from an origin of its own
  * @param wanted what its clients want of a key, admitted or not, in billionths of the limit's rate; by limit and key.
  *     Keys of which it wants no more than what it has of every key are left out.
@@ -24,7 +24,7 @@ public record ShareDemand(
         long clockMillis,
         SortedMap<String, SortedMap<String, Long>> wanted,
         SortedMap<String, ShareActivity> activity,
-        SortedMap<String, TokenParcel> released,
+        SortedMap<String, TokenTransfer> released,
         Boolean isStarting) {
     public ShareDemand {
         activity = requireNonNullElse(activity, Collections.emptySortedMap());

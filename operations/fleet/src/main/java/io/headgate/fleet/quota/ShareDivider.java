@@ -1,10 +1,10 @@
 package io.headgate.fleet.quota;
 
-import static io.headgate.fleet.quota.SharePart.WHOLE;
+import static io.headgate.fleet.quota.QuotaFraction.WHOLE;
 
-import io.headgate.limit.Bans;
-import io.headgate.limit.Share;
-import io.headgate.limit.Tokens;
+import io.headgate.limit.KeyBans;
+import io.headgate.limit.RateShare;
+import io.headgate.limit.TokenAmounts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Divides limits among nodes. Sans-I/O; confined to one thread. Runs at the node that holds the leader lease.
  *
- * <p>The safety of shares depends only on the store: what each node was given ({@link ShareGiven}), and what each has
+ * <p>The safety of shares depends only on the store: what each node was given ({@link ShareGrant}), and what each has
  * confirmed ({@link ShareDemand}). Both may be stale: a node that has confirmed a version never goes back, and a lease
  * that has ended never begins again. The specification is {@code LeasedRates} in {@code proof/specs}.
  *
- * <p>{@link ShareRound} computes the shares, {@link TokenPool} moves tokens with them, and {@link BanAudits} finds the
- * keys to ban. A node gets a new version only when it has confirmed the last, so that it skips no delivery.
+ * <p>{@link DivisionRound} computes the shares, {@link TokenPool} moves tokens with them, and {@link BanAuditor} finds
+ * the keys to ban. A node gets a new version only when it has confirmed the last, so that it skips no delivery.
  */
 public final class ShareDivider {
     /** Between two writes of what a node is given. */
@@ -47,8 +47,8 @@ public final class ShareDivider {
     private final Map<String, Long> goneNanos = new HashMap<>();
 
     private final Map<LimitKey, Long> wantedNanos = new HashMap<>();
-    private final ShareDrift drift = new ShareDrift();
-    private final BanAudits audits = new BanAudits();
+    private final ClockDriftDetector drift = new ClockDriftDetector();
+    private final BanAuditor audits = new BanAuditor();
     private TokenPool pool = new TokenPool();
 
     /** The term in which the pool was filled. */
@@ -61,22 +61,22 @@ public final class ShareDivider {
      *
      * @param ban null if keys are not banned
      */
-    public record Limit(String name, ShareQuotas quotas, Bans.@Nullable Policy ban) {
+    public record Limit(String name, GlobalQuotas quotas, KeyBans.@Nullable Policy ban) {
         /** Returns one token as a part of the burst, rounded up: a smaller part admits nothing. */
         long token() {
             return token(quotas.whole());
         }
 
         long token(String key) {
-            return token(quotas.of(ShareLimit.key(key)));
+            return token(quotas.of(GlobalLimit.key(key)));
         }
 
-        private static long token(Share quota) {
+        private static long token(RateShare quota) {
             return (long) Math.min(WHOLE, Math.ceil(WHOLE / quota.burst()));
         }
 
         boolean hasFloor(String key) {
-            return quotas.hasFloor(ShareLimit.key(key));
+            return quotas.hasFloor(GlobalLimit.key(key));
         }
     }
 
@@ -86,7 +86,7 @@ public final class ShareDivider {
      * @param lease 0: it is not there
      * @param demand of the node that is there
      */
-    public record Node(ShareGiven given, long lease, ShareDemand demand) {
+    public record Node(ShareGrant given, long lease, ShareDemand demand) {
         public static final ShareDemand SILENT = new ShareDemand(
                 0, 0, Collections.emptySortedMap(), Collections.emptySortedMap(), Collections.emptySortedMap(), false);
 
@@ -99,7 +99,7 @@ public final class ShareDivider {
             return isThere() && demand.confirmed() < given.version();
         }
 
-        ShareOfLimit inUse(String limit) {
+        LimitShare inUse(String limit) {
             return given.inUse(limit, demand.confirmed(), lease);
         }
     }
@@ -111,7 +111,7 @@ public final class ShareDivider {
      * @param term identifies the divider's present leadership
      * @param wallMillis the wall-clock time
      */
-    public record View(SortedMap<String, Node> nodes, ShareRegistry registry, long term, long wallMillis) {}
+    public record View(SortedMap<String, Node> nodes, DividerRecord registry, long term, long wallMillis) {}
 
     /**
      * The result of a step.
@@ -124,8 +124,8 @@ public final class ShareDivider {
      * @param hasDeferred whether a node's next version only waits for the pace
      */
     public record Decision(
-            ShareRegistry registry,
-            SortedMap<String, ShareGiven> given,
+            DividerRecord registry,
+            SortedMap<String, ShareGrant> given,
             Set<String> forgotten,
             Set<String> drifting,
             Set<LimitKey> offenders,
@@ -133,12 +133,9 @@ public final class ShareDivider {
 
     /** The next version of one node, while it is put together. */
     private record Draft(
-            String name,
-            Node node,
-            SortedMap<String, ShareOfLimit> shares,
-            SortedMap<String, ShareDelivery> deliveries) {
+            String name, Node node, SortedMap<String, LimitShare> shares, SortedMap<String, ShareDelivery> deliveries) {
         boolean isNew() {
-            ShareGiven given = node.given();
+            ShareGrant given = node.given();
             return node.lease() != given.lease()
                     || !shares.equals(given.limits())
                     || deliveries.entrySet().stream()
@@ -152,7 +149,7 @@ public final class ShareDivider {
         Set<String> forgotten = forgotten(view.nodes, nowNanos);
         SortedMap<String, Node> known = new TreeMap<>(view.nodes);
         known.keySet().removeAll(forgotten);
-        ShareRegistry registry = fillPool(view, limits);
+        DividerRecord registry = fillPool(view, limits);
         List<Draft> drafts = new ArrayList<>();
         known.forEach((name, node) -> drafts.add(new Draft(name, node, new TreeMap<>(), new TreeMap<>())));
         Set<LimitKey> offenders = new HashSet<>();
@@ -168,7 +165,7 @@ public final class ShareDivider {
                 .filter(name -> isDue(name, nowNanos))
                 .collect(Collectors.toSet());
         limits.forEach(limit -> deliver(limit, drafts, due));
-        SortedMap<String, ShareGiven> given = new TreeMap<>();
+        SortedMap<String, ShareGrant> given = new TreeMap<>();
         ready.stream()
                 .filter(draft -> due.contains(draft.name))
                 .forEach(draft -> given.put(draft.name, write(draft, nowNanos)));
@@ -177,7 +174,7 @@ public final class ShareDivider {
     }
 
     /** Collects released tokens, adds those that no node has, and returns the next registry. */
-    private ShareRegistry fillPool(View view, Collection<Limit> limits) {
+    private DividerRecord fillPool(View view, Collection<Limit> limits) {
         if (poolTerm != view.term) {
             // Another divider may have given away the parts that the tokens belonged to.
             pool = new TokenPool();
@@ -192,7 +189,7 @@ public final class ShareDivider {
                 // A divider of an older release gives shares without registering the limit.
                 if (present.stream()
                         .allMatch(node -> node.inUse(limit.name).rest().burst() == 0)) {
-                    pool.raiseTo(limit.name, Tokens.of(1));
+                    pool.raiseTo(limit.name, TokenAmounts.of(1));
                 }
             } else if (idleNanos > 0
                     && present.stream().allMatch(node -> node.demand().isStarting())) {
@@ -209,12 +206,14 @@ public final class ShareDivider {
 
     private void divide(
             Limit limit, SortedMap<String, Node> nodes, List<Draft> drafts, Set<LimitKey> offenders, long nowNanos) {
-        var round = new ShareRound(limit, nodes, wantedNanos, nowNanos);
-        List<ShareOfLimit> shares = round.shares();
+        var round = new DivisionRound(limit, nodes, wantedNanos, nowNanos);
+        List<LimitShare> shares = round.shares();
         Set<String> negotiated =
                 shares.isEmpty() ? Set.of() : shares.getFirst().keys().keySet();
         var delivery = new ShareDelivery(
-                TokenParcel.EMPTY, round.needsLevelling(), audits.step(limit, negotiated, nodes, offenders, nowNanos));
+                TokenTransfer.EMPTY,
+                round.needsLevelling(),
+                audits.step(limit, negotiated, nodes, offenders, nowNanos));
         for (int i = 0; i < drafts.size(); i++) {
             drafts.get(i).shares.put(limit.name, shares.get(i));
             drafts.get(i).deliveries.put(limit.name, delivery);
@@ -222,15 +221,15 @@ public final class ShareDivider {
     }
 
     private void deliver(Limit limit, List<Draft> drafts, Set<String> due) {
-        List<TokenParcel> parcels = pool.distribute(
+        List<TokenTransfer> parcels = pool.distribute(
                 limit,
                 drafts.stream().map(draft -> draft.node.inUse(limit.name)).toList(),
                 drafts.stream()
-                        .map(draft -> draft.shares.getOrDefault(limit.name, ShareOfLimit.NOTHING))
+                        .map(draft -> draft.shares.getOrDefault(limit.name, LimitShare.NOTHING))
                         .toList(),
                 i -> due.contains(drafts.get(i).name));
         for (int i = 0; i < drafts.size(); i++) {
-            TokenParcel parcel = parcels.get(i);
+            TokenTransfer parcel = parcels.get(i);
             drafts.get(i)
                     .deliveries
                     .computeIfPresent(
@@ -238,7 +237,7 @@ public final class ShareDivider {
         }
     }
 
-    private ShareGiven write(Draft draft, long nowNanos) {
+    private ShareGrant write(Draft draft, long nowNanos) {
         Node node = draft.node;
         // A node's first version is empty while others hold its part, so the second one must not wait.
         if (node.lease() == node.given().lease()) {

@@ -3,7 +3,7 @@ package io.headgate.fleet.quota;
 import static java.util.Objects.requireNonNull;
 
 import io.headgate.fleet.quota.ShareDivider.Node;
-import io.headgate.limit.Tokens;
+import io.headgate.limit.TokenAmounts;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * buckets and of the pool never exceed the burst. Losing the pool is safe: the tokens are then refilled by time.
  */
 final class TokenPool {
-    private final Map<String, Tokens> pools = new HashMap<>();
+    private final Map<String, TokenAmounts> pools = new HashMap<>();
 
     /** The version whose release was last collected from each node; null before the first step. */
     private @Nullable Map<String, Receipt> collected;
@@ -43,7 +43,9 @@ final class TokenPool {
             boolean isCurrent = node.lease() == node.given().lease()
                     && receipt.version == node.given().version();
             if (before != null && isCurrent && isNew) {
-                node.demand().released().forEach((limit, parcel) -> pools.merge(limit, parcel.tokens(), Tokens::plus));
+                node.demand()
+                        .released()
+                        .forEach((limit, parcel) -> pools.merge(limit, parcel.tokens(), TokenAmounts::plus));
             }
         });
         collected = after;
@@ -51,7 +53,7 @@ final class TokenPool {
     }
 
     /** Raises the pool to tokens that no node has: those of a new limit, or of a time in which no node ran. */
-    void raiseTo(String limit, Tokens tokens) {
+    void raiseTo(String limit, TokenAmounts tokens) {
         pools.merge(limit, tokens, (one, other) -> one.combine(other, Math::max));
     }
 
@@ -62,28 +64,28 @@ final class TokenPool {
      * @param next the share that each node is to get
      * @param isWritten whether a node gets that share now; the tokens of the others stay in the pool
      */
-    List<TokenParcel> distribute(
-            ShareDivider.Limit limit, List<ShareOfLimit> inUse, List<ShareOfLimit> next, IntPredicate isWritten) {
-        Tokens pool = pools.remove(limit.name());
+    List<TokenTransfer> distribute(
+            ShareDivider.Limit limit, List<LimitShare> inUse, List<LimitShare> next, IntPredicate isWritten) {
+        TokenAmounts pool = pools.remove(limit.name());
         if (pool == null) {
-            return Collections.nCopies(next.size(), TokenParcel.EMPTY);
+            return Collections.nCopies(next.size(), TokenTransfer.EMPTY);
         }
-        List<Tokens> growths = new ArrayList<>();
-        Tokens free = Tokens.of(1);
+        List<TokenAmounts> growths = new ArrayList<>();
+        TokenAmounts free = TokenAmounts.of(1);
         for (int i = 0; i < next.size(); i++) {
-            Tokens capacity = limit.quotas().capacity(inUse.get(i));
+            TokenAmounts capacity = limit.quotas().capacity(inUse.get(i));
             growths.add(limit.quotas().capacity(next.get(i)).minus(capacity));
             free = free.minus(capacity);
         }
         pool = pool.min(free);
-        Tokens fill = pool.combine(
-                growths.stream().reduce(Tokens.NONE, Tokens::plus),
+        TokenAmounts fill = pool.combine(
+                growths.stream().reduce(TokenAmounts.NONE, TokenAmounts::plus),
                 (tokens, growth) -> growth > tokens ? tokens / growth : 1);
-        List<TokenParcel> parcels = new ArrayList<>();
+        List<TokenTransfer> parcels = new ArrayList<>();
         for (int i = 0; i < next.size(); i++) {
-            TokenParcel parcel = TokenParcel.EMPTY;
+            TokenTransfer parcel = TokenTransfer.EMPTY;
             if (isWritten.test(i)) {
-                parcel = TokenParcel.of(growths.get(i).combine(fill, (growth, part) -> growth * part));
+                parcel = TokenTransfer.of(growths.get(i).combine(fill, (growth, part) -> growth * part));
                 pool = pool.minus(parcel.tokens());
                 free = free.minus(growths.get(i));
             }

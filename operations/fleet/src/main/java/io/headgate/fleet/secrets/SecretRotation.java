@@ -1,8 +1,8 @@
 package io.headgate.fleet.secrets;
 
 import io.headgate.configuration.yaml.Json;
+import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.config.ConfigRevision;
-import io.headgate.fleet.config.SharedConfiguration;
 import io.headgate.store.Bytes;
 import io.headgate.store.KeyRange;
 import io.headgate.store.Store;
@@ -33,12 +33,12 @@ public record SecretRotation(long secret, long revision, String time, String aut
 
     /**
      * Takes note of it in the transaction that does it; forgets those before the newest {@link
-     * SharedConfiguration#KEPT}.
+     * ConfigRepository#KEPT}.
      */
     void write(Transaction transaction) {
         transaction.put(key(secret), Bytes.of(Json.line(this)));
-        if (secret > SharedConfiguration.KEPT) {
-            transaction.delete(key(secret - SharedConfiguration.KEPT));
+        if (secret > ConfigRepository.KEPT) {
+            transaction.delete(key(secret - ConfigRepository.KEPT));
         }
     }
 
@@ -53,7 +53,7 @@ public record SecretRotation(long secret, long revision, String time, String aut
      * All that was changed by somebody, newest first: revisions of the configuration, and these between them.
      *
      * @param most how many at most
-     * @param revised as {@link SharedConfiguration#history} takes it
+     * @param revised as {@link ConfigRepository#history} takes it
      */
     public static <T> List<T> history(
             Store store,
@@ -61,7 +61,7 @@ public record SecretRotation(long secret, long revision, String time, String aut
             BiFunction<ConfigRevision, ConfigRevision, T> revised,
             Function<SecretRotation, T> rotated) {
         record Revised<T>(long number, T told) {}
-        var revisions = new SharedConfiguration(store)
+        var revisions = new ConfigRepository(store)
                 .history(most, (before, revision) -> new Revised<>(revision.number(), revised.apply(before, revision)));
         var rotations = new ArrayList<>(newestFirst(store));
         List<T> all = new ArrayList<>();

@@ -1,8 +1,8 @@
 package io.headgate.fleet.simulation;
 
-import io.headgate.fleet.quota.ShareLimit;
+import io.headgate.fleet.quota.GlobalLimit;
 import io.headgate.fleet.simulation.ShareSimulation.Scheme;
-import io.headgate.limit.Share;
+import io.headgate.limit.RateShare;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * @param loads what comes to which node, in the order of their beginnings
  * @param seconds how long it is watched, {@code 1..MOST_SECONDS}
  */
-public record ShareComparison(Share limit, int nodes, Duration delay, List<Load> loads, int seconds) {
+public record ShareComparison(RateShare limit, int nodes, Duration delay, List<Load> loads, int seconds) {
     public static final int MOST_NODES = 200;
     public static final int MOST_SECONDS = 3_600;
 
@@ -30,7 +30,7 @@ public record ShareComparison(Share limit, int nodes, Duration delay, List<Load>
     public enum Way {
         /** An equal part for each node, for ever. */
         EQUAL,
-        /** What Hermes does; see {@link SharePublished}. */
+        /** What Hermes does; see {@link HermesRateBalancer}. */
         PUBLISHED,
         /** Leased parts by demand, as nodes of Headgate have them. */
         LEASED
@@ -71,12 +71,12 @@ public record ShareComparison(Share limit, int nodes, Duration delay, List<Load>
     }
 
     /** Lets the load come to nodes that share the limit in this way. */
-    public ShareReport run(Way way) {
+    public ShareSimulationReport run(Way way) {
         var simulation = new ShareSimulation(limit, nodes, SEED);
         Scheme scheme = switch (way) {
-            case EQUAL -> ShareRivals.equal(simulation);
-            case PUBLISHED -> ShareRivals.published(simulation);
-            case LEASED -> new ShareFleet(simulation, delay.toNanos(), ShareLimit.Away.LAST);
+            case EQUAL -> BaselineShareSchemes.equal(simulation);
+            case PUBLISHED -> BaselineShareSchemes.published(simulation);
+            case LEASED -> new SimulatedShareFleet(simulation, delay.toNanos(), GlobalLimit.Away.LAST);
         };
         for (Load load : loads) {
             simulation.after(
@@ -84,7 +84,7 @@ public record ShareComparison(Share limit, int nodes, Duration delay, List<Load>
                     () -> simulation.load(scheme, load.node, load.perSecond));
         }
         simulation.run(TimeUnit.SECONDS.toNanos(seconds));
-        return ShareReport.of(
+        return ShareSimulationReport.of(
                 simulation, loads.stream().mapToInt(Load::fromSecond).max().orElse(0));
     }
 }

@@ -1,6 +1,6 @@
 package io.headgate.fleet.simulation;
 
-import io.headgate.limit.Share;
+import io.headgate.limit.RateShare;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -51,7 +51,7 @@ final class ShareSimulation {
 
     private record Happening(long atNanos, long number, Runnable what) {}
 
-    private final Share limit;
+    private final RateShare limit;
     private final int nodes;
     private final long grainNanos;
     private final SplittableRandom random;
@@ -77,12 +77,12 @@ final class ShareSimulation {
      *
      * @param limit of all nodes together
      */
-    ShareSimulation(Share limit, int nodes, long seed) {
+    ShareSimulation(RateShare limit, int nodes, long seed) {
         this(limit, nodes, seed, /* grainNanos= */ 1);
     }
 
     /** @param grainNanos everything happens at whole multiples of this */
-    ShareSimulation(Share limit, int nodes, long seed, long grainNanos) {
+    ShareSimulation(RateShare limit, int nodes, long seed, long grainNanos) {
         this.limit = limit;
         this.nodes = nodes;
         this.grainNanos = grainNanos;
@@ -91,7 +91,7 @@ final class ShareSimulation {
         changes = new int[nodes];
     }
 
-    Share limit() {
+    RateShare limit() {
         return limit;
     }
 

@@ -6,14 +6,14 @@ import static io.headgate.property.Generators.sets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.headgate.configuration.model.Address;
+import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.model.SiteDrain;
 import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.objects.ConfigObjects;
-import io.headgate.configuration.objects.ObjectId;
 import io.headgate.configuration.yaml.Json;
-import io.headgate.fleet.config.ConfigEditor.Signature;
-import io.headgate.fleet.config.ConfigEditor.Wish;
+import io.headgate.fleet.config.ConfigEditor.Attribution;
+import io.headgate.fleet.config.ConfigEditor.EditRequest;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import io.headgate.store.EphemeralMember;
@@ -30,12 +30,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class ConfigChangeTest {
-    private static final Signature SIGNATURE = new Signature("", "loop:test@here", "");
+    private static final Attribution SIGNATURE = new Attribution("", "loop:test@here", "");
 
     private final EphemeralMember member = new EphemeralMember();
     private final MemberStore store = new MemberStore(member, Duration.ofSeconds(20));
     private final ConfigEditor editor = new ConfigEditor(
-            new SharedConfiguration(store), ConfigFiles.elsewhere(Path.of("").toAbsolutePath()));
+            new ConfigRepository(store), ConfigFiles.elsewhere(Path.of("").toAbsolutePath()));
 
     @AfterEach
     void stop() {
@@ -56,7 +56,7 @@ class ConfigChangeTest {
 
     private void write(String endpoints) {
         editor.apply(
-                new Wish(
+                new EditRequest(
                         ConfigFiles.objects("front.yaml", front(endpoints)),
                         Set.of(),
                         /* isWhole= */ true,
@@ -70,12 +70,12 @@ class ConfigChangeTest {
     }
 
     private String text(String object) {
-        return ConfigObjects.text(Objects.requireNonNull(editor.object(editor.newest(), ObjectId.parse(object)))
+        return ConfigObjects.text(Objects.requireNonNull(editor.object(editor.newest(), ConfigObjectId.parse(object)))
                 .value());
     }
 
-    private static Address address(int port) {
-        return new Address("127.0.0.1", port);
+    private static EndpointAddress address(int port) {
+        return new EndpointAddress("127.0.0.1", port);
     }
 
     private static String pool(Object endpoints) {
@@ -121,7 +121,7 @@ class ConfigChangeTest {
         String before = text("sites/east");
         change(new ConfigChange.Drain("east", SiteDrain.AT_ONCE));
         assertThat(text("sites/east")).isEqualTo(before.replace("}", ",\"drain\":true}"));
-        change(new ConfigChange.Put(new ObjectId("sites", "east"), new LinkedHashMap<>(Map.of("capacity", 4))));
+        change(new ConfigChange.Put(new ConfigObjectId("sites", "east"), new LinkedHashMap<>(Map.of("capacity", 4))));
         assertThat(text("sites/east"))
                 .as("who describes a site does not bring it back")
                 .isEqualTo("{\"capacity\":4,\"drain\":true}");
@@ -146,7 +146,7 @@ class ConfigChangeTest {
     void severalChangesAreOneRevisionOrNone() {
         write("[\"127.0.0.1:1\"]");
         long revision = editor.newest().number();
-        var pool = new ObjectId("pools", "web");
+        var pool = new ConfigObjectId("pools", "web");
         var web = new ConfigChange.Put(pool, new LinkedHashMap<>(Map.of("endpoints", List.of("127.0.0.1:5"))));
         assertThatThrownBy(() -> change(web, new ConfigChange.Endpoints("api", null, List.of())))
                 .hasMessageContaining("no endpoint");

@@ -7,20 +7,20 @@ import static io.headgate.property.Generators.sampledFrom;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.headgate.configuration.error.ConfigRefused;
+import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.model.SiteDrain;
 import io.headgate.configuration.objects.ConfigDiff;
 import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.objects.ConfigObjects;
-import io.headgate.configuration.objects.ObjectId;
-import io.headgate.configuration.yaml.Problem;
-import io.headgate.configuration.yaml.Problems;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlNode.Scalar;
 import io.headgate.configuration.yaml.YamlReader;
+import io.headgate.fleet.config.ConfigEditor.Attribution;
+import io.headgate.fleet.config.ConfigEditor.EditRequest;
 import io.headgate.fleet.config.ConfigEditor.Outcome;
-import io.headgate.fleet.config.ConfigEditor.Signature;
-import io.headgate.fleet.config.ConfigEditor.Wish;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import io.headgate.store.Bytes;
@@ -46,7 +46,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class ConfigEditorTest {
-    private static final Signature SIGNATURE = new Signature("2026-12-18T00:00:00Z", "me@here", "why");
+    private static final Attribution SIGNATURE = new Attribution("2026-12-18T00:00:00Z", "me@here", "why");
     private static final String FRONT = """
         sites: { east: {}, west: {} }
         listeners: { web: { bind: "127.0.0.1:8080" } }
@@ -57,7 +57,7 @@ class ConfigEditorTest {
 
     private final EphemeralMember member = new EphemeralMember();
     private final MemberStore store = new MemberStore(member, Duration.ofSeconds(20));
-    private final SharedConfiguration shared = new SharedConfiguration(store);
+    private final ConfigRepository shared = new ConfigRepository(store);
     private final ConfigEditor editor = editor();
 
     private ConfigEditor editor() {
@@ -70,9 +70,9 @@ class ConfigEditorTest {
         member.close();
     }
 
-    private static Wish wish(String yaml, @Nullable Long base) {
-        var document = (Mapping) Objects.requireNonNull(YamlReader.read("front.yaml", yaml, new Problems()));
-        return new Wish(ConfigObjects.split(document), Set.of(), /* isWhole= */ false, base, /* force= */ false);
+    private static EditRequest wish(String yaml, @Nullable Long base) {
+        var document = (Mapping) Objects.requireNonNull(YamlReader.read("front.yaml", yaml, new ProblemCollector()));
+        return new EditRequest(ConfigObjects.split(document), Set.of(), /* isWhole= */ false, base, /* force= */ false);
     }
 
     private Outcome apply(String yaml) {
@@ -114,7 +114,7 @@ class ConfigEditorTest {
         apply(FRONT);
         long revision = member.keyspace().revision();
         assertThatThrownBy(() -> apply("hosts:\n  a.example: { routes: [{ pool: ap }] }"))
-                .isInstanceOf(ConfigRefused.class)
+                .isInstanceOf(ConfigRejectedException.class)
                 .hasMessageContaining("front.yaml:2:")
                 .hasMessageContaining("did you mean api?");
         assertThat(member.keyspace().revision()).isEqualTo(revision);
@@ -157,8 +157,8 @@ class ConfigEditorTest {
               api: { endpoints: [{ address: "127.0.0.1:1", drain: true }] }
             """;
         assertThatThrownBy(() -> apply(drained)).hasMessageContaining("host *: no endpoint of api takes new clients");
-        Wish wish = wish(drained, null);
-        Wish forced = new Wish(wish.objects(), Set.of(), false, null, /* force= */ true);
+        EditRequest wish = wish(drained, null);
+        EditRequest forced = new EditRequest(wish.objects(), Set.of(), false, null, /* force= */ true);
         assertThat(editor.apply(forced, SIGNATURE).after().number()).isEqualTo(2);
         // It was so before: no reason to refuse anything else.
         assertThat(apply(pool("web", 6)).after().number()).isEqualTo(3);
@@ -179,8 +179,8 @@ class ConfigEditorTest {
         return SITES.stream()
                 .collect(Collectors.toMap(
                         site -> site,
-                        site -> SiteState.isDrained(
-                                Objects.requireNonNull(editor().object(newest, new ObjectId("sites", site)))
+                        site -> SiteDrainState.isDrained(
+                                Objects.requireNonNull(editor().object(newest, new ConfigObjectId("sites", site)))
                                         .value())));
     }
 
@@ -247,28 +247,29 @@ class ConfigEditorTest {
     }
 
     private int capacity(String site) {
-        var object = (Mapping) Objects.requireNonNull(editor().object(shared.newest(), new ObjectId("sites", site)))
-                .value();
+        var object =
+                (Mapping) Objects.requireNonNull(editor().object(shared.newest(), new ConfigObjectId("sites", site)))
+                        .value();
         return Integer.parseInt(((Scalar)
                         Objects.requireNonNull(object.members().get("capacity")).value())
                 .text());
     }
 
-    private static Wish forced(String yaml, @Nullable Long base) {
-        return new Wish(wish(yaml, null).objects(), Set.of(), /* isWhole= */ false, base, /* force= */ true);
+    private static EditRequest forced(String yaml, @Nullable Long base) {
+        return new EditRequest(wish(yaml, null).objects(), Set.of(), /* isWhole= */ false, base, /* force= */ true);
     }
 
     @Test
     void theAuthorIsToldThatASiteStaysDrainedAndHowToBringItBack() {
         apply(FRONT);
         decide("east", SiteDrain.AT_ONCE);
-        Wish longer = wish("sites: { east: { capacity: 5 } }", null);
+        EditRequest longer = wish("sites: { east: { capacity: 5 } }", null);
         assertThat(ConfigDiff.text(editor.preview(longer).diffs())).isEqualTo("""
             ~ sites/east
                 capacity: + 5
             """);
         assertThat(editor.apply(longer, SIGNATURE).warnings())
-                .extracting(Problem::toString)
+                .extracting(ConfigProblem::toString)
                 .anySatisfy(warning -> assertThat(warning)
                         .contains("front.yaml:1:")
                         .contains("it stays drained")
@@ -297,8 +298,8 @@ class ConfigEditorTest {
     }
 
     private Set<String> ports() {
-        String text = shared.texts(shared.newest(), Set.of(new ObjectId("pools", "api")))
-                .get(new ObjectId("pools", "api"));
+        String text = shared.texts(shared.newest(), Set.of(new ConfigObjectId("pools", "api")))
+                .get(new ConfigObjectId("pools", "api"));
         return Arrays.stream(Objects.requireNonNull(text).split("127.0.0.1:", -1))
                 .skip(1)
                 .map(each -> each.replaceAll("\\D.*", ""))
@@ -310,14 +311,14 @@ class ConfigEditorTest {
         int done = 0;
         while (done < changes) {
             ConfigRevision from = shared.newest();
-            String text = Objects.requireNonNull(
-                    shared.texts(from, Set.of(new ObjectId("pools", "api"))).get(new ObjectId("pools", "api")));
+            String text = Objects.requireNonNull(shared.texts(from, Set.of(new ConfigObjectId("pools", "api")))
+                    .get(new ConfigObjectId("pools", "api")));
             int port = 1_000 + writer * changes + done;
             String more = text.replace("\"east\":[", "\"east\":[\"127.0.0.1:" + port + "\",");
             try {
                 own.apply(wish("{\"pools\":{\"api\":" + more + "}}", from.number()), SIGNATURE);
                 done++;
-            } catch (ConfigRefused conflict) {
+            } catch (ConfigRejectedException conflict) {
                 assertThat(conflict.reasons()).singleElement().asString().contains("pools/api: changed at revision");
             }
         }
@@ -327,16 +328,16 @@ class ConfigEditorTest {
     @Test
     void oldRevisionsAreForgottenAndTheOthersCanBeHadBack() {
         apply(FRONT);
-        long last = SharedConfiguration.KEPT + 40L;
+        long last = ConfigRepository.KEPT + 40L;
         for (int i = 2; i <= last; i++) {
             shared.tidy(apply(pool("api", i)).after());
         }
-        long oldest = last - SharedConfiguration.KEPT + 1;
+        long oldest = last - ConfigRepository.KEPT + 1;
         assertThat(shared.revision(oldest - 1)).isEmpty();
-        assertThat(shared.history(1_000, (_, revision) -> revision)).hasSize(SharedConfiguration.KEPT);
+        assertThat(shared.history(1_000, (_, revision) -> revision)).hasSize(ConfigRepository.KEPT);
         // One pool for each revision, and what is as it was in the first.
         assertThat(store.range(KeyRange.prefix(Bytes.of("/headgate/config/objects/")), 0))
-                .hasSize(SharedConfiguration.KEPT + 4);
+                .hasSize(ConfigRepository.KEPT + 4);
         Outcome back = editor().rollback(oldest, /* force= */ false, SIGNATURE);
         assertThat(back.after().number()).isEqualTo(last + 1);
         assertThat(ports()).containsExactly(Long.toString(oldest));

@@ -1,10 +1,10 @@
 package io.headgate.fleet.simulation;
 
-import io.headgate.fleet.quota.ShareNode;
-import io.headgate.fleet.quota.SharePart;
-import io.headgate.fleet.quota.ShareRound;
-import io.headgate.fleet.simulation.ShareFleet.Step;
-import io.headgate.limit.Share;
+import io.headgate.fleet.quota.DivisionRound;
+import io.headgate.fleet.quota.QuotaFraction;
+import io.headgate.fleet.quota.ShareHolder;
+import io.headgate.fleet.simulation.SimulatedShareFleet.Step;
+import io.headgate.limit.RateShare;
 import io.headgate.specs.Model;
 import io.headgate.specs.Outcome;
 import io.headgate.specs.Result;
@@ -25,14 +25,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Writes down a run of {@link ShareFleet} in the terms of the specification {@code LeasedRates}, and asks TLC whether
- * it is a behaviour of that.
+ * Writes down a run of {@link SimulatedShareFleet} in the terms of the specification {@code LeasedRates}, and asks TLC
+ * whether it is a behaviour of that.
  *
  * <p>The specification lets holders use a little more than nodes do, and never less: parts are rounded up, leases are
  * not shortened for clock drift, and savings need no bucket to be spent. So a run that it refuses is one in which a
  * node has done what it must not.
  */
-final class RecordedRun implements ShareFleet.Witness {
+final class RecordedRun implements SimulatedShareFleet.Witness {
     /** Parts of a request: what a share is rounded to. */
     private static final long REQUEST = 10_000_000;
 
@@ -42,7 +42,7 @@ final class RecordedRun implements ShareFleet.Witness {
     /** A tick of the specification. */
     static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    private static final long DURATION = ShareFleet.TTL_NANOS / TICK_NANOS;
+    private static final long DURATION = SimulatedShareFleet.TTL_NANOS / TICK_NANOS;
     private static final Path SPECIFICATIONS = Path.of("../../proof/specs/spec").toAbsolutePath();
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -74,7 +74,7 @@ final class RecordedRun implements ShareFleet.Witness {
         private final Map<Long, Integer> versions = new HashMap<>();
     }
 
-    private final Share limit;
+    private final RateShare limit;
     private final int nodes;
     private final LongSupplier nowNanos;
     private final Map<String, Holder> holders = new HashMap<>();
@@ -82,7 +82,7 @@ final class RecordedRun implements ShareFleet.Witness {
     private long now;
 
     /** @param nowNanos true time, in whole ticks */
-    RecordedRun(Share limit, int nodes, LongSupplier nowNanos) {
+    RecordedRun(RateShare limit, int nodes, LongSupplier nowNanos) {
         this.limit = limit;
         this.nodes = nodes;
         this.nowNanos = nowNanos;
@@ -191,11 +191,11 @@ final class RecordedRun implements ShareFleet.Witness {
 
     /** Returns the parts of a request that a node refills in a tick. Its margin for drift leaves room to round up. */
     private long rate(long part) {
-        return (long) Math.ceil(wholeRate() * part / SharePart.WHOLE * (1 - ShareNode.DRIFT_PPM / 1e6));
+        return (long) Math.ceil(wholeRate() * part / QuotaFraction.WHOLE * (1 - ShareHolder.DRIFT_PPM / 1e6));
     }
 
     private long burst(long part) {
-        return parts((double) part / SharePart.WHOLE);
+        return parts((double) part / QuotaFraction.WHOLE);
     }
 
     /** Converts a fraction of the burst to parts of a request, rounded up. */
@@ -205,7 +205,7 @@ final class RecordedRun implements ShareFleet.Witness {
 
     /** With fewer nodes than places for floors, there are floors if the burst has room for all of them. */
     private long floorBurst() {
-        return limit.burst() >= 16 ? burst((long) Math.ceil(SharePart.WHOLE / limit.burst())) : 0;
+        return limit.burst() >= 16 ? burst((long) Math.ceil(QuotaFraction.WHOLE / limit.burst())) : 0;
     }
 
     /** Whether the specification allows all of these lines; if not, its result tells how far it came. */
@@ -236,7 +236,7 @@ final class RecordedRun implements ShareFleet.Witness {
                         Rounding = %d
                         Happened <- RunHappened
                     """.formatted(
-                            (long) wholeRate(), burst(SharePart.WHOLE) + slack, DURATION, REQUEST, ROUNDING));
+                            (long) wholeRate(), burst(QuotaFraction.WHOLE) + slack, DURATION, REQUEST, ROUNDING));
             Result result =
                     new Tlc(SPECIFICATIONS, /* workers= */ 1, PATIENCE).run(new Model("Run", "run", folder), _ -> {});
             return switch (result.outcome()) {
@@ -279,7 +279,7 @@ final class RecordedRun implements ShareFleet.Witness {
                 ====
                 """.formatted(
                 IntStream.range(0, nodes).mapToObj(node -> "\"n" + node + "\"").collect(Collectors.joining(", ")),
-                floorBurst() > 0 ? rate(ShareRound.FLOOR_RATE / 4) : 0,
+                floorBurst() > 0 ? rate(DivisionRound.FLOOR_RATE / 4) : 0,
                 floorBurst(),
                 its.stream().map(Line::toString).collect(Collectors.joining(",\n")));
     }

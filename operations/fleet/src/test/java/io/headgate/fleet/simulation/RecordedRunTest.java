@@ -2,11 +2,11 @@ package io.headgate.fleet.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.fleet.quota.ShareLimit;
+import io.headgate.fleet.quota.GlobalLimit;
 import io.headgate.fleet.simulation.RecordedRun.Line;
 import io.headgate.fleet.simulation.ShareFaults.Kind;
 import io.headgate.fleet.simulation.ShareFaults.Step;
-import io.headgate.limit.Share;
+import io.headgate.limit.RateShare;
 import io.headgate.testkit.TestLevel;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("system-limits")
 class RecordedRunTest {
-    private static final Share LIMIT = new Share(10, 20);
+    private static final RateShare LIMIT = new RateShare(10, 20);
     private static final int NODES = TokenFaults.NODES;
 
     /** A run that is the same for each seed; clocks are right, as the specification counts whole ticks. */
@@ -45,7 +45,7 @@ class RecordedRunTest {
                         random.nextInt(100),
                         random.nextInt(8_000)))
                 .toList();
-        var faults = new ShareFaults(NODES, LIMIT.perSecond(), LIMIT.burst(), ShareLimit.Away.HOLD, seed, steps);
+        var faults = new ShareFaults(NODES, LIMIT.perSecond(), LIMIT.burst(), GlobalLimit.Away.HOLD, seed, steps);
         return record(LIMIT, seed, faults::run);
     }
 
@@ -53,13 +53,14 @@ class RecordedRunTest {
         return record(TokenFaults.LIMIT, seed, (simulation, fleet) -> TokenFaults.run(seed, simulation, fleet));
     }
 
-    private static RecordedRun record(Share limit, int seed, BiConsumer<ShareSimulation, ShareFleet> scenario) {
+    private static RecordedRun record(
+            RateShare limit, int seed, BiConsumer<ShareSimulation, SimulatedShareFleet> scenario) {
         var simulation = new ShareSimulation(limit, NODES, seed, RecordedRun.TICK_NANOS);
         var recorded = new RecordedRun(limit, NODES, simulation::nowNanos);
-        var fleet = new ShareFleet(
+        var fleet = new SimulatedShareFleet(
                 simulation,
                 ShareFaults.DELAY_NANOS,
-                nowNanos -> new ShareLimit(limit, ShareLimit.Away.HOLD, 16, nowNanos),
+                nowNanos -> new GlobalLimit(limit, GlobalLimit.Away.HOLD, 16, nowNanos),
                 recorded);
         scenario.accept(simulation, fleet);
         return recorded;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.fleet.simulation.ShareComparison.Load;
 import io.headgate.fleet.simulation.ShareComparison.Way;
-import io.headgate.limit.Share;
+import io.headgate.limit.RateShare;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ class ShareComparisonTest {
     private static final Duration DELAY = Duration.ofMillis(100);
 
     private static ShareComparison compare(int nodes, int seconds, Load... loads) {
-        return new ShareComparison(new Share(400, 400), nodes, DELAY, List.of(loads), seconds);
+        return new ShareComparison(new RateShare(400, 400), nodes, DELAY, List.of(loads), seconds);
     }
 
     /** One data centre takes all, and then the other. */
@@ -23,9 +23,9 @@ class ShareComparisonTest {
     void aLoadThatMovesIsServedSoonByLeasedSharesOnly() {
         var comparison = compare(2, 240, new Load(0, 500, 0), new Load(0, 0, 120), new Load(1, 500, 120));
 
-        ShareReport leased = comparison.run(Way.LEASED);
-        ShareReport published = comparison.run(Way.PUBLISHED);
-        ShareReport equal = comparison.run(Way.EQUAL);
+        ShareSimulationReport leased = comparison.run(Way.LEASED);
+        ShareSimulationReport published = comparison.run(Way.PUBLISHED);
+        ShareSimulationReport equal = comparison.run(Way.EQUAL);
 
         assertThat(leased.overshoot()).isZero();
         assertThat(leased.converged().orElse(Integer.MAX_VALUE)).isLessThanOrEqualTo(3);
@@ -41,7 +41,7 @@ class ShareComparisonTest {
         var comparison =
                 compare(4, 120, new Load(0, 300, 0), new Load(1, 120, 0), new Load(2, 40, 0), new Load(3, 5, 0));
 
-        ShareReport leased = comparison.run(Way.LEASED);
+        ShareSimulationReport leased = comparison.run(Way.LEASED);
 
         assertThat(leased.fairness()).isGreaterThan(0.99);
         assertThat(leased.use()).isGreaterThan(comparison.run(Way.EQUAL).use());
@@ -60,7 +60,7 @@ class ShareComparisonTest {
         assertThatThrownBy(() -> compare(2, 60, new Load(2, 1, 0))).hasMessageContaining("a node from 0 to 1");
         assertThatThrownBy(() -> compare(0, 60)).hasMessageContaining("nodes: 0");
         assertThatThrownBy(() -> compare(1, 60, new Load(0, 1e9, 0))).hasMessageContaining("100000000 at most");
-        assertThatThrownBy(() -> new ShareComparison(new Share(0, 1), 1, DELAY, List.of(), 1))
+        assertThatThrownBy(() -> new ShareComparison(new RateShare(0, 1), 1, DELAY, List.of(), 1))
                 .hasMessageContaining("a rate of more than 0");
     }
 }

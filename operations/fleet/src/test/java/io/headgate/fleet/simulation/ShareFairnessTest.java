@@ -2,10 +2,10 @@ package io.headgate.fleet.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.fleet.quota.ShareLimit;
-import io.headgate.fleet.quota.SharePart;
-import io.headgate.limit.Bans;
-import io.headgate.limit.Share;
+import io.headgate.fleet.quota.GlobalLimit;
+import io.headgate.fleet.quota.QuotaFraction;
+import io.headgate.limit.KeyBans;
+import io.headgate.limit.RateShare;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -46,14 +46,17 @@ record ShareFairnessTest(int nodes, int requests, int periodSeconds, int burst) 
 
     /** A fleet that has just started on an empty store. */
     private final class Run {
-        private final ShareSimulation simulation = new ShareSimulation(new Share(perSecond(), burst), nodes, 1);
-        private final ShareFleet fleet;
+        private final ShareSimulation simulation = new ShareSimulation(new RateShare(perSecond(), burst), nodes, 1);
+        private final SimulatedShareFleet fleet;
 
-        Run(Bans.@Nullable Policy ban) {
-            var settings = new ShareLimit.Settings(
-                    simulation.limit(), ShareLimit.Overrides.NONE, ShareLimit.Away.HOLD, 1_000, ban);
-            fleet = new ShareFleet(
-                    simulation, DELAY, nowNanos -> new ShareLimit(settings, nowNanos), ShareFleet.Witness.NOBODY);
+        Run(KeyBans.@Nullable Policy ban) {
+            var settings = new GlobalLimit.Settings(
+                    simulation.limit(), GlobalLimit.Overrides.NONE, GlobalLimit.Away.HOLD, 1_000, ban);
+            fleet = new SimulatedShareFleet(
+                    simulation,
+                    DELAY,
+                    nowNanos -> new GlobalLimit(settings, nowNanos),
+                    SimulatedShareFleet.Witness.NOBODY);
             simulation.run(START);
         }
 
@@ -85,19 +88,21 @@ record ShareFairnessTest(int nodes, int requests, int periodSeconds, int burst) 
 
             // Every other node keeps a floor of one token, which is more than 10% in a large fleet with a small burst.
             assertThat(admitted).as("burst").isGreaterThanOrEqualTo(Math.min(0.9 * burst, burst - (nodes - 1)));
-            assertThat((double) fleet.leased(node) / SharePart.WHOLE).as("rate").isGreaterThanOrEqualTo(0.9);
+            assertThat((double) fleet.leased(node) / QuotaFraction.WHOLE)
+                    .as("rate")
+                    .isGreaterThanOrEqualTo(0.9);
             assertThat(simulation.overshoot()).isZero();
         }
 
         long banningNodes() {
             return IntStream.range(0, nodes)
-                    .filter(node -> fleet.isBanned(node, ShareFleet.KEY))
+                    .filter(node -> fleet.isBanned(node, SimulatedShareFleet.KEY))
                     .count();
         }
     }
 
     private Run withBans() {
-        return new Run(new Bans.Policy(BAN, /* countsFailures= */ false, /* isShared= */ true));
+        return new Run(new KeyBans.Policy(BAN, /* countsFailures= */ false, /* isShared= */ true));
     }
 
     @Test
@@ -139,7 +144,7 @@ record ShareFairnessTest(int nodes, int requests, int periodSeconds, int burst) 
 
         run.saturate(nodes - 1, 3);
 
-        assertThat((double) run.fleet.leased(nodes - 1) / SharePart.WHOLE).isGreaterThanOrEqualTo(0.9);
+        assertThat((double) run.fleet.leased(nodes - 1) / QuotaFraction.WHOLE).isGreaterThanOrEqualTo(0.9);
     }
 
     @Test
@@ -215,7 +220,7 @@ record ShareFairnessTest(int nodes, int requests, int periodSeconds, int burst) 
         for (int i = 0; i <= burst; i++) {
             run.fleet.admits(0);
         }
-        assertThat(run.fleet.isBanned(0, ShareFleet.KEY)).isTrue();
+        assertThat(run.fleet.isBanned(0, SimulatedShareFleet.KEY)).isTrue();
 
         run.simulation.run(3 * SECOND);
         assertThat(run.banningNodes()).isEqualTo(nodes);

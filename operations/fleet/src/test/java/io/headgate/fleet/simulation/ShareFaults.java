@@ -8,9 +8,9 @@ import static io.headgate.property.Generators.lists;
 import static io.headgate.property.Generators.longs;
 import static io.headgate.property.Generators.sampledFrom;
 
-import io.headgate.fleet.quota.ShareLimit;
-import io.headgate.fleet.quota.ShareNode;
-import io.headgate.limit.Share;
+import io.headgate.fleet.quota.GlobalLimit;
+import io.headgate.fleet.quota.ShareHolder;
+import io.headgate.limit.RateShare;
 import io.headgate.property.Generator;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -23,12 +23,12 @@ import java.util.stream.Stream;
  * that run wrong. A value, so that a test can draw it, make it small, and run it against another build of the same
  * classes.
  */
-record ShareFaults(int nodes, double perSecond, double burst, ShareLimit.Away away, long seed, List<Step> steps) {
+record ShareFaults(int nodes, double perSecond, double burst, GlobalLimit.Away away, long seed, List<Step> steps) {
     static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
     static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** Of a clock against true time: half of what two may be apart. */
-    private static final int MOST_PPM = ShareNode.DRIFT_PPM / 2;
+    private static final int MOST_PPM = ShareHolder.DRIFT_PPM / 2;
 
     enum Kind {
         LOAD,
@@ -53,7 +53,7 @@ record ShareFaults(int nodes, double perSecond, double burst, ShareLimit.Away aw
             tc.draw(integers(2, 5)),
             tc.draw(sampledFrom(20.0, 100.0, 3.0, 400.0)),
             tc.draw(sampledFrom(40.0, 200.0, 8.0, 1.0)),
-            tc.draw(booleans()) ? ShareLimit.Away.HOLD : ShareLimit.Away.CLOSED,
+            tc.draw(booleans()) ? GlobalLimit.Away.HOLD : GlobalLimit.Away.CLOSED,
             tc.draw(longs(0, 1_000)),
             tc.draw(lists(STEPS).maxSize(25))));
 
@@ -75,7 +75,7 @@ record ShareFaults(int nodes, double perSecond, double burst, ShareLimit.Away aw
                         nodes,
                         400,
                         32,
-                        ShareLimit.Away.HOLD,
+                        GlobalLimit.Away.HOLD,
                         seed,
                         Stream.concat(drifts, others).toList())
                 .run()
@@ -84,12 +84,12 @@ record ShareFaults(int nodes, double perSecond, double burst, ShareLimit.Away aw
 
     /** Runs it, and gives what has come of it. */
     ShareSimulation run() {
-        var simulation = new ShareSimulation(new Share(perSecond, burst), nodes, seed);
-        return run(simulation, new ShareFleet(simulation, DELAY_NANOS, away));
+        var simulation = new ShareSimulation(new RateShare(perSecond, burst), nodes, seed);
+        return run(simulation, new SimulatedShareFleet(simulation, DELAY_NANOS, away));
     }
 
     /** The same with a fleet of as many nodes. */
-    ShareSimulation run(ShareSimulation simulation, ShareFleet fleet) {
+    ShareSimulation run(ShareSimulation simulation, SimulatedShareFleet fleet) {
         simulation.run(5 * SECOND_NANOS);
         // So that whatever a node may admit, it does.
         for (int node = 0; node < nodes; node++) {
@@ -109,7 +109,7 @@ record ShareFaults(int nodes, double perSecond, double burst, ShareLimit.Away aw
         return simulation;
     }
 
-    private void apply(Step step, ShareSimulation simulation, ShareFleet fleet) {
+    private void apply(Step step, ShareSimulation simulation, SimulatedShareFleet fleet) {
         int node = step.node % nodes;
         switch (step.kind) {
             case LOAD -> simulation.load(fleet, node, step.size < 75 ? 0 : 2 * perSecond);

@@ -3,8 +3,8 @@ package io.headgate.fleet.simulation;
 import static io.headgate.property.Generators.sampledFrom;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.fleet.quota.ShareLimit;
-import io.headgate.limit.Share;
+import io.headgate.fleet.quota.GlobalLimit;
+import io.headgate.limit.RateShare;
 import io.headgate.property.HealthCheck;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
@@ -26,17 +26,21 @@ class ShareFaultsTest {
     void neverIsMoreAdmittedOfAKeyThanAQuotaOfItsOwn(TestCase tc) {
         ShareFaults faults = tc.draw(ShareFaults.ALL, "faults");
         double times = tc.draw(sampledFrom(0.1, 10.0), "times");
-        var own = new Share(faults.perSecond(), faults.burst());
-        var others = new Share(times * own.perSecond(), Math.max(1, times * own.burst()));
+        var own = new RateShare(faults.perSecond(), faults.burst());
+        var others = new RateShare(times * own.perSecond(), Math.max(1, times * own.burst()));
         var simulation = new ShareSimulation(own, faults.nodes(), faults.seed());
-        var fleet = new ShareFleet(
+        var fleet = new SimulatedShareFleet(
                 simulation,
                 ShareFaults.DELAY_NANOS,
-                nowNanos -> new ShareLimit(
-                        new ShareLimit.Settings(
-                                others, _ -> new TreeMap<>(Map.of(ShareFleet.KEY, own)), faults.away(), 16, null),
+                nowNanos -> new GlobalLimit(
+                        new GlobalLimit.Settings(
+                                others,
+                                _ -> new TreeMap<>(Map.of(SimulatedShareFleet.KEY, own)),
+                                faults.away(),
+                                16,
+                                null),
                         nowNanos),
-                ShareFleet.Witness.NOBODY);
+                SimulatedShareFleet.Witness.NOBODY);
 
         check(faults, faults.run(simulation, fleet));
     }

@@ -25,25 +25,26 @@ class ShareMutantsTest {
     private static final int TOKEN_RUNS = 120;
 
     enum Change {
-        OLDER_SHARES_DO_NOT_COUNT("ShareGiven", "confirmed >= version ? given :", "true ? given :"),
-        WHAT_IS_UNCONFIRMED_IS_FORGOTTEN("ShareGiven", "still.put(name, used);", ""),
-        SHARES_MOVE_BEFORE_LEASES_END("ShareGiven", "with != 0 && with == lease ? most :", "false ? most :"),
-        SHARES_ARE_GIVEN_TWICE("ShareColumn", "whole - Arrays.stream(inUse).sum()", "whole"),
-        FLOORS_ARE_NOT_KEPT_FREE("ShareRound", "leftBy(reserved.most(sum(floorsInUse)))", "leftBy(floor)"),
-        SHARES_OUTLIVE_THE_LEASE("ShareNode", "isHeld ? untilNanos : nowNanos", "nowNanos + FLOOR_NANOS"),
-        LEASES_COUNT_FROM_THE_ANSWER("ShareNode", "nowNanos + leftNanos -", "nowNanos + 2 * ttlNanos -"),
-        SHARES_ARE_THOSE_OF_ANY_LEASE("ShareNode", "lease == given.lease() &&", ""),
+        OLDER_SHARES_DO_NOT_COUNT("ShareGrant", "confirmed >= version ? given :", "true ? given :"),
+        WHAT_IS_UNCONFIRMED_IS_FORGOTTEN("ShareGrant", "still.put(name, used);", ""),
+        SHARES_MOVE_BEFORE_LEASES_END("ShareGrant", "with != 0 && with == lease ? most :", "false ? most :"),
+        SHARES_ARE_GIVEN_TWICE("ShareRebalancer", "whole - Arrays.stream(inUse).sum()", "whole"),
+        FLOORS_ARE_NOT_KEPT_FREE("DivisionRound", "leftBy(reserved.most(sum(floorsInUse)))", "leftBy(floor)"),
+        SHARES_OUTLIVE_THE_LEASE("ShareHolder", "isHeld ? untilNanos : nowNanos", "nowNanos + FLOOR_NANOS"),
+        LEASES_COUNT_FROM_THE_ANSWER("ShareHolder", "nowNanos + leftNanos -", "nowNanos + 2 * ttlNanos -"),
+        SHARES_ARE_THOSE_OF_ANY_LEASE("ShareHolder", "lease == given.lease() &&", ""),
         NEWS_IS_CONFIRMED_BUT_NOT_USED(
-                "ShareNode",
+                "ShareHolder",
                 "return List.of(new Effect.Adopt(use(nowNanos), given.deliveries(), mayRelease));",
                 "break;"),
-        A_NEW_BUCKET_IS_FULL("ShareBuckets", "Tokens.of(Math.max(0, tokens))", "Tokens.of(share.burst() * scale)"),
-        BURSTS_ARE_NOT_DIVIDED("ShareLimit", "its.burst() * part.burst() / SharePart.WHOLE", "its.burst()"),
+        A_NEW_BUCKET_IS_FULL(
+                "ShareBuckets", "TokenAmounts.of(Math.max(0, tokens))", "TokenAmounts.of(share.burst() * scale)"),
+        BURSTS_ARE_NOT_DIVIDED("GlobalLimit", "its.burst() * part.burst() / QuotaFraction.WHOLE", "its.burst()"),
         A_GROWN_BUCKET_IS_FULL(
-                "ShareLimit", "delivery.tokens().tokens().min(after.minus(before))", "after.minus(before)"),
-        RELEASED_TOKENS_ARE_ALSO_SAVED("ShareLimit", "taken.minus(released.tokens())", "taken"),
+                "GlobalLimit", "delivery.tokens().tokens().min(after.minus(before))", "after.minus(before)"),
+        RELEASED_TOKENS_ARE_ALSO_SAVED("GlobalLimit", "taken.minus(released.tokens())", "taken"),
         RELEASED_TOKENS_STAY_IN_THE_BUCKET(
-                "ShareLimit",
+                "GlobalLimit",
                 "buckets.withdraw(toRelease(next, before, after, delivery, nowNanos), nowNanos)",
                 "toRelease(next, before, after, delivery, nowNanos)"),
         A_RELEASE_IS_COLLECTED_AGAIN("TokenPool", " && isNew", ""),
@@ -52,9 +53,9 @@ class ShareMutantsTest {
         DELIVERED_TOKENS_STAY_IN_THE_POOL("TokenPool", "pool = pool.minus(parcel.tokens());", ""),
         EVERY_DELIVERY_IS_FULL("TokenPool", "growth > tokens ? tokens / growth : 1", "1"),
         A_LIMIT_IS_ALWAYS_NEW("ShareDivider", "!view.registry.limits().contains(limit.name)", "true"),
-        SAVINGS_DO_NOT_DECAY("ShareSavings", "Math.max(0, nowNanos - sinceNanos)", "0"),
-        SAVINGS_ARE_NOT_USED_UP("ShareSavings", "saved = saved.minus(moved);", ""),
-        A_SNAPSHOT_DOES_NOT_AGE("ShareLimit", "refill(ageNanos)", "refill(0)");
+        SAVINGS_DO_NOT_DECAY("SavedTokens", "Math.max(0, nowNanos - sinceNanos)", "0"),
+        SAVINGS_ARE_NOT_USED_UP("SavedTokens", "saved = saved.minus(moved);", ""),
+        A_SNAPSHOT_DOES_NOT_AGE("GlobalLimit", "refill(ageNanos)", "refill(0)");
 
         private final String type;
         private final String from;

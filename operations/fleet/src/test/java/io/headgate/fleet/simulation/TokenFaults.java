@@ -3,8 +3,8 @@ package io.headgate.fleet.simulation;
 import static io.headgate.fleet.simulation.ShareFaults.DELAY_NANOS;
 import static io.headgate.fleet.simulation.ShareFaults.SECOND_NANOS;
 
-import io.headgate.fleet.quota.ShareLimit;
-import io.headgate.limit.Share;
+import io.headgate.fleet.quota.GlobalLimit;
+import io.headgate.limit.RateShare;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  * to release or save. A flood at the end spends every token, including any that was duplicated.
  */
 final class TokenFaults {
-    static final Share LIMIT = new Share(1, 32);
+    static final RateShare LIMIT = new RateShare(1, 32);
     static final int NODES = 3;
 
     private TokenFaults() {}
@@ -22,11 +22,11 @@ final class TokenFaults {
     /** Returns by how many requests the run with this seed exceeds the limit. */
     static double overshoot(int seed) {
         var simulation = new ShareSimulation(LIMIT, NODES, seed);
-        run(seed, simulation, new ShareFleet(simulation, DELAY_NANOS, ShareLimit.Away.HOLD));
+        run(seed, simulation, new SimulatedShareFleet(simulation, DELAY_NANOS, GlobalLimit.Away.HOLD));
         return simulation.overshoot();
     }
 
-    static void run(int seed, ShareSimulation simulation, ShareFleet fleet) {
+    static void run(int seed, ShareSimulation simulation, SimulatedShareFleet fleet) {
         var random = new SplittableRandom(seed);
         simulation.run(5 * SECOND_NANOS);
         for (int steps = 1 + random.nextInt(6); steps > 0; steps--) {

@@ -10,12 +10,12 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import io.headgate.configuration.model.LimitConfig;
-import io.headgate.ratelimit.Inquiry;
-import io.headgate.ratelimit.Inquiry.Period;
-import io.headgate.ratelimit.Inquiry.Way;
+import io.headgate.configuration.model.RateLimitConfig;
+import io.headgate.ratelimit.ExternalLimitCheck;
+import io.headgate.ratelimit.ExternalLimitCheck.CountingMode;
+import io.headgate.ratelimit.ExternalLimitCheck.Period;
+import io.headgate.ratelimit.LimitKeyStatus;
 import io.headgate.ratelimit.RateLimits;
-import io.headgate.ratelimit.Standing;
 import io.headgate.ratelimit.envoy.EnvoyProto.Descriptor;
 import io.headgate.ratelimit.envoy.EnvoyProto.HeaderValue;
 import io.headgate.ratelimit.envoy.EnvoyProto.RateLimitRequest;
@@ -47,12 +47,15 @@ final class RateLimitService {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
     private final RateLimits limits;
-    private final Supplier<Descriptors> descriptors;
-    private final InquiryCounts counts;
+    private final Supplier<DescriptorMatcher> descriptors;
+    private final RateLimitListenerStats counts;
     private final LongSupplier nanoTime;
 
     RateLimitService(
-            RateLimits limits, Supplier<Descriptors> descriptors, InquiryCounts counts, LongSupplier nanoTime) {
+            RateLimits limits,
+            Supplier<DescriptorMatcher> descriptors,
+            RateLimitListenerStats counts,
+            LongSupplier nanoTime) {
         this.limits = limits;
         this.descriptors = descriptors;
         this.counts = counts;
@@ -86,23 +89,23 @@ final class RateLimitService {
         if (count == 0 || count > MOST_DESCRIPTORS) {
             throw bad("descriptors: " + count + " (expected: 1.." + MOST_DESCRIPTORS + ")");
         }
-        Inquiry inquiry = limits.inquire(nanoTime.getAsLong());
+        ExternalLimitCheck inquiry = limits.inquire(nanoTime.getAsLong());
         request.getDescriptorsList().forEach(each -> ask(inquiry, request, each));
         boolean passes = inquiry.passes();
         counts.answered(passes);
         return answer(request, passes, inquiry.standings());
     }
 
-    private void ask(Inquiry inquiry, RateLimitRequest request, Descriptor descriptor) {
-        Way way = Way.ALL_OR_NOTHING;
+    private void ask(ExternalLimitCheck inquiry, RateLimitRequest request, Descriptor descriptor) {
+        CountingMode way = CountingMode.ALL_OR_NOTHING;
         long hits = Math.max(1, Integer.toUnsignedLong(request.getHitsAddend()));
         if (descriptor.hasHitsAddend()) {
             long own = descriptor.getHitsAddend().getValue();
-            way = own == 0 ? Way.LOOK : Way.COST;
+            way = own == 0 ? CountingMode.LOOK : CountingMode.COST;
             hits = own < 0 ? Long.MAX_VALUE : own; // it has no sign
         }
-        if (descriptor.getIsNegativeHits() && way != Way.LOOK) {
-            way = Way.REFUND;
+        if (descriptor.getIsNegativeHits() && way != CountingMode.LOOK) {
+            way = CountingMode.REFUND;
         }
         if (descriptor.hasLimit()) {
             List<String> values = new ArrayList<>(List.of(request.getDomain()));
@@ -114,7 +117,7 @@ final class RateLimitService {
             inquiry.about(requests, period(descriptor.getLimit().getUnit()), values, way, hits);
             return;
         }
-        Descriptors.Match match = descriptors.get().match(request.getDomain(), descriptor.getEntriesList());
+        DescriptorMatcher.Match match = descriptors.get().match(request.getDomain(), descriptor.getEntriesList());
         if (match == null) {
             counts.unmatched();
             inquiry.aboutNothing();
@@ -141,11 +144,11 @@ final class RateLimitService {
         return Status.INVALID_ARGUMENT.withDescription(what).asRuntimeException();
     }
 
-    private static RateLimitResponse answer(RateLimitRequest request, boolean passes, List<Standing> standings) {
+    private static RateLimitResponse answer(RateLimitRequest request, boolean passes, List<LimitKeyStatus> standings) {
         var answer = RateLimitResponse.newBuilder().setOverallCode(passes ? Code.OK : Code.OVER_LIMIT);
-        Standing refusing = null;
+        LimitKeyStatus refusing = null;
         for (int i = 0; i < standings.size(); i++) {
-            Standing standing = standings.get(i);
+            LimitKeyStatus standing = standings.get(i);
             answer.addStatuses(status(request.getDescriptors(i), standing));
             refusing = refusing == null && !standing.isWithin() ? standing : refusing;
         }
@@ -165,11 +168,11 @@ final class RateLimitService {
         return answer.build();
     }
 
-    private static DescriptorStatus status(Descriptor descriptor, Standing standing) {
+    private static DescriptorStatus status(Descriptor descriptor, LimitKeyStatus standing) {
         var status = DescriptorStatus.newBuilder()
                 .setCode(standing.isWithin() ? Code.OK : Code.OVER_LIMIT)
                 .setShadowOverLimit(standing.isOverShadow());
-        LimitConfig.Quota quota = standing.quota();
+        RateLimitConfig.Quota quota = standing.quota();
         if (descriptor.hasLimit()) {
             status.setCurrentLimit(RateLimit.newBuilder()
                     .setRequestsPerUnit(descriptor.getLimit().getRequestsPerUnit())
@@ -189,7 +192,7 @@ final class RateLimitService {
                 .build();
     }
 
-    private static Unit unit(LimitConfig.Per per) {
+    private static Unit unit(RateLimitConfig.Per per) {
         return switch (per) {
             case SECOND -> Unit.SECOND;
             case MINUTE -> Unit.MINUTE;

@@ -2,17 +2,18 @@
  * Answers Envoys that ask whether a request is within limits: Envoy's rate limit service, version 3, over gRPC.
  *
  * <pre>{@code
- * InquiryListeners inquiries = new InquiryListeners(limits, workers);
- * try (InquiryListeners.Change change = inquiries.prepare(frontDoor)) {  // has the addresses
+ * RateLimitListeners inquiries = new RateLimitListeners(limits, workers);
+ * try (RateLimitListeners.Change change = inquiries.prepare(frontDoor)) {  // has the addresses
  *     ...                                                               // the rest of the configuration
  *     limits.adopt(frontDoor);
  *     change.commit();                                                  // answers
  * }
  * }</pre>
  *
- * <p>A question takes this way: {@code Entrance} (who may come, TLS), gRPC, {@code RateLimitService}, which finds the
- * limit of each descriptor by {@code Descriptors} and asks an {@link io.headgate.ratelimit.Inquiry}. That knows nothing
- * of Envoy: another proxy's protocol would be another service in front of it.
+ * <p>A question takes this way: {@code RateLimitAcceptor} (who may come, TLS), gRPC, {@code RateLimitService}, which
+ * finds the limit of each descriptor by {@code DescriptorMatcher} and asks an {@link
+ * io.headgate.ratelimit.ExternalLimitCheck}. That knows nothing of Envoy: another proxy's protocol would be another
+ * service in front of it.
  *
  * <h2>Why it is so</h2>
  *

@@ -1,8 +1,8 @@
 package io.headgate.testkit.pages;
 
-import io.headgate.testkit.pages.Machine.Said;
-import io.headgate.testkit.pages.Page.Command;
-import io.headgate.testkit.pages.Page.Step;
+import io.headgate.testkit.pages.IsolatedShell.Output;
+import io.headgate.testkit.pages.PageScript.Command;
+import io.headgate.testkit.pages.PageScript.Step;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,14 +20,14 @@ public final class TryPages {
     private static final int MOST_LINES = 60;
 
     private final Path setUp;
-    private final Untried untried;
+    private final SkippedBlocks untried;
 
     /** Lines that are there only where a program takes long, as it does on a busy machine. */
     private final Pattern progress;
 
     private int differences;
 
-    private TryPages(Path setUp, Untried untried, Pattern progress) {
+    private TryPages(Path setUp, SkippedBlocks untried, Pattern progress) {
         this.setUp = setUp;
         this.untried = untried;
         this.progress = progress;
@@ -36,7 +36,7 @@ public final class TryPages {
     public static void main(String[] arguments) throws IOException {
         var pages = new TryPages(
                 Path.of(arguments[0]),
-                Untried.of(Files.readString(Path.of(arguments[1]))),
+                SkippedBlocks.of(Files.readString(Path.of(arguments[1]))),
                 Pattern.compile(arguments[2]));
         for (String page : List.of(arguments).subList(3, arguments.length)) {
             pages.tryPage(page);
@@ -47,7 +47,7 @@ public final class TryPages {
     private void tryPage(String name) throws IOException {
         long started = System.nanoTime();
         int before = differences;
-        Page page = Page.of(Files.readString(Path.of(name)));
+        PageScript page = PageScript.of(Files.readString(Path.of(name)));
         page.problems().forEach(problem -> differ(name + ":" + problem));
         untried.missing(name, page.steps()).forEach(block -> differ(block + ": listed as untried, and not there"));
         List<Step> steps = page.steps().stream()
@@ -58,7 +58,7 @@ public final class TryPages {
             return;
         }
         Path folder = Files.createTempDirectory("headgate-page-");
-        try (Machine machine = Machine.start(folder, setUp)) {
+        try (IsolatedShell machine = IsolatedShell.start(folder, setUp)) {
             for (Step step : steps) {
                 if (!carryOut(name, step, machine)) {
                     break;
@@ -76,16 +76,16 @@ public final class TryPages {
     }
 
     /** @return whether it makes sense to go on */
-    private boolean carryOut(String page, Step step, Machine machine) throws IOException {
+    private boolean carryOut(String page, Step step, IsolatedShell machine) throws IOException {
         switch (step) {
             case Step.Written written -> machine.write(written.name(), written.text());
             case Step.Unseen unseen -> {
                 return succeeds(page, unseen.line(), unseen.script(), machine.type(unseen.script()));
             }
             case Step.Block block -> {
-                var likeness = new Likeness(block.about());
+                var likeness = new OutputComparison(block.about());
                 for (Command command : block.commands()) {
-                    Said said = machine.type(command.text());
+                    Output said = machine.type(command.text());
                     if (said.exitCode() < 0 || command.shown().isEmpty()) {
                         if (!succeeds(page, command.line(), command.text(), said)) {
                             return false;
@@ -99,7 +99,7 @@ public final class TryPages {
         return true;
     }
 
-    private boolean succeeds(String page, int line, String script, Said said) {
+    private boolean succeeds(String page, int line, String script, Output said) {
         if (said.exitCode() != 0) {
             String end = said.exitCode() < 0 ? "did not end" : "exit code " + said.exitCode();
             differ("%s:%d: %s%n  %s%n%s".formatted(page, line, script, end, indented(said.lines())));
@@ -107,7 +107,7 @@ public final class TryPages {
         return said.exitCode() == 0;
     }
 
-    private void compare(String page, Command command, Said said, Likeness likeness) {
+    private void compare(String page, Command command, Output said, OutputComparison likeness) {
         List<String> shown = withoutEmptyEnd(command.shown());
         List<String> lines = said.lines().stream()
                 .filter(line -> !progress.matcher(line).lookingAt())

@@ -1,10 +1,10 @@
 /**
  * Runs the commands that Markdown pages show, and says where the programs give something else than the page.
  *
- * <p>{@link io.headgate.testkit.pages.Page} reads a page into steps, {@link io.headgate.testkit.pages.Machine} carries
- * them out in a shell with a folder and a network of its own, {@link io.headgate.testkit.pages.Likeness} compares.
- * {@link io.headgate.testkit.pages.TryPages} is the command. Java runs it from source, so that no build is needed to
- * try a page.
+ * <p>{@link io.headgate.testkit.pages.PageScript} reads a page into steps, {@link
+ * io.headgate.testkit.pages.IsolatedShell} carries them out in a shell with a folder and a network of its own, {@link
+ * io.headgate.testkit.pages.OutputComparison} compares. {@link io.headgate.testkit.pages.TryPages} is the command. Java
+ * runs it from source, so that no build is needed to try a page.
  *
  * <h2>What a page looks like</h2>
  *

@@ -3,12 +3,12 @@ package io.headgate.drill.draft;
 import static io.headgate.drill.draft.DraftYaml.list;
 import static io.headgate.drill.draft.DraftYaml.scalar;
 
-import io.headgate.configuration.error.ConfigRefused;
-import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.error.ConfigRejectedException;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.SiteConfig;
-import io.headgate.drill.plan.FrontDoors;
+import io.headgate.drill.plan.ProxyConfigSnapshot;
 import io.headgate.failover.postgres.PostgresDiscovery.Cluster;
 import io.headgate.failover.postgres.PostgresDiscovery.Server;
 import io.headgate.store.Store;
@@ -60,7 +60,7 @@ public final class PlanDraft {
      * @param configuration a file; null for the shared configuration in the store
      * @param from the source site; null for the site of the primary, or else the first site
      * @param to the target site; null for the site of a standby, or else the next site
-     * @throws ConfigRefused unless these are two different sites of the configuration
+     * @throws ConfigRejectedException unless these are two different sites of the configuration
      */
     public static String text(
             Store store,
@@ -68,13 +68,14 @@ public final class PlanDraft {
             @Nullable String from,
             @Nullable String to,
             Databases databases) {
-        FrontDoor door = FrontDoors.read(configuration, store, Path.of("").toAbsolutePath())
+        Configuration door = ProxyConfigSnapshot.read(
+                        configuration, store, Path.of("").toAbsolutePath())
                 .frontDoor();
         return text(door, configuration, from, to, databases, PlanDraft::resolve);
     }
 
     static String text(
-            FrontDoor door,
+            Configuration door,
             @Nullable Path configuration,
             @Nullable String wantedFrom,
             @Nullable String wantedTo,
@@ -90,7 +91,7 @@ public final class PlanDraft {
                 : pickSite(servers.stream().filter(Server::isPrimary).toList(), addresses, sites, wantedTo);
         String to = wantedTo != null ? wantedTo : pickSite(servers, addresses, sites, from);
         if (!sites.contains(from) || !sites.contains(to) || from.equals(to)) {
-            throw new ConfigRefused(List.of("from " + from + " to " + to
+            throw new ConfigRejectedException(List.of("from " + from + " to " + to
                     + " (expected: two sites of the configuration, which has " + sites + ")"));
         }
         Set<String> names = new HashSet<>();
@@ -159,7 +160,7 @@ public final class PlanDraft {
         return name;
     }
 
-    private static void service(DraftYaml yaml, FrontDoor door, String from) {
+    private static void service(DraftYaml yaml, Configuration door, String from) {
         List<String> hosts = door.hosts().stream()
                 .filter(host ->
                         host.dns() != null && host.dns().policy().sites().contains(from))

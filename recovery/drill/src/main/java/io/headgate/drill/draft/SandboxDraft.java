@@ -3,12 +3,12 @@ package io.headgate.drill.draft;
 import static io.headgate.drill.draft.DraftYaml.list;
 import static io.headgate.drill.draft.DraftYaml.scalar;
 
-import io.headgate.configuration.model.Address;
+import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.model.EndpointConfig;
-import io.headgate.configuration.model.HealthConfig;
+import io.headgate.configuration.model.HealthCheckConfig;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.pki.AddressText;
-import io.headgate.sandbox.model.ReadyCheck;
+import io.headgate.sandbox.model.ApplicationReadyCheck;
 import java.net.URI;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -48,7 +48,7 @@ final class SandboxDraft {
 
     /** Writes one application for each endpoint at the target site. */
     static void applications(DraftYaml yaml, List<PoolConfig> pools, String to) {
-        Set<Address> written = new HashSet<>();
+        Set<EndpointAddress> written = new HashSet<>();
         Set<String> names = new HashSet<>(Set.of("front-door")); // a rehearsal's name for the proxy
         for (PoolConfig pool : pools) {
             for (EndpointConfig endpoint : pool.endpoints()) {
@@ -71,8 +71,8 @@ final class SandboxDraft {
     }
 
     /** Returns the pool's health check if a plain HTTP/1 GET can express it, otherwise a TCP connection attempt. */
-    private static String ready(PoolConfig pool, Address address) {
-        if (pool.health() instanceof HealthConfig.Http http
+    private static String ready(PoolConfig pool, EndpointAddress address) {
+        if (pool.health() instanceof HealthCheckConfig.Http http
                 && http.host() == null
                 && http.target().port() == null
                 && http.status().stream().allMatch(range -> range.last() < 400)
@@ -80,7 +80,7 @@ final class SandboxDraft {
                 && pool.proxyProtocol() == null
                 && pool.protocol() == PoolConfig.Protocol.HTTP1) {
             try {
-                return scalar(new ReadyCheck.Answers(URI.create("http://" + address + http.path())).uri());
+                return scalar(new ApplicationReadyCheck.Answers(URI.create("http://" + address + http.path())).uri());
             } catch (IllegalArgumentException _) {
                 // The host or the path is not valid in a URI.
             }

@@ -1,11 +1,11 @@
 package io.headgate.drill.draft;
 
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.EndpointConfig;
-import io.headgate.configuration.model.FrontDoor;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.configuration.model.SiteConfig;
 import io.headgate.pki.AddressText;
-import io.headgate.sandbox.model.Network;
+import io.headgate.sandbox.model.IpNetwork;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ final class SiteAddresses {
     private final Map<String, List<InetAddress>> resolved = new LinkedHashMap<>();
 
     /** @param resolver returns the addresses of a host name; none if it does not resolve */
-    SiteAddresses(FrontDoor configuration, Function<String, List<InetAddress>> resolver) {
+    SiteAddresses(Configuration configuration, Function<String, List<InetAddress>> resolver) {
         this.resolver = resolver;
         for (SiteConfig site : configuration.sites()) {
             site.addresses().forEach(address -> add(site.name(), address.toString()));
@@ -89,8 +89,8 @@ final class SiteAddresses {
     /** Returns 0 for a prefix that is too short to indicate a site. */
     private static int commonPrefix(InetAddress one, InetAddress other) {
         int shortest = one instanceof Inet4Address ? SITE_PREFIX_V4 : SITE_PREFIX_V6;
-        for (int length = Network.of(one).length(); length >= shortest; length--) {
-            if (new Network(one, length).contains(other)) {
+        for (int length = IpNetwork.of(one).length(); length >= shortest; length--) {
+            if (new IpNetwork(one, length).contains(other)) {
                 return length;
             }
         }
@@ -111,7 +111,7 @@ final class SiteAddresses {
             }
             boolean ownsSubnet = address instanceof Inet4Address
                     && address.isSiteLocalAddress()
-                    && foreign.stream().noneMatch(new Network(address, 24)::contains);
+                    && foreign.stream().noneMatch(new IpNetwork(address, 24)::contains);
             String text = AddressText.of(address);
             networks.add(ownsSubnet ? text.replaceFirst("\\d+$", "0/24") : text);
         }

@@ -1,8 +1,8 @@
 package io.headgate.drill.plan;
 
-import io.headgate.configuration.yaml.DurationRange;
-import io.headgate.configuration.yaml.Section;
-import io.headgate.configuration.yaml.Value;
+import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.configuration.yaml.YamlSection;
+import io.headgate.configuration.yaml.YamlValue;
 import java.time.DateTimeException;
 import java.time.DayOfWeek;
 import java.time.Duration;
@@ -20,27 +20,27 @@ import org.jspecify.annotations.Nullable;
 /** Reads when something is, or must not be. Stateless. */
 final class CalendarReader {
     /** As long as nobody forgets it, and a day's rhythm is seen. */
-    private static final DurationRange LASTING = new DurationRange(Duration.ofMinutes(1), Duration.ofHours(24));
+    private static final DurationBounds LASTING = new DurationBounds(Duration.ofMinutes(1), Duration.ofHours(24));
 
-    private static final DurationRange WITHIN = new DurationRange(Duration.ZERO, Duration.ofHours(12));
+    private static final DurationBounds WITHIN = new DurationBounds(Duration.ZERO, Duration.ofHours(12));
     private static final int MOST_PERCENT = 50;
 
     private CalendarReader() {}
 
-    static @Nullable Hours hours(Value value) {
+    static @Nullable TimeWindow hours(YamlValue value) {
         return value.object(section -> {
             Set<DayOfWeek> days = days(section);
             LocalTime from = section.read("from", LocalTime.MIN, CalendarReader::time);
             LocalTime to = section.read("to", LocalTime.MIN, CalendarReader::time);
             LocalDate first = section.read("first", CalendarReader::date);
             LocalDate last = section.read("last", CalendarReader::date);
-            return new Hours(days, from, to, zone(section), first, last);
+            return new TimeWindow(days, from, to, zone(section), first, last);
         });
     }
 
-    static @Nullable Practice practice(Value value) {
+    static @Nullable PracticeSchedule practice(YamlValue value) {
         return value.object(section -> {
-            Integer percent = section.require("share", Value::percent);
+            Integer percent = section.require("share", YamlValue::percent);
             if (percent != null && (percent < 1 || percent > MOST_PERCENT)) {
                 section.conflict("share", percent + "% (expected: 1%.." + MOST_PERCENT + "%, as it is practice)");
             }
@@ -50,12 +50,12 @@ final class CalendarReader {
             Duration within = section.duration("within", Duration.ZERO, WITHIN);
             return percent == null || lasting == null
                     ? null
-                    : new Practice(percent, lasting, days, at, zone(section), within);
+                    : new PracticeSchedule(percent, lasting, days, at, zone(section), within);
         });
     }
 
     /** All of them unless some are named. */
-    private static Set<DayOfWeek> days(Section section) {
+    private static Set<DayOfWeek> days(YamlSection section) {
         List<DayOfWeek> days =
                 section.list("days", value -> value.oneOf(List.of(DayOfWeek.values()), CalendarReader::word));
         return days.isEmpty() ? EnumSet.allOf(DayOfWeek.class) : EnumSet.copyOf(days);
@@ -65,20 +65,20 @@ final class CalendarReader {
         return day.name().substring(0, 3).toLowerCase(Locale.ROOT);
     }
 
-    private static ZoneId zone(Section section) {
+    private static ZoneId zone(YamlSection section) {
         return section.read("zone", (ZoneId) ZoneOffset.UTC, value -> parsed(value, ZoneId::of, "Europe/Berlin"));
     }
 
-    private static @Nullable LocalTime time(Value value) {
+    private static @Nullable LocalTime time(YamlValue value) {
         return parsed(value, LocalTime::parse, "\"18:00\"");
     }
 
-    private static @Nullable LocalDate date(Value value) {
+    private static @Nullable LocalDate date(YamlValue value) {
         return parsed(value, LocalDate::parse, "2030-12-24");
     }
 
-    private static <T> @Nullable T parsed(Value value, Function<String, T> parser, String example) {
-        String text = Text.scalar(value);
+    private static <T> @Nullable T parsed(YamlValue value, Function<String, T> parser, String example) {
+        String text = PlanValues.scalar(value);
         try {
             return text == null ? null : parser.apply(text);
         } catch (DateTimeException _) {

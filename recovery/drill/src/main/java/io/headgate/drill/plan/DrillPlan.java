@@ -1,12 +1,12 @@
 package io.headgate.drill.plan;
 
-import io.headgate.failover.StoreSpec;
-import io.headgate.pki.Authorities;
+import io.headgate.failover.DataStoreSpec;
+import io.headgate.pki.TrustedCas;
 import io.headgate.probe.Journey;
-import io.headgate.probe.Names;
-import io.headgate.probe.Vantage;
-import io.headgate.sandbox.model.Application;
-import io.headgate.sandbox.model.SinkAnswer;
+import io.headgate.probe.NameResolution;
+import io.headgate.probe.VantagePoint;
+import io.headgate.sandbox.model.ApplicationSpec;
+import io.headgate.sandbox.model.StubResponse;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param configuration the front door's, a file; null: nodes share one by a store
  * @param sites by name; those of which nothing is said are not there
  * @param services what clients come for
- * @param authority who signs the certificates that journeys trust; {@link Authorities#SYSTEM}: whom the machine trusts
+ * @param authority who signs the certificates that journeys trust; {@link TrustedCas#SYSTEM}: whom the machine trusts
  * @param nameServers whom clients ask where names are, such as the front door's own; none: whom this machine asks
  * @param secrets files with values that journeys need, by the names that they use
  * @param journeys by name
@@ -47,22 +47,22 @@ public record DrillPlan(
         String to,
         @Nullable Path configuration,
         SequencedMap<String, SitePlan> sites,
-        List<Service> services,
+        List<ProtectedService> services,
         Path authority,
         List<InetSocketAddress> nameServers,
         SequencedMap<String, Path> secrets,
         SequencedMap<String, Journey> journeys,
-        SequencedMap<String, StoreSpec> stores,
+        SequencedMap<String, DataStoreSpec> stores,
         SequencedMap<String, VersionSource> versions,
-        List<Application> applications,
-        List<SinkAnswer> answers,
-        List<Step> steps,
-        List<Step> failbackSteps,
+        List<ApplicationSpec> applications,
+        List<StubResponse> answers,
+        List<RunbookStep> steps,
+        List<RunbookStep> failbackSteps,
         boolean rehearsesSteps,
-        List<Guard> guards,
+        List<RunGuard> guards,
         int mostPercent,
-        List<Hours> blackouts,
-        @Nullable Practice practice) {
+        List<TimeWindow> blackouts,
+        @Nullable PracticeSchedule practice) {
     public DrillPlan {
         sites = copy(sites);
         services = List.copyOf(services);
@@ -84,8 +84,10 @@ public record DrillPlan(
     }
 
     /** As a client on this machine, who asks and trusts whom the plan says. */
-    public Vantage vantage() {
-        return new Vantage(nameServers.isEmpty() ? new Names.OfMachine() : new Names.AskedOf(nameServers), authority);
+    public VantagePoint vantage() {
+        return new VantagePoint(
+                nameServers.isEmpty() ? new NameResolution.OfMachine() : new NameResolution.NameServers(nameServers),
+                authority);
     }
 
     /** What is said of a site. */

@@ -1,15 +1,15 @@
 package io.headgate.drill.plan;
 
-import io.headgate.configuration.yaml.DurationRange;
-import io.headgate.configuration.yaml.Section;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.TextRule;
-import io.headgate.configuration.yaml.Value;
-import io.headgate.configuration.yaml.Value.Named;
-import io.headgate.probe.Expectation;
+import io.headgate.configuration.yaml.YamlSection;
+import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.configuration.yaml.YamlValue.Named;
+import io.headgate.probe.CanarySpec;
 import io.headgate.probe.HttpStep;
 import io.headgate.probe.Journey;
-import io.headgate.probe.Probing;
-import io.headgate.probe.Taking;
+import io.headgate.probe.ResponseExpectation;
+import io.headgate.probe.ValueExtractor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads journeys, and the requests that they and other steps are made of. Stateless. */
 final class JourneyReader {
     private static final String[] METHODS = {"get", "post", "put", "patch", "delete", "head"};
-    private static final DurationRange TIMEOUT = new DurationRange(Duration.ofMillis(10), Duration.ofMinutes(5));
-    private static final DurationRange EVERY = new DurationRange(Duration.ofMillis(100), Duration.ofMinutes(1));
+    private static final DurationBounds TIMEOUT = new DurationBounds(Duration.ofMillis(10), Duration.ofMinutes(5));
+    private static final DurationBounds EVERY = new DurationBounds(Duration.ofMillis(100), Duration.ofMinutes(1));
     private static final Pattern STATUS = Pattern.compile("([1-5][0-9][0-9])(?:-([1-5][0-9][0-9]))?");
 
     private JourneyReader() {}
@@ -31,27 +31,30 @@ final class JourneyReader {
     /** @param secrets names of values that every journey may use */
     static @Nullable Journey journey(Named entry, Set<String> secrets) {
         List<HttpStep> steps = entry.value().list(JourneyReader::request);
-        return steps == null ? null : Text.made(entry.value(), () -> new Journey(entry.name(), secrets, steps));
+        return steps == null ? null : PlanValues.made(entry.value(), () -> new Journey(entry.name(), secrets, steps));
     }
 
-    static @Nullable HttpStep request(Value value) {
+    static @Nullable HttpStep request(YamlValue value) {
         return value.object(section -> request(section, value));
     }
 
-    private static @Nullable HttpStep request(Section section, Value at) {
+    private static @Nullable HttpStep request(YamlSection section, YamlValue at) {
         String key = section.exactlyOne(METHODS);
-        String url = key == null ? null : section.read(key, Text::any);
-        String name = section.read("name", Text::any);
-        SequencedMap<String, String> fields = Text.map(section.find("headers"), field -> Text.any(field.value()));
-        String body = section.read("body", Text::any);
-        List<Expectation> expected = section.read("expect", List.<Expectation>of(), JourneyReader::expectations);
-        SequencedMap<String, Taking> takes = Text.map(section.find("take"), entry -> taking(entry.value()));
+        String url = key == null ? null : section.read(key, PlanValues::any);
+        String name = section.read("name", PlanValues::any);
+        SequencedMap<String, String> fields =
+                PlanValues.map(section.find("headers"), field -> PlanValues.any(field.value()));
+        String body = section.read("body", PlanValues::any);
+        List<ResponseExpectation> expected =
+                section.read("expect", List.<ResponseExpectation>of(), JourneyReader::expectations);
+        SequencedMap<String, ValueExtractor> takes =
+                PlanValues.map(section.find("take"), entry -> taking(entry.value()));
         Duration timeout = section.duration("timeout", Duration.ofSeconds(10), TIMEOUT);
         if (key == null || url == null) {
             return null;
         }
         String method = key.toUpperCase(Locale.ROOT);
-        return Text.made(
+        return PlanValues.made(
                 at,
                 () -> new HttpStep(
                         name == null ? method + " " + url : name,
@@ -64,31 +67,33 @@ final class JourneyReader {
                         timeout));
     }
 
-    private static @Nullable List<Expectation> expectations(Value value) {
+    private static @Nullable List<ResponseExpectation> expectations(YamlValue value) {
         return value.object(section -> {
-            List<Expectation> all = new ArrayList<>();
-            Expectation status = section.read("status", JourneyReader::status);
+            List<ResponseExpectation> all = new ArrayList<>();
+            ResponseExpectation status = section.read("status", JourneyReader::status);
             if (status != null) {
                 all.add(status);
             }
-            String text = section.read("body", Text::any);
+            String text = section.read("body", PlanValues::any);
             if (text != null) {
-                all.add(new Expectation.Text(text));
+                all.add(new ResponseExpectation.Text(text));
             }
-            Text.map(section.find("headers"), field -> Text.any(field.value()))
-                    .forEach((name, its) -> all.add(new Expectation.Field(name, its)));
-            all.addAll(Text.map(section.find("json"), JourneyReader::json).values());
+            PlanValues.map(section.find("headers"), field -> PlanValues.any(field.value()))
+                    .forEach((name, its) -> all.add(new ResponseExpectation.Field(name, its)));
+            all.addAll(PlanValues.map(section.find("json"), JourneyReader::json).values());
             return all;
         });
     }
 
-    private static @Nullable Expectation json(Named entry) {
-        String text = Text.scalar(entry.value());
-        return text == null ? null : Text.made(entry.value(), () -> new Expectation.Json(entry.name(), text));
+    private static @Nullable ResponseExpectation json(Named entry) {
+        String text = PlanValues.scalar(entry.value());
+        return text == null
+                ? null
+                : PlanValues.made(entry.value(), () -> new ResponseExpectation.Json(entry.name(), text));
     }
 
-    private static @Nullable Expectation status(Value value) {
-        String text = Text.scalar(value);
+    private static @Nullable ResponseExpectation status(YamlValue value) {
+        String text = PlanValues.scalar(value);
         if (text == null) {
             return null;
         }
@@ -98,19 +103,22 @@ final class JourneyReader {
         }
         int least = Integer.parseInt(matcher.group(1));
         String most = matcher.group(2);
-        return Text.made(value, () -> new Expectation.Status(least, most == null ? least : Integer.parseInt(most)));
+        return PlanValues.made(
+                value, () -> new ResponseExpectation.Status(least, most == null ? least : Integer.parseInt(most)));
     }
 
-    private static @Nullable Taking taking(Value value) {
+    private static @Nullable ValueExtractor taking(YamlValue value) {
         return value.object(section -> {
-            String json = section.read("json", Text::any);
-            String field = section.read("header", Text::any);
-            String after = section.read("after", "", Text::any);
-            String before = section.read("before", "", Text::any);
+            String json = section.read("json", PlanValues::any);
+            String field = section.read("header", PlanValues::any);
+            String after = section.read("after", "", PlanValues::any);
+            String before = section.read("before", "", PlanValues::any);
             if (json != null) {
-                return Text.made(value, () -> new Taking.Json(json));
+                return PlanValues.made(value, () -> new ValueExtractor.Json(json));
             }
-            return field == null ? new Taking.Text(after, before) : new Taking.Field(field, after, before);
+            return field == null
+                    ? new ValueExtractor.Text(after, before)
+                    : new ValueExtractor.Field(field, after, before);
         });
     }
 
@@ -118,10 +126,10 @@ final class JourneyReader {
     static @Nullable VersionSource version(Named entry) {
         return entry.value().object(section -> {
             String key = section.exactlyOne("pool", "command");
-            List<String> words = section.read("command", Text::command);
-            String pool = section.read("pool", Text::name);
-            String path = section.read("path", "/", Text::any);
-            Taking taking = section.read("take", new Taking.Text("", ""), JourneyReader::taking);
+            List<String> words = section.read("command", PlanValues::command);
+            String pool = section.read("pool", PlanValues::name);
+            String path = section.read("path", "/", PlanValues::any);
+            ValueExtractor taking = section.read("take", new ValueExtractor.Text("", ""), JourneyReader::taking);
             if (words != null) {
                 return new VersionSource.Command(words);
             }
@@ -130,25 +138,25 @@ final class JourneyReader {
     }
 
     /** A service's canary: an address, or that and how it is used. */
-    static @Nullable Probing canary(Value value, String service) {
+    static @Nullable CanarySpec canary(YamlValue value, String service) {
         if (value.isScalar()) {
-            String url = Text.any(value);
-            return url == null ? null : Text.made(value, () -> Probing.of(service, url));
+            String url = PlanValues.any(value);
+            return url == null ? null : PlanValues.made(value, () -> CanarySpec.of(service, url));
         }
         return value.object(section -> {
-            String url = section.require("url", Text::any);
+            String url = section.require("url", PlanValues::any);
             Duration every = section.duration("every", Duration.ofSeconds(1), EVERY);
             String site = section.read("site-header", its -> its.text(TextRule.NAME));
             if (url == null) {
                 return null;
             }
-            return Text.made(value, () -> {
-                Probing usual = Probing.of(service, url);
-                return new Probing(
+            return PlanValues.made(value, () -> {
+                CanarySpec usual = CanarySpec.of(service, url);
+                return new CanarySpec(
                         service,
                         usual.write(),
                         usual.read(),
-                        site == null ? null : new Taking.Field(site),
+                        site == null ? null : new ValueExtractor.Field(site),
                         every,
                         usual.keepers());
             });

@@ -1,24 +1,24 @@
 package io.headgate.drill.plan;
 
 import io.headgate.configuration.read.AddressReader;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.DeclaredNames;
 import io.headgate.configuration.yaml.IntRange;
-import io.headgate.configuration.yaml.Names;
-import io.headgate.configuration.yaml.Problem;
-import io.headgate.configuration.yaml.Problem.Kind;
-import io.headgate.configuration.yaml.Problems;
-import io.headgate.configuration.yaml.Section;
-import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.yaml.ProblemCollector;
+import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.configuration.yaml.TextFile;
-import io.headgate.configuration.yaml.Value;
-import io.headgate.configuration.yaml.Value.Named;
 import io.headgate.configuration.yaml.YamlNode;
 import io.headgate.configuration.yaml.YamlReader;
-import io.headgate.failover.StoreSpec;
-import io.headgate.pki.Authorities;
+import io.headgate.configuration.yaml.YamlSection;
+import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.configuration.yaml.YamlValue.Named;
+import io.headgate.failover.DataStoreSpec;
+import io.headgate.pki.TrustedCas;
+import io.headgate.probe.CanarySpec;
 import io.headgate.probe.Journey;
-import io.headgate.probe.Probing;
-import io.headgate.sandbox.model.Application;
-import io.headgate.sandbox.model.SinkAnswer;
+import io.headgate.sandbox.model.ApplicationSpec;
+import io.headgate.sandbox.model.StubResponse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -67,8 +67,8 @@ public final class PlanReader {
     }
 
     private static PlanResult unreadable(Path file, String why) {
-        var problem =
-                new Problem(Problem.Severity.ERROR, Kind.FILE, Source.wholeFile(file.toString()), "", why, List.of());
+        var problem = new ConfigProblem(
+                ConfigProblem.Severity.ERROR, Kind.FILE, SourcePosition.wholeFile(file.toString()), "", why, List.of());
         return new PlanResult.Invalid(List.of(problem));
     }
 
@@ -79,60 +79,64 @@ public final class PlanReader {
      * @param folder where names of files are taken from
      */
     public static PlanResult read(String name, String text, Path folder) {
-        var problems = new Problems();
+        var problems = new ProblemCollector();
         YamlNode root = YamlReader.read(name, text, problems);
         DrillPlan plan = root == null
                 ? null
-                : new Value(root, "", problems).object(top -> new PlanReader(folder).plan(top, name, problems));
+                : new YamlValue(root, "", problems).object(top -> new PlanReader(folder).plan(top, name, problems));
         return plan == null || problems.refused()
                 ? new PlanResult.Invalid(problems.sorted())
                 : new PlanResult.Valid(plan, text, problems.sorted());
     }
 
-    private @Nullable DrillPlan plan(Section top, String file, Problems problems) {
-        String name = top.read("name", usualName(file), Text::name);
-        String from = top.require("from", Text::name);
-        String to = top.require("to", Text::name);
+    private @Nullable DrillPlan plan(YamlSection top, String file, ProblemCollector problems) {
+        String name = top.read("name", usualName(file), PlanValues::name);
+        String from = top.require("from", PlanValues::name);
+        String to = top.require("to", PlanValues::name);
         if (from != null && from.equals(to)) {
             top.conflict("to", to + " (expected: another site than from)");
         }
-        Path configuration = top.read("configuration", value -> Text.path(value, folder));
+        Path configuration = top.read("configuration", value -> PlanValues.path(value, folder));
         Path authority = top.read(
                 "ca",
-                Authorities.SYSTEM,
-                value -> value.isWord("system") ? Authorities.SYSTEM : Text.path(value, folder));
+                TrustedCas.SYSTEM,
+                value -> value.isWord("system") ? TrustedCas.SYSTEM : PlanValues.path(value, folder));
         List<InetSocketAddress> nameServers = top.list("name-servers", AddressReader::bind);
-        SequencedMap<String, SitePlan> sites = Text.map(top.find("sites"), RehearsalReader::site);
-        SequencedMap<String, Path> secrets = Text.map(top.find("secrets"), entry -> Text.path(entry.value(), folder));
+        SequencedMap<String, SitePlan> sites = PlanValues.map(top.find("sites"), RehearsalReader::site);
+        SequencedMap<String, Path> secrets =
+                PlanValues.map(top.find("secrets"), entry -> PlanValues.path(entry.value(), folder));
         SequencedMap<String, Journey> journeys =
-                Text.map(top.find("journeys"), entry -> JourneyReader.journey(entry, secrets.keySet()));
-        SequencedMap<String, StoreSpec> stores = Text.map(top.find("stores"), new StoreSpecReader(folder)::read);
-        SequencedMap<String, VersionSource> versions = Text.map(top.find("versions"), JourneyReader::version);
+                PlanValues.map(top.find("journeys"), entry -> JourneyReader.journey(entry, secrets.keySet()));
+        SequencedMap<String, DataStoreSpec> stores =
+                PlanValues.map(top.find("stores"), new DataStoreSpecReader(folder)::read);
+        SequencedMap<String, VersionSource> versions = PlanValues.map(top.find("versions"), JourneyReader::version);
         var rehearsal = new RehearsalReader(folder);
-        SequencedMap<String, Application> applications = Text.map(top.find("applications"), rehearsal::application);
-        List<SinkAnswer> answers = top.list("answers", RehearsalReader::answer);
-        var journeyNames = new Names("journey", named(top, "journeys"));
-        var storeNames = new Names("data store", named(top, "stores"));
-        var stepNames = new Names("step", named(top, "steps"));
+        SequencedMap<String, ApplicationSpec> applications =
+                PlanValues.map(top.find("applications"), rehearsal::application);
+        List<StubResponse> answers = top.list("answers", RehearsalReader::answer);
+        var journeyNames = new DeclaredNames("journey", named(top, "journeys"));
+        var storeNames = new DeclaredNames("data store", named(top, "stores"));
+        var stepNames = new DeclaredNames("step", named(top, "steps"));
         var variables =
                 new SiteVariables(Objects.requireNonNullElse(from, ""), Objects.requireNonNullElse(to, ""), sites);
         var reader = new StepReader(stepNames, journeyNames, storeNames, variables);
-        List<Service> services = List.copyOf(Text.map(top.find("services"), entry -> service(entry, journeyNames))
-                .values());
+        List<ProtectedService> services =
+                List.copyOf(PlanValues.map(top.find("services"), entry -> service(entry, journeyNames))
+                        .values());
         int mostPercent = top.percent("blast-radius", 100);
         List<Named> written = named(top, "steps");
         if (written.isEmpty()) {
             top.require("steps", value -> value.<Object>wrong("at least one step"));
         }
-        List<Step> steps = StepGraph.read(written, reader, mostPercent, fenced(stores));
+        List<RunbookStep> steps = StepGraph.read(written, reader, mostPercent, fenced(stores));
         // The second reading can only add problems with the other site's variables.
         var reversed = new StepReader(stepNames, journeyNames, storeNames, variables.reversed());
-        List<Step> failbackSteps =
+        List<RunbookStep> failbackSteps =
                 problems.refused() ? steps : StepGraph.read(written, reversed, mostPercent, fenced(stores));
         boolean rehearsesSteps = top.flag("rehearse-steps", /* otherwise= */ false);
-        List<Guard> guards = top.list("guards", value -> guard(value, reader));
-        List<Hours> blackouts = top.list("blackouts", CalendarReader::hours);
-        Practice practice = top.read("practice", CalendarReader::practice);
+        List<RunGuard> guards = top.list("guards", value -> guard(value, reader));
+        List<TimeWindow> blackouts = top.list("blackouts", CalendarReader::hours);
+        PracticeSchedule practice = top.read("practice", CalendarReader::practice);
         journeyNames.warnOfUnused();
         storeNames.warnOfUnused();
         if (from == null || to == null) {
@@ -160,8 +164,8 @@ public final class PlanReader {
                 mostPercent,
                 blackouts,
                 practice);
-        Value writtenGuards = top.find("guards");
-        new FixedHosts(plan)
+        YamlValue writtenGuards = top.find("guards");
+        new HardcodedHostCheck(plan)
                 .check(written, writtenGuards == null || guards.isEmpty() ? List.of() : writtenGuards.items());
         return plan;
     }
@@ -174,37 +178,38 @@ public final class PlanReader {
     }
 
     /** Data stores that take writes wherever they are asked to; the others agree on each write. */
-    private static Set<String> fenced(SequencedMap<String, StoreSpec> stores) {
+    private static Set<String> fenced(SequencedMap<String, DataStoreSpec> stores) {
         return stores.entrySet().stream()
-                .filter(store -> !(store.getValue() instanceof StoreSpec.Headgate))
+                .filter(store -> !(store.getValue() instanceof DataStoreSpec.Headgate))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
     }
 
-    static List<Named> named(Section top, String key) {
-        Value value = top.find(key);
+    static List<Named> named(YamlSection top, String key) {
+        YamlValue value = top.find(key);
         return value == null || !value.isMapping() ? List.of() : value.named();
     }
 
-    private static @Nullable Service service(Named entry, Names journeys) {
+    private static @Nullable ProtectedService service(Named entry, DeclaredNames journeys) {
         return entry.value().object(section -> {
-            List<String> hosts = section.list("hosts", Text::any);
+            List<String> hosts = section.list("hosts", PlanValues::any);
             List<String> its = section.read("journeys", List.<String>of(), journeys::referEach);
-            Duration recoveryTime = section.duration("rto", Duration.ofMinutes(15), Text.TIME);
-            Duration recoveryPoint = section.duration("rpo", Duration.ofMinutes(1), Text.TIME);
+            Duration recoveryTime = section.duration("rto", Duration.ofMinutes(15), PlanValues.TIME);
+            Duration recoveryPoint = section.duration("rpo", Duration.ofMinutes(1), PlanValues.TIME);
             Integer peak = section.read("peak", value -> value.integer(PEAK));
-            Probing canary = section.read("canary", value -> JourneyReader.canary(value, entry.name()));
-            return new Service(entry.name(), hosts, its, recoveryTime, recoveryPoint, peak == null ? 0 : peak, canary);
+            CanarySpec canary = section.read("canary", value -> JourneyReader.canary(value, entry.name()));
+            return new ProtectedService(
+                    entry.name(), hosts, its, recoveryTime, recoveryPoint, peak == null ? 0 : peak, canary);
         });
     }
 
-    private static @Nullable Guard guard(Value value, StepReader reader) {
+    private static @Nullable RunGuard guard(YamlValue value, StepReader reader) {
         return value.object(section -> {
-            Duration patience = section.duration("patience", Duration.ofSeconds(30), Text.TIME);
-            Gate gate = reader.gate(section);
+            Duration patience = section.duration("patience", Duration.ofSeconds(30), PlanValues.TIME);
+            StepCondition gate = reader.gate(section);
             return gate.isOpen()
-                    ? value.<Guard>wrong("journeys, lag or command, which say what has to hold")
-                    : new Guard(gate, patience);
+                    ? value.<RunGuard>wrong("journeys, lag or command, which say what has to hold")
+                    : new RunGuard(gate, patience);
         });
     }
 }

@@ -1,26 +1,26 @@
 package io.headgate.drill.plan;
 
-import io.headgate.configuration.yaml.Problem;
+import io.headgate.configuration.yaml.ConfigProblem;
 import java.util.List;
 
 /** What came of reading a plan. */
 public sealed interface PlanResult {
     /** Everything that is wrong, or worth a look, by place. */
-    List<Problem> problems();
+    List<ConfigProblem> problems();
 
     /**
      * It is accepted.
      *
      * @param text of the file
      */
-    record Valid(DrillPlan plan, String text, List<Problem> problems) implements PlanResult {
+    record Valid(DrillPlan plan, String text, List<ConfigProblem> problems) implements PlanResult {
         public Valid {
             problems = List.copyOf(problems);
         }
     }
 
     /** It is refused. */
-    record Invalid(List<Problem> problems) implements PlanResult {
+    record Invalid(List<ConfigProblem> problems) implements PlanResult {
         public Invalid {
             problems = List.copyOf(problems);
         }

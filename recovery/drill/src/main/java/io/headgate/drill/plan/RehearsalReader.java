@@ -1,12 +1,12 @@
 package io.headgate.drill.plan;
 
 import io.headgate.configuration.yaml.IntRange;
-import io.headgate.configuration.yaml.Value;
-import io.headgate.configuration.yaml.Value.Named;
-import io.headgate.sandbox.model.Application;
-import io.headgate.sandbox.model.Network;
-import io.headgate.sandbox.model.ReadyCheck;
-import io.headgate.sandbox.model.SinkAnswer;
+import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.configuration.yaml.YamlValue.Named;
+import io.headgate.sandbox.model.ApplicationReadyCheck;
+import io.headgate.sandbox.model.ApplicationSpec;
+import io.headgate.sandbox.model.IpNetwork;
+import io.headgate.sandbox.model.StubResponse;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -25,54 +25,57 @@ record RehearsalReader(Path folder) {
     private static final IntRange STATUS = new IntRange(200, 599);
 
     @Nullable
-    Application application(Named entry) {
+    ApplicationSpec application(Named entry) {
         return entry.value().object(section -> {
-            List<String> command = section.require("command", Text::command);
-            Path its = section.read("folder", folder, value -> Text.path(value, folder));
+            List<String> command = section.require("command", PlanValues::command);
+            Path its = section.read("folder", folder, value -> PlanValues.path(value, folder));
             SequencedMap<String, String> environment =
-                    Text.map(section.find("environment"), variable -> Text.scalar(variable.value()));
-            String user = section.read("user", "", Text::any);
-            ReadyCheck ready = section.read("ready", new ReadyCheck.Runs(), RehearsalReader::ready);
-            Duration patience = section.duration("patience", Duration.ofMinutes(1), Text.TIME);
+                    PlanValues.map(section.find("environment"), variable -> PlanValues.scalar(variable.value()));
+            String user = section.read("user", "", PlanValues::any);
+            ApplicationReadyCheck ready =
+                    section.read("ready", new ApplicationReadyCheck.Runs(), RehearsalReader::ready);
+            Duration patience = section.duration("patience", Duration.ofMinutes(1), PlanValues.TIME);
             return command == null
                     ? null
-                    : Text.made(
+                    : PlanValues.made(
                             entry.value(),
-                            () -> new Application(entry.name(), command, its, environment, user, ready, patience));
+                            () -> new ApplicationSpec(entry.name(), command, its, environment, user, ready, patience));
         });
     }
 
     /** A URL that answers, or a command that succeeds. */
-    private static @Nullable ReadyCheck ready(Value value) {
+    private static @Nullable ApplicationReadyCheck ready(YamlValue value) {
         if (!value.isScalar()) {
-            List<String> command = Text.command(value);
-            return command == null ? null : new ReadyCheck.Succeeds(command);
+            List<String> command = PlanValues.command(value);
+            return command == null ? null : new ApplicationReadyCheck.Succeeds(command);
         }
-        String url = Text.any(value);
-        return url == null ? null : Text.made(value, () -> new ReadyCheck.Answers(URI.create(url)));
+        String url = PlanValues.any(value);
+        return url == null ? null : PlanValues.made(value, () -> new ApplicationReadyCheck.Answers(URI.create(url)));
     }
 
     static @Nullable SitePlan site(Named entry) {
         return entry.value().object(section -> {
-            List<Network> networks = section.list("networks", RehearsalReader::network);
-            SequencedMap<String, List<InetAddress>> names = Text.map(
+            List<IpNetwork> networks = section.list("networks", RehearsalReader::network);
+            SequencedMap<String, List<InetAddress>> names = PlanValues.map(
                     section.find("names"),
-                    name -> Text.some(name.value()).stream()
+                    name -> PlanValues.some(name.value()).stream()
                             .map(RehearsalReader::address)
                             .filter(Objects::nonNull)
                             .toList());
             return new SitePlan(
-                    networks, names, Text.map(section.find("variables"), variable -> Text.scalar(variable.value())));
+                    networks,
+                    names,
+                    PlanValues.map(section.find("variables"), variable -> PlanValues.scalar(variable.value())));
         });
     }
 
-    private static @Nullable Network network(Value value) {
-        String text = Text.any(value);
-        return text == null ? null : Text.made(value, () -> Network.parse(text));
+    private static @Nullable IpNetwork network(YamlValue value) {
+        String text = PlanValues.any(value);
+        return text == null ? null : PlanValues.made(value, () -> IpNetwork.parse(text));
     }
 
-    private static @Nullable InetAddress address(Value value) {
-        String text = Text.any(value);
+    private static @Nullable InetAddress address(YamlValue value) {
+        String text = PlanValues.any(value);
         try {
             return text == null ? null : InetAddress.ofLiteral(text);
         } catch (IllegalArgumentException _) {
@@ -80,14 +83,14 @@ record RehearsalReader(Path folder) {
         }
     }
 
-    static @Nullable SinkAnswer answer(Value value) {
+    static @Nullable StubResponse answer(YamlValue value) {
         return value.object(section -> {
-            String host = section.read("host", "*", Text::any);
-            String path = section.read("path", "/", Text::any);
+            String host = section.read("host", "*", PlanValues::any);
+            String path = section.read("path", "/", PlanValues::any);
             int status = section.integer("status", 200, STATUS);
-            String type = section.read("content-type", "application/json", Text::any);
-            String body = section.read("body", "", Text::any);
-            return Text.made(value, () -> new SinkAnswer(host, path, status, type, body));
+            String type = section.read("content-type", "application/json", PlanValues::any);
+            String body = section.read("body", "", PlanValues::any);
+            return PlanValues.made(value, () -> new StubResponse(host, path, status, type, body));
         });
     }
 }

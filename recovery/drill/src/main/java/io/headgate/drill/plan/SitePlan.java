@@ -1,6 +1,6 @@
 package io.headgate.drill.plan;
 
-import io.headgate.sandbox.model.Network;
+import io.headgate.sandbox.model.IpNetwork;
 import java.net.InetAddress;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -16,7 +16,7 @@ import java.util.SequencedMap;
  * @param variables the values of <code>${source.NAME}</code> and <code>${target.NAME}</code> in steps
  */
 public record SitePlan(
-        List<Network> networks, SequencedMap<String, List<InetAddress>> names, Map<String, String> variables) {
+        List<IpNetwork> networks, SequencedMap<String, List<InetAddress>> names, Map<String, String> variables) {
     /** Of which nothing is said. */
     public static final SitePlan UNKNOWN = new SitePlan(List.of(), new LinkedHashMap<>(), Map.of());
 

@@ -1,9 +1,9 @@
 package io.headgate.drill.plan;
 
-import io.headgate.configuration.yaml.Problem.Kind;
-import io.headgate.configuration.yaml.Value;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.YamlNode;
 import io.headgate.configuration.yaml.YamlNode.Scalar;
+import io.headgate.configuration.yaml.YamlValue;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -23,14 +23,14 @@ record SiteVariables(String source, String target, Map<String, SitePlan> sites) 
     }
 
     /** Returns the value with its references replaced, and reports those that a site does not define. */
-    Value expand(Value value) {
-        return new Value(expand(value.node(), value), value.path(), value.problems());
+    YamlValue expand(YamlValue value) {
+        return new YamlValue(expand(value.node(), value), value.path(), value.problems());
     }
 
-    private YamlNode expand(YamlNode node, Value step) {
+    private YamlNode expand(YamlNode node, YamlValue step) {
         return switch (node) {
             case Scalar(var at, var kind, var text, var columns) ->
-                new Scalar(at, kind, expand(text, new Value(node, step.path(), step.problems())), columns);
+                new Scalar(at, kind, expand(text, new YamlValue(node, step.path(), step.problems())), columns);
             case YamlNode.Sequence(var at, var items) ->
                 new YamlNode.Sequence(
                         at, items.stream().map(item -> expand(item, step)).toList());
@@ -43,7 +43,7 @@ record SiteVariables(String source, String target, Map<String, SitePlan> sites) 
         };
     }
 
-    private String expand(String text, Value at) {
+    private String expand(String text, YamlValue at) {
         return REFERENCE
                 .matcher(text)
                 .replaceAll(reference -> Matcher.quoteReplacement(
@@ -52,7 +52,7 @@ record SiteVariables(String source, String target, Map<String, SitePlan> sites) 
                                 : reference.group(2)));
     }
 
-    private String lookUp(String site, String name, Value at) {
+    private String lookUp(String site, String name, YamlValue at) {
         String value = name.equals("site")
                 ? site
                 : sites.getOrDefault(site, SitePlan.UNKNOWN).variables().get(name);

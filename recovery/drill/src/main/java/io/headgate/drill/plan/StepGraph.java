@@ -1,7 +1,7 @@
 package io.headgate.drill.plan;
 
-import io.headgate.configuration.yaml.Problem.Kind;
-import io.headgate.configuration.yaml.Value.Named;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.YamlValue.Named;
 import io.headgate.drill.plan.StepReader.Read;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +22,7 @@ public final class StepGraph {
     private final List<Read> written;
 
     /** Each behind all that it is after; those of a circle are missing. */
-    private final List<Step> ordered = new ArrayList<>();
+    private final List<RunbookStep> ordered = new ArrayList<>();
 
     /** All that comes before a step, directly or not. */
     private final Map<String, Set<String>> before = new HashMap<>();
@@ -37,7 +37,7 @@ public final class StepGraph {
      * @param mostPercent of the clients that may move at once
      * @param fenced data stores that have to be fenced before they are promoted
      */
-    static List<Step> read(List<Named> entries, StepReader reader, int mostPercent, Set<String> fenced) {
+    static List<RunbookStep> read(List<Named> entries, StepReader reader, int mostPercent, Set<String> fenced) {
         List<Read> written = new ArrayList<>();
         String last = null;
         for (Named entry : entries) {
@@ -54,7 +54,7 @@ public final class StepGraph {
     }
 
     /** After a step means after the last part of it. */
-    private Set<String> resolved(Step step, Map<String, String> lasts) {
+    private Set<String> resolved(RunbookStep step, Map<String, String> lasts) {
         Set<String> names = new LinkedHashSet<>();
         step.after().forEach(name -> names.add(lasts.getOrDefault(name, name)));
         return names;
@@ -63,7 +63,7 @@ public final class StepGraph {
     private void order() {
         Map<String, String> lasts = new HashMap<>();
         Map<String, Named> places = new LinkedHashMap<>();
-        List<Step> waiting = new ArrayList<>();
+        List<RunbookStep> waiting = new ArrayList<>();
         for (Read read : written) {
             lasts.put(read.entry().name(), read.last());
             read.parts().forEach(part -> places.put(part.name(), read.entry()));
@@ -74,7 +74,7 @@ public final class StepGraph {
         boolean isGoingOn = true;
         while (isGoingOn) {
             isGoingOn = false;
-            for (Step step : List.copyOf(waiting)) {
+            for (RunbookStep step : List.copyOf(waiting)) {
                 Set<String> after = resolved(step, lasts);
                 after.removeAll(refused);
                 if (before.keySet().containsAll(after)) {
@@ -99,14 +99,14 @@ public final class StepGraph {
         }
     }
 
-    private List<String> circle(List<Step> waiting, Map<String, String> lasts) {
-        Map<String, Step> byName = new HashMap<>();
+    private List<String> circle(List<RunbookStep> waiting, Map<String, String> lasts) {
+        Map<String, RunbookStep> byName = new HashMap<>();
         waiting.forEach(step -> byName.put(step.name(), step));
         List<String> path = new ArrayList<>();
         String name = waiting.getFirst().name();
         while (!path.contains(name)) {
             path.add(name);
-            Step step = byName.get(name);
+            RunbookStep step = byName.get(name);
             name = step == null
                     ? name
                     : resolved(step, lasts).stream()
@@ -119,7 +119,7 @@ public final class StepGraph {
         return circle;
     }
 
-    private @Nullable Named place(Step step) {
+    private @Nullable Named place(RunbookStep step) {
         return written.stream()
                 .filter(read ->
                         read.parts().stream().anyMatch(part -> part.name().equals(step.name())))
@@ -128,25 +128,25 @@ public final class StepGraph {
                 .orElse(null);
     }
 
-    private void refuse(Step step, String message) {
+    private void refuse(RunbookStep step, String message) {
         Named place = place(step);
         if (place != null) {
             place.refuseName(Kind.CONFLICT, message);
         }
     }
 
-    private boolean isBefore(Step earlier, Step later) {
+    private boolean isBefore(RunbookStep earlier, RunbookStep later) {
         return before.getOrDefault(later.name(), Set.of()).contains(earlier.name());
     }
 
     /** Two sites would take writes. */
     private void checkFences(Set<String> fenced) {
-        for (Step step : ordered) {
-            if (step.action() instanceof Action.Promote(var store)
+        for (RunbookStep step : ordered) {
+            if (step.action() instanceof StepAction.Promote(var store)
                     && fenced.contains(store)
                     && ordered.stream()
-                            .noneMatch(
-                                    other -> other.action().equals(new Action.Fence(store)) && isBefore(other, step))) {
+                            .noneMatch(other ->
+                                    other.action().equals(new StepAction.Fence(store)) && isBefore(other, step))) {
                 refuse(
                         step,
                         "promotes " + store + " while the old site may take writes (expected: after a step with fence: "
@@ -156,21 +156,25 @@ public final class StepGraph {
     }
 
     /** What a step changes; null: nobody can know. */
-    public static @Nullable String target(Step step) {
+    public static @Nullable String target(RunbookStep step) {
         return switch (step.action()) {
-            case Action.Drain _, Action.Shift _ -> "where clients go";
-            case Action.Fence(var store) -> store;
-            case Action.Promote(var store) -> store;
-            case Action.Rejoin(var store) -> store;
-            case Action.Wait _, Action.Verify _, Action.Command _, Action.Call _, Action.Confirm _ -> null;
+            case StepAction.Drain _, StepAction.Shift _ -> "where clients go";
+            case StepAction.Fence(var store) -> store;
+            case StepAction.Promote(var store) -> store;
+            case StepAction.Rejoin(var store) -> store;
+            case StepAction.Wait _,
+                    StepAction.Verify _,
+                    StepAction.Command _,
+                    StepAction.Call _,
+                    StepAction.Confirm _ -> null;
         };
     }
 
     private void checkConflicts() {
         for (int i = 0; i < ordered.size(); i++) {
-            Step step = ordered.get(i);
+            RunbookStep step = ordered.get(i);
             String target = target(step);
-            for (Step other : ordered.subList(0, i)) {
+            for (RunbookStep other : ordered.subList(0, i)) {
                 if (target != null && target.equals(target(other)) && !isBefore(other, step)) {
                     refuse(
                             step,
@@ -183,10 +187,10 @@ public final class StepGraph {
     }
 
     private void checkShares(int mostPercent) {
-        for (Step step : ordered) {
+        for (RunbookStep step : ordered) {
             int moved = switch (step.action()) {
-                case Action.Shift(var percent, var earlier) -> percent - earlier;
-                case Action.Drain(var over) when over.isZero() -> 100;
+                case StepAction.Shift(var percent, var earlier) -> percent - earlier;
+                case StepAction.Drain(var over) when over.isZero() -> 100;
                 default -> 0;
             };
             if (moved > mostPercent) {

@@ -1,12 +1,12 @@
 package io.headgate.drill.plan;
 
 import io.headgate.configuration.model.SiteDrain;
-import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.DeclaredNames;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.IntRange;
-import io.headgate.configuration.yaml.Names;
-import io.headgate.configuration.yaml.Section;
-import io.headgate.configuration.yaml.Value;
-import io.headgate.configuration.yaml.Value.Named;
+import io.headgate.configuration.yaml.YamlSection;
+import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.configuration.yaml.YamlValue.Named;
 import io.headgate.probe.HttpStep;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param journeys names of the plan's journeys
  * @param stores names of its data stores
  */
-record StepReader(Names steps, Names journeys, Names stores, SiteVariables variables) {
+record StepReader(DeclaredNames steps, DeclaredNames journeys, DeclaredNames stores, SiteVariables variables) {
     private static final List<RunKind> LIMITABLE = List.of(RunKind.FAILOVER, RunKind.DISASTER, RunKind.FAILBACK);
 
     private static final String[] ACTIONS = {
@@ -35,7 +35,7 @@ record StepReader(Names steps, Names journeys, Names stores, SiteVariables varia
     };
 
     private static final IntRange ATTEMPTS = new IntRange(1, 100);
-    private static final DurationRange HELD = new DurationRange(Duration.ZERO, Duration.ofHours(12));
+    private static final DurationBounds HELD = new DurationBounds(Duration.ZERO, Duration.ofHours(12));
     private static final Duration USUAL = Duration.ofMinutes(1);
 
     /** Somebody may have to be woken up. */
@@ -50,7 +50,7 @@ record StepReader(Names steps, Names journeys, Names stores, SiteVariables varia
      * @param entry where it stands
      * @param parts each after the one before; empty if it is refused
      */
-    record Read(Named entry, List<Step> parts) {
+    record Read(Named entry, List<RunbookStep> parts) {
         Read {
             parts = List.copyOf(parts);
         }
@@ -62,41 +62,42 @@ record StepReader(Names steps, Names journeys, Names stores, SiteVariables varia
 
     /** @param before the step that stands before it in the file; null: it is the first */
     Read read(Named entry, @Nullable String before) {
-        List<Step> parts = variables.expand(entry.value()).object(section -> parts(section, entry, before));
+        List<RunbookStep> parts = variables.expand(entry.value()).object(section -> parts(section, entry, before));
         return new Read(entry, parts == null ? List.of() : parts);
     }
 
-    private List<Step> parts(Section section, Named entry, @Nullable String before) {
+    private List<RunbookStep> parts(YamlSection section, Named entry, @Nullable String before) {
         String key = section.exactlyOne(ACTIONS);
-        List<Action> actions = key == null ? List.of() : section.read(key, List.<Action>of(), at -> actions(key, at));
+        List<StepAction> actions =
+                key == null ? List.of() : section.read(key, List.<StepAction>of(), at -> actions(key, at));
         SequencedSet<String> after = new LinkedHashSet<>(before == null ? List.of() : List.of(before));
-        Value said = section.find("after");
+        YamlValue said = section.find("after");
         if (said != null) {
             after.clear();
-            for (Value each : Text.some(said)) {
+            for (YamlValue each : PlanValues.some(said)) {
                 String name = steps.refer(each);
                 if (name != null) {
                     after.add(name);
                 }
             }
         }
-        Gate requires = section.read("requires", Gate.OPEN, this::gate);
-        Gate ensures = section.read("ensures", Gate.OPEN, this::gate);
+        StepCondition requires = section.read("requires", StepCondition.OPEN, this::gate);
+        StepCondition ensures = section.read("ensures", StepCondition.OPEN, this::gate);
         int attempts = section.integer("attempts", 1, ATTEMPTS);
-        Undo undo = undo(section, key);
+        StepRollback undo = undo(section, key);
         var scope = new StepScope(
                 only(section, key), SiteVariables.usesSource(entry.value().node()), rehearsal(section, key, actions));
-        List<Step> parts = new ArrayList<>();
-        for (Action action : actions) {
-            Duration timeout = section.duration("timeout", usual(action), Text.TIME);
+        List<RunbookStep> parts = new ArrayList<>();
+        for (StepAction action : actions) {
+            Duration timeout = section.duration("timeout", usual(action), PlanValues.TIME);
             String name = actions.size() == 1 ? entry.name() : entry.name() + " " + share(action);
-            parts.add(new Step(
+            parts.add(new RunbookStep(
                     name,
                     parts.isEmpty()
                             ? after
                             : new LinkedHashSet<>(List.of(parts.getLast().name())),
                     action,
-                    parts.isEmpty() ? requires : Gate.OPEN,
+                    parts.isEmpty() ? requires : StepCondition.OPEN,
                     ensures,
                     timeout,
                     attempts,
@@ -106,8 +107,8 @@ record StepReader(Names steps, Names journeys, Names stores, SiteVariables varia
         return parts;
     }
 
-    private static Set<RunKind> only(Section section, @Nullable String key) {
-        Value value = section.find("only");
+    private static Set<RunKind> only(YamlSection section, @Nullable String key) {
+        YamlValue value = section.find("only");
         if (value == null) {
             return Set.of();
         }
@@ -118,14 +119,14 @@ record StepReader(Names steps, Names journeys, Names stores, SiteVariables varia
         if (value.isEmptyList()) {
             value.<Object>wrong("at least one of failover, disaster and failback");
         }
-        return Text.some(value).stream()
+        return PlanValues.some(value).stream()
                 .map(each -> each.oneOf(LIMITABLE, RunKind::word))
                 .filter(Objects::nonNull)
                 .collect(Collectors.toSet());
     }
 
-    private static List<String> rehearsal(Section section, @Nullable String key, List<Action> actions) {
-        Value value = section.find("rehearse");
+    private static List<String> rehearsal(YamlSection section, @Nullable String key, List<StepAction> actions) {
+        YamlValue value = section.find("rehearse");
         if (value == null) {
             return List.of();
         }
@@ -134,56 +135,56 @@ record StepReader(Names steps, Names journeys, Names stores, SiteVariables varia
             return List.of();
         }
         if (value.isWord("same") && "command".equals(key)) {
-            return !actions.isEmpty() && actions.getFirst() instanceof Action.Command(var arguments)
+            return !actions.isEmpty() && actions.getFirst() instanceof StepAction.Command(var arguments)
                     ? arguments
                     : List.of();
         }
-        return Objects.requireNonNullElse(Text.command(value), List.of());
+        return Objects.requireNonNullElse(PlanValues.command(value), List.of());
     }
 
-    private static String share(Action action) {
-        return action instanceof Action.Shift(var percent, var _) ? percent + "%" : action.word();
+    private static String share(StepAction action) {
+        return action instanceof StepAction.Shift(var percent, var _) ? percent + "%" : action.word();
     }
 
-    private static Duration usual(Action action) {
+    private static Duration usual(StepAction action) {
         return switch (action) {
-            case Action.Drain(var over) -> over.plus(USUAL);
-            case Action.Wait(var time) -> time.plus(USUAL);
-            case Action.Confirm _ -> ASKED;
-            case Action.Rejoin _ -> REJOINED;
+            case StepAction.Drain(var over) -> over.plus(USUAL);
+            case StepAction.Wait(var time) -> time.plus(USUAL);
+            case StepAction.Confirm _ -> ASKED;
+            case StepAction.Rejoin _ -> REJOINED;
             default -> USUAL;
         };
     }
 
-    private @Nullable List<Action> actions(String key, Value value) {
+    private @Nullable List<StepAction> actions(String key, YamlValue value) {
         if (key.equals("shift")) {
             return shares(value);
         }
-        Action action = switch (key) {
+        StepAction action = switch (key) {
             case "drain" -> drain(value);
             case "wait" -> {
-                Duration time = Text.time(value);
-                yield time == null ? null : new Action.Wait(time);
+                Duration time = PlanValues.time(value);
+                yield time == null ? null : new StepAction.Wait(time);
             }
             case "fence" -> {
                 String store = stores.refer(value);
-                yield store == null ? null : new Action.Fence(store);
+                yield store == null ? null : new StepAction.Fence(store);
             }
             case "promote" -> {
                 String store = stores.refer(value);
-                yield store == null ? null : new Action.Promote(store);
+                yield store == null ? null : new StepAction.Promote(store);
             }
             case "rejoin" -> {
                 String store = stores.refer(value);
-                yield store == null ? null : new Action.Rejoin(store);
+                yield store == null ? null : new StepAction.Rejoin(store);
             }
             case "verify" -> {
                 List<String> names = journeys.referEach(value);
-                yield names == null ? null : new Action.Verify(names);
+                yield names == null ? null : new StepAction.Verify(names);
             }
             case "confirm" -> {
-                String question = Text.any(value);
-                yield question == null ? null : new Action.Confirm(question);
+                String question = PlanValues.any(value);
+                yield question == null ? null : new StepAction.Confirm(question);
             }
             default -> command(key, value);
         };
@@ -191,28 +192,28 @@ record StepReader(Names steps, Names journeys, Names stores, SiteVariables varia
     }
 
     /** A time, or {@code true} for at once. */
-    private static @Nullable Action drain(Value value) {
+    private static @Nullable StepAction drain(YamlValue value) {
         if (value.isWord("at-once")) {
-            return new Action.Drain(Duration.ZERO);
+            return new StepAction.Drain(Duration.ZERO);
         }
         Duration over = value.duration(SiteDrain.OVER);
-        return over == null ? null : new Action.Drain(over);
+        return over == null ? null : new StepAction.Drain(over);
     }
 
-    private static @Nullable Action command(String key, Value value) {
+    private static @Nullable StepAction command(String key, YamlValue value) {
         if (key.equals("http")) {
             HttpStep request = JourneyReader.request(value);
-            return request == null ? null : new Action.Call(request);
+            return request == null ? null : new StepAction.Call(request);
         }
-        List<String> words = Text.command(value);
-        return words == null ? null : new Action.Command(words);
+        List<String> words = PlanValues.command(value);
+        return words == null ? null : new StepAction.Command(words);
     }
 
     /** Shares that grow; a single one need not stand in a list. */
-    private static @Nullable List<Action> shares(Value value) {
-        List<Action> shares = new ArrayList<>();
+    private static @Nullable List<StepAction> shares(YamlValue value) {
+        List<StepAction> shares = new ArrayList<>();
         int before = 0;
-        for (Value each : Text.some(value)) {
+        for (YamlValue each : PlanValues.some(value)) {
             Integer percent = each.percent();
             if (percent == null) {
                 return null;
@@ -220,43 +221,43 @@ record StepReader(Names steps, Names journeys, Names stores, SiteVariables varia
             if (percent <= before) {
                 return each.wrong("more than " + before + "%, as shares grow");
             }
-            shares.add(new Action.Shift(percent, before));
+            shares.add(new StepAction.Shift(percent, before));
             before = percent;
         }
         return shares.isEmpty() ? value.wrong("at least one share, such as [5%, 25%, 100%]") : shares;
     }
 
     /** What a plan has to say, as nobody else can. */
-    private static Undo undo(Section section, @Nullable String key) {
+    private static StepRollback undo(YamlSection section, @Nullable String key) {
         boolean isOwn = "command".equals(key) || "http".equals(key);
         if (!isOwn) {
             if (key != null && section.has("undo")) {
                 section.conflict("undo", "beside " + key + " (expected: nothing, it is put back by itself)");
             }
-            return new Undo.Usual();
+            return new StepRollback.Usual();
         }
-        Undo undo = section.require("undo", value -> {
+        StepRollback undo = section.require("undo", value -> {
             if (value.isWord("nothing")) {
-                return new Undo.Nothing();
+                return new StepRollback.Nothing();
             }
-            Action action = command(value.isMapping() ? "http" : "command", value);
-            return action == null ? null : new Undo.By(action);
+            StepAction action = command(value.isMapping() ? "http" : "command", value);
+            return action == null ? null : new StepRollback.By(action);
         });
-        return undo == null ? new Undo.Nothing() : undo;
+        return undo == null ? new StepRollback.Nothing() : undo;
     }
 
     @Nullable
-    Gate gate(Value value) {
+    StepCondition gate(YamlValue value) {
         return value.object(this::gate);
     }
 
-    Gate gate(Section section) {
+    StepCondition gate(YamlSection section) {
         List<String> names = section.read("journeys", List.<String>of(), journeys::referEach);
-        SequencedMap<String, Duration> lag = new LinkedHashMap<>(Text.map(
+        SequencedMap<String, Duration> lag = new LinkedHashMap<>(PlanValues.map(
                 section.find("lag"),
-                entry -> stores.refer(entry) ? entry.value().duration(Text.TIME) : null));
-        List<String> command = section.read("command", List.<String>of(), Text::command);
+                entry -> stores.refer(entry) ? entry.value().duration(PlanValues.TIME) : null));
+        List<String> command = section.read("command", List.<String>of(), PlanValues::command);
         Duration lasting = section.duration("for", Duration.ZERO, HELD);
-        return new Gate(names, lag, command, lasting);
+        return new StepCondition(names, lag, command, lasting);
     }
 }

@@ -1,6 +1,6 @@
 package io.headgate.drill.plan;
 
-import io.headgate.probe.Taking;
+import io.headgate.probe.ValueExtractor;
 import java.util.List;
 
 /** How a plan has something asked which version it is, at each site. */
@@ -11,7 +11,7 @@ public sealed interface VersionSource {
      * @param path what it is asked for
      * @param taking where the version stands in the answer
      */
-    record Endpoints(String pool, String path, Taking taking) implements VersionSource {}
+    record Endpoints(String pool, String path, ValueExtractor taking) implements VersionSource {}
 
     /** A program says it in its last line, of the site that it finds in {@code HEADGATE_SITE}. */
     record Command(List<String> words) implements VersionSource {

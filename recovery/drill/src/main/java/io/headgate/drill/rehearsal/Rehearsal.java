@@ -1,37 +1,37 @@
 package io.headgate.drill.rehearsal;
 
-import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.drill.plan.DrillPlan;
-import io.headgate.drill.plan.FrontDoors;
-import io.headgate.drill.plan.Journeys;
-import io.headgate.drill.readiness.DoorReadiness;
-import io.headgate.drill.readiness.Readiness;
+import io.headgate.drill.plan.JourneyRunner;
+import io.headgate.drill.plan.ProxyConfigSnapshot;
+import io.headgate.drill.readiness.FailoverReadiness;
+import io.headgate.drill.readiness.ProxyReadiness;
 import io.headgate.drill.report.DrillReport.PartTime;
+import io.headgate.drill.run.DrillRun;
+import io.headgate.drill.run.PlanCommandRunner;
 import io.headgate.drill.run.PlanExecutor;
-import io.headgate.drill.run.Programs;
-import io.headgate.drill.run.Run;
 import io.headgate.drill.run.RunAudit;
 import io.headgate.failover.CopyEstimate;
+import io.headgate.failover.CopyPlacement;
 import io.headgate.failover.DataStore;
+import io.headgate.failover.DataStoreCheck;
+import io.headgate.failover.DataStoreCopy;
 import io.headgate.failover.DataStoreException;
-import io.headgate.failover.Fork;
-import io.headgate.failover.ForkPlace;
-import io.headgate.failover.StoreCheck;
-import io.headgate.failover.StoreSpec;
+import io.headgate.failover.DataStoreSpec;
 import io.headgate.failover.stores.DataStores;
 import io.headgate.pki.AddressText;
+import io.headgate.probe.HttpStepResult;
 import io.headgate.probe.Journey;
 import io.headgate.probe.JourneyResult;
-import io.headgate.probe.Names;
-import io.headgate.probe.StepResult;
+import io.headgate.probe.NameResolution;
 import io.headgate.sandbox.ApplicationState;
-import io.headgate.sandbox.Bubble;
-import io.headgate.sandbox.model.Application;
+import io.headgate.sandbox.Sandbox;
+import io.headgate.sandbox.model.ApplicationSpec;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
 import io.headgate.store.Store;
-import io.headgate.telemetry.Finding;
-import io.headgate.telemetry.Finding.Severity;
+import io.headgate.telemetry.ReadinessFinding;
+import io.headgate.telemetry.ReadinessFinding.Severity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -55,19 +55,19 @@ public final class Rehearsal {
     /** In the sandbox, the primaries that stand for the source site listen on this port and the following ones. */
     private static final int FIRST_SOURCE_PORT = 25_432;
 
-    private final Run run;
+    private final DrillRun run;
     private final DrillPlan plan;
-    private final FrontDoors doors;
+    private final ProxyConfigSnapshot doors;
     private final Store store;
     private final SandboxNetwork network;
     private final Path folder;
     private final List<String> headgate;
     private final Consumer<String> told;
 
-    private final List<Finding> found = new ArrayList<>();
+    private final List<ReadinessFinding> found = new ArrayList<>();
     private final List<JourneyResult> results = new ArrayList<>();
     private final List<PartTime> parts = new ArrayList<>();
-    private final List<StoreCheck> checks = new ArrayList<>();
+    private final List<DataStoreCheck> checks = new ArrayList<>();
     private boolean hasStartedApplications;
     private final List<String> notes = new ArrayList<>();
 
@@ -79,7 +79,12 @@ public final class Rehearsal {
      * @param headgate the words that run this program
      */
     public Rehearsal(
-            Run run, FrontDoors doors, Store store, Path folder, List<String> headgate, Consumer<String> told) {
+            DrillRun run,
+            ProxyConfigSnapshot doors,
+            Store store,
+            Path folder,
+            List<String> headgate,
+            Consumer<String> told) {
         this.run = run;
         this.plan = run.plan();
         this.doors = doors;
@@ -91,8 +96,8 @@ public final class Rehearsal {
     }
 
     /** What was found, the worst first. */
-    public List<Finding> found() {
-        return Readiness.sorted(found);
+    public List<ReadinessFinding> found() {
+        return FailoverReadiness.sorted(found);
     }
 
     public List<JourneyResult> results() {
@@ -109,7 +114,7 @@ public final class Rehearsal {
         return List.copyOf(parts);
     }
 
-    public List<StoreCheck> checks() {
+    public List<DataStoreCheck> checks() {
         return List.copyOf(checks);
     }
 
@@ -117,14 +122,14 @@ public final class Rehearsal {
     public boolean hasPassed() {
         return (!results.isEmpty()
                         || parts.stream().anyMatch(part -> part.result().equals("done")))
-                && checks.stream().noneMatch(check -> check.result() == StoreCheck.Result.FAILED)
+                && checks.stream().noneMatch(check -> check.result() == DataStoreCheck.Result.FAILED)
                 && results.stream().allMatch(JourneyResult::passed)
                 && found.stream().noneMatch(finding -> finding.severity() == Severity.CRITICAL);
     }
 
     /** Rehearses; nothing is left when this returns, however it does. */
     public void run() throws IOException, InterruptedException {
-        List<Finding> missing = Bubble.missing();
+        List<ReadinessFinding> missing = Sandbox.missing();
         if (!missing.isEmpty()) {
             found.addAll(missing);
             notes.add("Only the front door was rehearsed, without applications: this machine cannot isolate copies, and"
@@ -140,9 +145,9 @@ public final class Rehearsal {
             notes.add("The plan has no journey: copies were started, and nobody has tried what they do.");
         }
         long begin = System.nanoTime();
-        try (Bubble bubble = Bubble.open(network.settings(folder))) {
+        try (Sandbox bubble = Sandbox.open(network.settings(folder))) {
             told.accept("the bubble is open after " + (System.nanoTime() - begin) / 1_000_000 + " ms");
-            SequencedMap<String, Fork> forks = new LinkedHashMap<>();
+            SequencedMap<String, DataStoreCopy> forks = new LinkedHashMap<>();
             try {
                 fork(bubble, forks);
                 var proxy = new SandboxProxy(plan, doors, bubble);
@@ -160,12 +165,13 @@ public final class Rehearsal {
                         .filter(finding -> !proxy.isHealthCheck(finding))
                         .forEach(found::add);
             } finally {
-                forks.sequencedValues().reversed().forEach(Fork::close);
+                forks.sequencedValues().reversed().forEach(DataStoreCopy::close);
             }
         }
     }
 
-    private void rehearseSteps(Bubble bubble, Map<String, Fork> forks, SandboxProxy proxy) throws InterruptedException {
+    private void rehearseSteps(Sandbox bubble, Map<String, DataStoreCopy> forks, SandboxProxy proxy)
+            throws InterruptedException {
         Map<String, DataStore> pairs = new LinkedHashMap<>();
         // The copies' epochs must not get among production's.
         try (var member = new EphemeralMember();
@@ -189,7 +195,7 @@ public final class Rehearsal {
             List<PartTime> failed = parts.stream()
                     .filter(part -> part.result().equals("failed"))
                     .toList();
-            failed.forEach(part -> found.add(DoorReadiness.finding(
+            failed.forEach(part -> found.add(ProxyReadiness.finding(
                     "step-failed", Severity.CRITICAL, "steps." + part.step(), part.words(), "a step that succeeds")));
             if (failed.isEmpty()) {
                 checks.addAll(RunAudit.of(run, plan.steps(), parts, /* isDone= */ true, pairs));
@@ -199,7 +205,7 @@ public final class Rehearsal {
         }
     }
 
-    private static InetSocketAddress entrance(Bubble bubble, InetSocketAddress inside) {
+    private static InetSocketAddress entrance(Sandbox bubble, InetSocketAddress inside) {
         try {
             return bubble.entrance(inside);
         } catch (IOException e) {
@@ -208,11 +214,11 @@ public final class Rehearsal {
     }
 
     /** Applications start when a step first needs them, which in most runbooks is after the promotion. */
-    private final class StepSandbox implements RunbookRehearsal.Sandbox {
-        private final Bubble bubble;
+    private final class StepSandbox implements RunbookRehearsal.StepEnvironment {
+        private final Sandbox bubble;
         private final SandboxProxy proxy;
 
-        StepSandbox(Bubble bubble, SandboxProxy proxy) {
+        StepSandbox(Sandbox bubble, SandboxProxy proxy) {
             this.bubble = bubble;
             this.proxy = proxy;
         }
@@ -221,7 +227,7 @@ public final class Rehearsal {
         public @Nullable String journeyProblem(String name) throws IOException, InterruptedException {
             start(bubble, proxy);
             Journey journey = Objects.requireNonNull(plan.journeys().get(name));
-            return Journeys.trouble(take(journey, bubble.entrance(network.at(PlanExecutor.port(journey)))));
+            return JourneyRunner.trouble(take(journey, bubble.entrance(network.at(PlanExecutor.port(journey)))));
         }
 
         @Override
@@ -230,7 +236,7 @@ public final class Rehearsal {
         }
 
         @Override
-        public Programs.Result run(List<String> command, Map<String, String> environment, Duration timeout)
+        public PlanCommandRunner.Result run(List<String> command, Map<String, String> environment, Duration timeout)
                 throws IOException, InterruptedException {
             List<String> inside = new ArrayList<>(bubble.prefix(""));
             inside.add("env");
@@ -242,12 +248,12 @@ public final class Rehearsal {
                     "cd \"$0\" && exec \"$@\"",
                     Path.of("").toAbsolutePath().toString()));
             inside.addAll(command);
-            return Programs.run(inside, Map.of(), timeout);
+            return PlanCommandRunner.run(inside, Map.of(), timeout);
         }
     }
 
     private void rehearseDoor() throws InterruptedException {
-        try (LoneDoor alone = LoneDoor.start(plan.to(), doors, folder, headgate)) {
+        try (StandaloneProxy alone = StandaloneProxy.start(plan.to(), doors, folder, headgate)) {
             for (Journey journey : plan.journeys().values()) {
                 int port = PlanExecutor.port(journey);
                 InetSocketAddress entrance = alone.at(port);
@@ -255,11 +261,11 @@ public final class Rehearsal {
                     notes.add("journeys." + journey.name() + ": the front door has no listener for requests at port "
                             + port + ".");
                 } else {
-                    judge(LoneDoor.upToPools(take(journey, entrance)));
+                    judge(StandaloneProxy.upToPools(take(journey, entrance)));
                 }
             }
         } catch (IOException e) {
-            found.add(DoorReadiness.finding(
+            found.add(ProxyReadiness.finding(
                     "front-door-not-ready",
                     Severity.CRITICAL,
                     "configuration",
@@ -270,16 +276,16 @@ public final class Rehearsal {
 
     private boolean hasRoom() {
         boolean hasRoom = true;
-        for (Map.Entry<String, StoreSpec> each : plan.stores().entrySet()) {
+        for (Map.Entry<String, DataStoreSpec> each : plan.stores().entrySet()) {
             try (DataStore data = DataStores.open(each.getKey(), each.getValue(), store)) {
                 CopyEstimate estimate = data.estimate(plan.to(), folder);
                 told.accept("a copy of " + each.getKey() + " takes " + (estimate.bytes() >> 20) + " MiB of "
                         + (estimate.freeBytes() >> 20) + " that are free, and about "
-                        + DurationRange.format(
+                        + DurationBounds.format(
                                 Duration.ofSeconds(estimate.expected().toSeconds())));
                 if (!estimate.fits()) {
                     hasRoom = false;
-                    found.add(DoorReadiness.finding(
+                    found.add(ProxyReadiness.finding(
                             "no-room-for-copy",
                             Severity.CRITICAL,
                             "stores." + each.getKey(),
@@ -295,8 +301,8 @@ public final class Rehearsal {
         return hasRoom;
     }
 
-    private static Finding notCopied(String name, DataStoreException e) {
-        return DoorReadiness.finding(
+    private static ReadinessFinding notCopied(String name, DataStoreException e) {
+        return ProxyReadiness.finding(
                 "store-not-copied",
                 Severity.CRITICAL,
                 "stores." + name,
@@ -309,13 +315,13 @@ public final class Rehearsal {
         return folder.resolve("copies");
     }
 
-    private void fork(Bubble bubble, Map<String, Fork> forks) throws IOException {
-        for (Map.Entry<String, StoreSpec> each : plan.stores().entrySet()) {
+    private void fork(Sandbox bubble, Map<String, DataStoreCopy> forks) throws IOException {
+        for (Map.Entry<String, DataStoreSpec> each : plan.stores().entrySet()) {
             InetSocketAddress place = network.place(each.getKey());
             try (DataStore data = DataStores.open(each.getKey(), each.getValue(), store)) {
-                Fork fork = data.fork(
+                DataStoreCopy fork = data.fork(
                         plan.to(),
-                        new ForkPlace(
+                        new CopyPlacement(
                                 copies(folder), bubble.prefix(""), AddressText.of(place.getAddress()), place.getPort()),
                         progress -> {});
                 forks.put(each.getKey(), fork);
@@ -328,12 +334,12 @@ public final class Rehearsal {
     }
 
     /** Starts the applications and the proxy, unless they are running. */
-    private void start(Bubble bubble, SandboxProxy proxy) throws IOException, InterruptedException {
+    private void start(Sandbox bubble, SandboxProxy proxy) throws IOException, InterruptedException {
         if (hasStartedApplications) {
             return;
         }
         hasStartedApplications = true;
-        for (Application application : plan.applications()) {
+        for (ApplicationSpec application : plan.applications()) {
             bubble.start(application);
         }
         InetSocketAddress door = network.door();
@@ -347,18 +353,18 @@ public final class Rehearsal {
     }
 
     private JourneyResult take(Journey journey, InetSocketAddress entrance) throws IOException, InterruptedException {
-        return new Journeys(plan).take(journey, plan.vantage().with(new Names.At(entrance)));
+        return new JourneyRunner(plan).take(journey, plan.vantage().with(new NameResolution.At(entrance)));
     }
 
     private void judge(JourneyResult result) {
         results.add(result);
         String journey = "journeys." + result.journey();
         String words = result.passed() ? " works" : " is not whole";
-        for (StepResult step : result.steps()) {
+        for (HttpStepResult step : result.steps()) {
             String what = step.name() + ": " + String.join("; ", step.problems());
-            if (step.outcome() == StepResult.Outcome.FAILED) {
+            if (step.outcome() == HttpStepResult.Outcome.FAILED) {
                 words = " fails";
-                found.add(DoorReadiness.finding(
+                found.add(ProxyReadiness.finding(
                         "journey-failed",
                         Severity.CRITICAL,
                         journey,

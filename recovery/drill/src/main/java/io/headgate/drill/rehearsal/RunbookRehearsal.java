@@ -1,17 +1,17 @@
 package io.headgate.drill.rehearsal;
 
-import io.headgate.configuration.error.ConfigRefused;
-import io.headgate.drill.plan.Action;
-import io.headgate.drill.plan.Gate;
+import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.drill.plan.RunKind;
-import io.headgate.drill.plan.Step;
+import io.headgate.drill.plan.RunbookStep;
+import io.headgate.drill.plan.StepAction;
+import io.headgate.drill.plan.StepCondition;
 import io.headgate.drill.plan.StepGraph;
 import io.headgate.drill.report.DrillReport.PartTime;
-import io.headgate.drill.run.Outcome;
+import io.headgate.drill.run.DataStoreFailover;
+import io.headgate.drill.run.DrillRun;
+import io.headgate.drill.run.PlanCommandRunner;
 import io.headgate.drill.run.PlanExecutor;
-import io.headgate.drill.run.Programs;
-import io.headgate.drill.run.Run;
-import io.headgate.drill.run.StoreMoves;
+import io.headgate.drill.run.StepOutcome;
 import io.headgate.failover.DataStore;
 import io.headgate.failover.DataStoreException;
 import java.io.IOException;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RunbookRehearsal {
     /** The parts of the sandbox that steps act on. */
-    interface Sandbox {
+    interface StepEnvironment {
         /** Runs a synthetic check, and returns what failed; null if it passed. */
         @Nullable
         String journeyProblem(String name) throws IOException, InterruptedException;
@@ -41,13 +41,13 @@ final class RunbookRehearsal {
         /** Makes the sandbox's proxy send a share of the source site's clients away. */
         void drain(int percent) throws IOException, InterruptedException;
 
-        Programs.Result run(List<String> command, Map<String, String> environment, Duration timeout)
+        PlanCommandRunner.Result run(List<String> command, Map<String, String> environment, Duration timeout)
                 throws IOException, InterruptedException;
     }
 
-    private final Run run;
+    private final DrillRun run;
     private final Map<String, DataStore> pairs;
-    private final Sandbox sandbox;
+    private final StepEnvironment sandbox;
     private final Consumer<String> progress;
     private final InstantSource clock = InstantSource.system();
     private final Map<String, String> facts = new HashMap<>();
@@ -55,7 +55,7 @@ final class RunbookRehearsal {
     private long epoch;
 
     /** @param pairs the data stores whose copies have a primary and a standby, by name */
-    RunbookRehearsal(Run run, Map<String, DataStore> pairs, Sandbox sandbox, Consumer<String> progress) {
+    RunbookRehearsal(DrillRun run, Map<String, DataStore> pairs, StepEnvironment sandbox, Consumer<String> progress) {
         this.run = run;
         this.pairs = pairs;
         this.sandbox = sandbox;
@@ -65,11 +65,12 @@ final class RunbookRehearsal {
     /** Returns one part for each step of the plan. */
     List<PartTime> run() throws InterruptedException {
         String failed = "";
-        for (Step step : run.plan().steps()) {
+        for (RunbookStep step : run.plan().steps()) {
             long beginMillis = clock.millis();
             String reason = failed.isEmpty() ? reasonNotToRun(step) : "step " + failed + " has failed";
-            Outcome outcome = reason.isEmpty() ? attempt(step) : new Outcome.Done(reason);
-            String result = !reason.isEmpty() ? PartTime.NOT_RUN : outcome instanceof Outcome.Done ? "done" : "failed";
+            StepOutcome outcome = reason.isEmpty() ? attempt(step) : new StepOutcome.Done(reason);
+            String result =
+                    !reason.isEmpty() ? PartTime.NOT_RUN : outcome instanceof StepOutcome.Done ? "done" : "failed";
             long endMillis = reason.isEmpty() ? clock.millis() : beginMillis;
             parts.add(new PartTime(
                     step.name(),
@@ -88,33 +89,33 @@ final class RunbookRehearsal {
         return List.copyOf(parts);
     }
 
-    private String reasonNotToRun(Step step) {
+    private String reasonNotToRun(RunbookStep step) {
         if (!step.scope().includes(RunKind.REHEARSAL)) {
             return "it is not part of a planned failover";
         }
         return switch (step.action()) {
-            case Action.Fence _, Action.Promote _, Action.Rejoin _ ->
+            case StepAction.Fence _, StepAction.Promote _, StepAction.Rejoin _ ->
                 pairs.containsKey(StepGraph.target(step))
                         ? ""
                         : "the copy of " + StepGraph.target(step) + " has no standby";
-            case Action.Drain _, Action.Shift _ ->
+            case StepAction.Drain _, StepAction.Shift _ ->
                 run.plan().configuration() == null ? "" : "a plan with a configuration file cannot move clients";
-            case Action.Command _, Action.Call _ ->
+            case StepAction.Command _, StepAction.Call _ ->
                 step.scope().rehearsal().isEmpty() ? "it has no rehearsal form (the key rehearse)" : "";
-            case Action.Confirm _ -> "a rehearsal asks no questions";
-            case Action.Wait _ -> "a rehearsal does not wait";
-            case Action.Verify _ -> "";
+            case StepAction.Confirm _ -> "a rehearsal asks no questions";
+            case StepAction.Wait _ -> "a rehearsal does not wait";
+            case StepAction.Verify _ -> "";
         };
     }
 
-    private Outcome attempt(Step step) throws InterruptedException {
+    private StepOutcome attempt(RunbookStep step) throws InterruptedException {
         try {
             String problem = problem(step.requires());
             if (problem != null) {
-                return new Outcome.Failed("requires: " + problem);
+                return new StepOutcome.Failed("requires: " + problem);
             }
-            Outcome outcome = act(step);
-            if (!(outcome instanceof Outcome.Done(var words, var learned))) {
+            StepOutcome outcome = act(step);
+            if (!(outcome instanceof StepOutcome.Done(var words, var learned))) {
                 return outcome;
             }
             facts.putAll(learned);
@@ -122,49 +123,51 @@ final class RunbookRehearsal {
             boolean skipsCommand = !step.requires().command().isEmpty()
                     || !step.ensures().command().isEmpty();
             return problem == null
-                    ? new Outcome.Done(
+                    ? new StepOutcome.Done(
                             words + (skipsCommand ? " (the command in requires or ensures was not run)" : ""))
-                    : new Outcome.Failed("ensures: " + problem);
-        } catch (DataStoreException | ConfigRefused | IOException e) {
-            return new Outcome.Failed(String.valueOf(e.getMessage()));
+                    : new StepOutcome.Failed("ensures: " + problem);
+        } catch (DataStoreException | ConfigRejectedException | IOException e) {
+            return new StepOutcome.Failed(String.valueOf(e.getMessage()));
         }
     }
 
-    private StoreMoves moves(String store) {
-        return new StoreMoves(Objects.requireNonNull(pairs.get(store)), run.from(), run.to());
+    private DataStoreFailover moves(String store) {
+        return new DataStoreFailover(Objects.requireNonNull(pairs.get(store)), run.from(), run.to());
     }
 
-    private Outcome act(Step step) throws IOException, InterruptedException {
+    private StepOutcome act(RunbookStep step) throws IOException, InterruptedException {
         epoch++;
         return switch (step.action()) {
-            case Action.Fence(var store) -> moves(store).fence(epoch, /* isPresumedGone= */ false);
-            case Action.Promote(var store) -> moves(store).promote(epoch, facts, step.timeout());
-            case Action.Rejoin(var store) -> moves(store).rejoin(epoch, /* mayFence= */ false);
-            case Action.Drain _ -> drain(100);
-            case Action.Shift(var percent, var _) -> drain(percent);
-            case Action.Verify(var journeys) -> {
+            case StepAction.Fence(var store) -> moves(store).fence(epoch, /* isPresumedGone= */ false);
+            case StepAction.Promote(var store) -> moves(store).promote(epoch, facts, step.timeout());
+            case StepAction.Rejoin(var store) -> moves(store).rejoin(epoch, /* mayFence= */ false);
+            case StepAction.Drain _ -> drain(100);
+            case StepAction.Shift(var percent, var _) -> drain(percent);
+            case StepAction.Verify(var journeys) -> {
                 String problem = journeyProblem(journeys);
                 yield problem == null
-                        ? new Outcome.Done(String.join(", ", journeys) + " passed")
-                        : new Outcome.Failed(problem);
+                        ? new StepOutcome.Done(String.join(", ", journeys) + " passed")
+                        : new StepOutcome.Failed(problem);
             }
-            case Action.Command _, Action.Call _ -> {
+            case StepAction.Command _, StepAction.Call _ -> {
                 Map<String, String> environment = PlanExecutor.environment(run, step, epoch);
-                Programs.Result result = sandbox.run(step.scope().rehearsal(), environment, step.timeout());
-                yield result.exitCode() == 0 ? new Outcome.Done(result.words()) : new Outcome.Failed(result.words());
+                PlanCommandRunner.Result result = sandbox.run(step.scope().rehearsal(), environment, step.timeout());
+                yield result.exitCode() == 0
+                        ? new StepOutcome.Done(result.words())
+                        : new StepOutcome.Failed(result.words());
             }
-            case Action.Confirm _, Action.Wait _ ->
+            case StepAction.Confirm _, StepAction.Wait _ ->
                 throw new IllegalStateException(step.name() + " is never rehearsed");
         };
     }
 
-    private Outcome drain(int percent) throws IOException, InterruptedException {
+    private StepOutcome drain(int percent) throws IOException, InterruptedException {
         sandbox.drain(percent);
-        return new Outcome.Done(percent + "% of " + run.from() + "'s clients go to " + run.to());
+        return new StepOutcome.Done(percent + "% of " + run.from() + "'s clients go to " + run.to());
     }
 
     /** A condition is checked once, without its command and its duration. */
-    private @Nullable String problem(Gate gate) throws IOException, InterruptedException {
+    private @Nullable String problem(StepCondition gate) throws IOException, InterruptedException {
         for (var lag : gate.lag().entrySet()) {
             String problem = pairs.containsKey(lag.getKey())
                     ? moves(lag.getKey()).lagProblem(lag.getValue(), /* isPresumedGone= */ false)

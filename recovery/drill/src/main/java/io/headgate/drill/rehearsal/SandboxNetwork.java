@@ -5,12 +5,12 @@ import io.headgate.configuration.model.EndpointConfig;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.drill.plan.DrillPlan;
-import io.headgate.drill.plan.FrontDoors;
+import io.headgate.drill.plan.ProxyConfigSnapshot;
 import io.headgate.failover.DataStore;
-import io.headgate.failover.StoreSpec;
+import io.headgate.failover.DataStoreSpec;
 import io.headgate.failover.stores.DataStores;
-import io.headgate.sandbox.model.BubbleSettings;
-import io.headgate.sandbox.model.Network;
+import io.headgate.sandbox.model.IpNetwork;
+import io.headgate.sandbox.model.SandboxSettings;
 import io.headgate.store.Store;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param store keeps the epochs of data stores
  */
-record SandboxNetwork(DrillPlan plan, FrontDoors doors, Store store) {
-    BubbleSettings settings(Path folder) {
+record SandboxNetwork(DrillPlan plan, ProxyConfigSnapshot doors, Store store) {
+    SandboxSettings settings(Path folder) {
         Map<String, List<InetAddress>> names =
                 new HashMap<>(plan.site(plan.to()).names());
         List<InetAddress> clients = doors.addresses(plan.to());
         plan.services().forEach(service -> service.hosts().forEach(host -> names.put(host, clients)));
-        return new BubbleSettings(
+        return new SandboxSettings(
                 folder,
                 names,
                 List.copyOf(addresses()),
@@ -46,7 +46,7 @@ record SandboxNetwork(DrillPlan plan, FrontDoors doors, Store store) {
     }
 
     /** Returns the addresses that are gone after a failover. */
-    private List<Network> gone() {
+    private List<IpNetwork> gone() {
         Set<InetAddress> there = new LinkedHashSet<>(doors.addresses(plan.from()));
         endpoints(plan.from(), there);
         Set<InetAddress> remaining = addresses();
@@ -54,8 +54,8 @@ record SandboxNetwork(DrillPlan plan, FrontDoors doors, Store store) {
         remaining.addAll(doors.addresses(plan.to()));
         endpoints(plan.to(), remaining);
         there.removeAll(remaining);
-        List<Network> all = new ArrayList<>(plan.site(plan.from()).networks());
-        there.forEach(address -> all.add(Network.of(address)));
+        List<IpNetwork> all = new ArrayList<>(plan.site(plan.from()).networks());
+        there.forEach(address -> all.add(IpNetwork.of(address)));
         return all;
     }
 
@@ -95,22 +95,22 @@ record SandboxNetwork(DrillPlan plan, FrontDoors doors, Store store) {
 
     /** Returns the address at which the target site's applications reach a data store. */
     InetSocketAddress place(String name) {
-        StoreSpec spec = Objects.requireNonNull(plan.stores().get(name));
+        DataStoreSpec spec = Objects.requireNonNull(plan.stores().get(name));
         return switch (spec) {
-            case StoreSpec.Postgres _, StoreSpec.Patroni _ -> {
+            case DataStoreSpec.Postgres _, DataStoreSpec.Patroni _ -> {
                 try (DataStore data = DataStores.open(name, spec, store)) {
                     yield data.clientAddress(plan.to())
                             .map(address -> numeric(address.getHostString(), address.getPort()))
                             .orElse(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
                 }
             }
-            case StoreSpec.Headgate headgate -> {
+            case DataStoreSpec.Headgate headgate -> {
                 List<URI> there = headgate.endpoints().getOrDefault(plan.to(), List.of());
                 yield there.isEmpty()
                         ? new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)
                         : numeric(there.getFirst().getHost(), there.getFirst().getPort());
             }
-            case StoreSpec.Commands _ -> new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+            case DataStoreSpec.Commands _ -> new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         };
     }
 

@@ -1,23 +1,23 @@
 package io.headgate.drill.rehearsal;
 
 import io.headgate.configuration.model.EndpointConfig;
-import io.headgate.configuration.model.HealthConfig;
+import io.headgate.configuration.model.HealthCheckConfig;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.configuration.model.SiteDrain;
 import io.headgate.configuration.objects.ConfigFiles;
 import io.headgate.drill.plan.DrillPlan;
-import io.headgate.drill.plan.FrontDoors;
-import io.headgate.drill.run.Programs;
+import io.headgate.drill.plan.ProxyConfigSnapshot;
+import io.headgate.drill.run.PlanCommandRunner;
 import io.headgate.fleet.config.ConfigChange;
 import io.headgate.fleet.config.ConfigEditor;
-import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.pki.AddressText;
-import io.headgate.sandbox.Bubble;
-import io.headgate.sandbox.model.Application;
-import io.headgate.sandbox.model.ReadyCheck;
+import io.headgate.sandbox.Sandbox;
+import io.headgate.sandbox.model.ApplicationReadyCheck;
+import io.headgate.sandbox.model.ApplicationSpec;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
-import io.headgate.telemetry.Finding;
+import io.headgate.telemetry.ReadinessFinding;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -42,14 +42,14 @@ final class SandboxProxy {
     private static final long POLL_MILLIS = 100;
 
     private final DrillPlan plan;
-    private final FrontDoors doors;
-    private final Bubble bubble;
+    private final ProxyConfigSnapshot doors;
+    private final Sandbox bubble;
     private String text;
 
     /** The revision that the proxy serves; 0 before its start. */
     private int revision;
 
-    SandboxProxy(DrillPlan plan, FrontDoors doors, Bubble bubble) {
+    SandboxProxy(DrillPlan plan, ProxyConfigSnapshot doors, Sandbox bubble) {
         this.plan = plan;
         this.doors = doors;
         this.bubble = bubble;
@@ -68,8 +68,8 @@ final class SandboxProxy {
         List<String> command = new ArrayList<>(headgate);
         command.addAll(
                 List.of("run", file.toString(), "--site", plan.to(), "--data", bubble.folder() + "/front-door-data"));
-        bubble.start(
-                new Application(NAME, command, doors.folder(), Map.of(), "", new ReadyCheck.Connects(ready), TIMEOUT));
+        bubble.start(new ApplicationSpec(
+                NAME, command, doors.folder(), Map.of(), "", new ApplicationReadyCheck.Connects(ready), TIMEOUT));
         revision = 1;
     }
 
@@ -89,7 +89,7 @@ final class SandboxProxy {
                 "cp \"$0\" \"$1.new\" && mv \"$1.new\" \"$1\"",
                 staged.toString(),
                 sharedFile().toString()));
-        Programs.Result result = Programs.run(copy, Map.of());
+        PlanCommandRunner.Result result = PlanCommandRunner.run(copy, Map.of());
         if (result.exitCode() != 0) {
             throw new IOException(sharedFile() + ": " + result.words());
         }
@@ -103,9 +103,9 @@ final class SandboxProxy {
         String before = text;
         try (var member = new EphemeralMember();
                 var store = new MemberStore(member, TIMEOUT)) {
-            var editor = new ConfigEditor(new SharedConfiguration(store), ConfigFiles.elsewhere(doors.folder()));
-            var signature = new ConfigEditor.Signature(Instant.EPOCH.toString(), "rehearsal", "");
-            var whole = new ConfigEditor.Wish(
+            var editor = new ConfigEditor(new ConfigRepository(store), ConfigFiles.elsewhere(doors.folder()));
+            var signature = new ConfigEditor.Attribution(Instant.EPOCH.toString(), "rehearsal", "");
+            var whole = new ConfigEditor.EditRequest(
                     ConfigFiles.objects(sharedFile().toString(), text),
                     Set.of(),
                     /* isWhole= */ true,
@@ -115,7 +115,7 @@ final class SandboxProxy {
             editor.apply(whole, signature);
             var change = new ConfigChange.Drain(plan.from(), SiteDrain.part(percent, /* lasting= */ null));
             editor.apply(List.of(change), /* force= */ false, signature);
-            text = FrontDoors.read((Path) null, store, doors.folder()).text();
+            text = ProxyConfigSnapshot.read((Path) null, store, doors.folder()).text();
         }
         if (revision > 0 && !text.equals(before)) {
             write();
@@ -128,7 +128,7 @@ final class SandboxProxy {
      * does not record the caller of a refused connection, and the stub cannot identify a caller that has already closed
      * its socket, so those findings are matched against the checked endpoints of the other sites.
      */
-    boolean isHealthCheck(Finding finding) {
+    boolean isHealthCheck(ReadinessFinding finding) {
         boolean isCall = finding.id().equals("calls-other-site") || finding.id().equals("calls-outside");
         if (finding.subject().equals("applications." + NAME)) {
             return isCall;
@@ -144,8 +144,8 @@ final class SandboxProxy {
         String sent = finding.evidence().getOrDefault("content", "");
         for (PoolConfig pool : doors.frontDoor().pools()) {
             boolean isItsRequest =
-                    pool.health() instanceof HealthConfig.Http http && sent.startsWith("GET " + http.path() + " ");
-            HealthConfig health = pool.health();
+                    pool.health() instanceof HealthCheckConfig.Http http && sent.startsWith("GET " + http.path() + " ");
+            HealthCheckConfig health = pool.health();
             Integer checkPort = health == null ? null : health.target().port();
             boolean isItsEndpoint = pool.endpoints().stream()
                     .filter(endpoint -> endpoint.site() != null && !plan.to().equals(endpoint.site()))
@@ -166,8 +166,8 @@ final class SandboxProxy {
         long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!Files.readString(log).contains("applied: revision " + wanted + " ")) {
             if (deadlineNanos - System.nanoTime() <= 0) {
-                throw new IOException(
-                        "the proxy did not apply the change: " + new Programs.Result(0, Files.readString(log)).words());
+                throw new IOException("the proxy did not apply the change: "
+                        + new PlanCommandRunner.Result(0, Files.readString(log)).words());
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }

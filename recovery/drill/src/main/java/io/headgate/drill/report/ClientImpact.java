@@ -3,8 +3,8 @@ package io.headgate.drill.report;
 import static io.headgate.drill.report.ReportTime.format;
 
 import io.headgate.drill.report.DrillReport.ServiceReport;
-import io.headgate.probe.Measurement;
-import io.headgate.probe.Phase;
+import io.headgate.probe.FailoverMeasurement;
+import io.headgate.probe.FailoverPhase;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -51,8 +51,8 @@ public record ClientImpact(RunRecord run, ServiceReport service) {
     }
 
     /** Returns the measurement; null if there is none, or if the canary recorded no request. */
-    public @Nullable Measurement measured() {
-        Measurement measured = service.measured();
+    public @Nullable FailoverMeasurement measured() {
+        FailoverMeasurement measured = service.measured();
         return measured == null
                         || (measured.lost().acknowledged() == 0
                                 && measured.outages().isEmpty())
@@ -71,26 +71,26 @@ public record ClientImpact(RunRecord run, ServiceReport service) {
 
     /** Returns whether clients were still failing, or still at the source site, when the measurement ended. */
     boolean isUnserved() {
-        Measurement measured = measured();
+        FailoverMeasurement measured = measured();
         return measured != null && (isStillFailing(measured) || (hasMoved() && !hasArrived(measured)));
     }
 
-    private static boolean isStillFailing(Measurement measured) {
+    private static boolean isStillFailing(FailoverMeasurement measured) {
         return measured.outages().stream().anyMatch(outage -> outage.end() == null);
     }
 
-    private static boolean hasArrived(Measurement measured) {
+    private static boolean hasArrived(FailoverMeasurement measured) {
         return measured.clients().stream().allMatch(client -> client.steadyAtNew() != null);
     }
 
     int lostWrites() {
-        Measurement measured = measured();
+        FailoverMeasurement measured = measured();
         return measured == null ? 0 : measured.lost().ids().size();
     }
 
     /** Compares the measurement with the plan's objectives. */
     public Kept kept() {
-        Measurement measured = measured();
+        FailoverMeasurement measured = measured();
         if (measured == null) {
             return Kept.UNKNOWN;
         }
@@ -108,13 +108,13 @@ public record ClientImpact(RunRecord run, ServiceReport service) {
     }
 
     /** Returns whether the canary read back any of its writes at the target site. */
-    private static boolean isAudited(Measurement measured) {
+    private static boolean isAudited(FailoverMeasurement measured) {
         return measured.lost().unknown() < measured.lost().acknowledged();
     }
 
-    private static long longestOutageMillis(Measurement measured) {
+    private static long longestOutageMillis(FailoverMeasurement measured) {
         long longest = 0;
-        for (Measurement.Outage outage : measured.outages()) {
+        for (FailoverMeasurement.Outage outage : measured.outages()) {
             Instant end = outage.end();
             if (end != null) {
                 longest =
@@ -126,13 +126,13 @@ public record ClientImpact(RunRecord run, ServiceReport service) {
 
     /** Returns the measured recovery time; null if clients did not move or it is unknown. */
     public @Nullable Long rtoMillis() {
-        Measurement measured = measured();
+        FailoverMeasurement measured = measured();
         return measured == null || !hasMoved() ? null : measured.rtoMillis();
     }
 
     /** Returns the measured recovery point; null if no write was read back. */
     public @Nullable Long rpoMillis() {
-        Measurement measured = measured();
+        FailoverMeasurement measured = measured();
         return measured == null || !isAudited(measured) ? null : measured.lost().rpoMillis();
     }
 
@@ -143,9 +143,9 @@ public record ClientImpact(RunRecord run, ServiceReport service) {
 
     /** Returns the recovery time by phase, such as {@code fence 1.2s, warm up 3s}, without empty phases. */
     public String phases() {
-        Measurement measured = measured();
+        FailoverMeasurement measured = measured();
         List<String> phases = new ArrayList<>();
-        for (Phase phase : Phase.values()) {
+        for (FailoverPhase phase : FailoverPhase.values()) {
             Long millis = measured == null || !hasMoved()
                     ? null
                     : measured.phaseMillis().get(phase);
@@ -158,14 +158,14 @@ public record ClientImpact(RunRecord run, ServiceReport service) {
 
     /** Describes in full sentences what clients experienced. */
     String describe() {
-        Measurement measured = measured();
+        FailoverMeasurement measured = measured();
         if (measured == null) {
             return "The effect on clients of " + service.service() + " was not measured: " + problem() + ".";
         }
         return errors(measured) + (hasMoved() ? " " + recovery(measured) : "") + writes(measured);
     }
 
-    private String errors(Measurement measured) {
+    private String errors(FailoverMeasurement measured) {
         String clients = "Clients of " + service.service();
         String time = format(Math.round(measured.errorSeconds() * 1_000));
         if (isStillFailing(measured)) {
@@ -181,7 +181,7 @@ public record ClientImpact(RunRecord run, ServiceReport service) {
                 : clients + " saw no errors.";
     }
 
-    private String recovery(Measurement measured) {
+    private String recovery(FailoverMeasurement measured) {
         if (measured.rtoMillis() != null) {
             return "The slowest was served at " + run.to() + " after " + format(measured.rtoMillis()) + " (objective: "
                     + format(service.recoveryTimeMillis()) + ").";
@@ -193,8 +193,8 @@ public record ClientImpact(RunRecord run, ServiceReport service) {
                 : "Not all of them had reached " + run.to() + " when the measurement ended.";
     }
 
-    private String writes(Measurement measured) {
-        Measurement.Lost lost = measured.lost();
+    private String writes(FailoverMeasurement measured) {
+        FailoverMeasurement.Lost lost = measured.lost();
         if (!lost.ids().isEmpty()) {
             return " Lost: " + lost.ids().size() + " of " + lost.acknowledged() + " acknowledged test writes, covering "
                     + format(lost.rpoMillis()) + " (objective: " + format(service.recoveryPointMillis()) + ").";

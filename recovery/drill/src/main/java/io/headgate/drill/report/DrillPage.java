@@ -2,14 +2,14 @@ package io.headgate.drill.report;
 
 import static io.headgate.drill.report.ReportTime.format;
 
-import io.headgate.drill.report.DrillReport.Found;
+import io.headgate.drill.report.DrillReport.ReportedFinding;
 import io.headgate.drill.report.ReportDetails.StepSummary;
-import io.headgate.failover.StoreCheck;
+import io.headgate.failover.DataStoreCheck;
+import io.headgate.probe.FailoverMeasurement;
+import io.headgate.probe.HttpStepResult;
 import io.headgate.probe.JourneyResult;
-import io.headgate.probe.Measurement;
-import io.headgate.probe.StepResult;
 import io.headgate.report.PageTemplate;
-import io.headgate.telemetry.Finding;
+import io.headgate.telemetry.ReadinessFinding;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -47,15 +47,15 @@ public final class DrillPage {
 
     record Fragment(String text, boolean isCommand) {}
 
-    record CheckRow(StoreCheck check, String style, String result) {}
+    record CheckRow(DataStoreCheck check, String style, String result) {}
 
     record StepRow(StepSummary step, boolean hasFailed) {}
 
-    record FindingRow(Finding finding, String style, String severity, String evidence, String earlierRuns) {}
+    record FindingRow(ReadinessFinding finding, String style, String severity, String evidence, String earlierRuns) {}
 
     record JourneyTable(String name, List<RequestRow> requests) {}
 
-    record RequestRow(StepResult step, boolean hasFailed, String outcome, String took, String problems) {}
+    record RequestRow(HttpStepResult step, boolean hasFailed, String outcome, String took, String problems) {}
 
     record HistoryRow(long id, String started, String headline, String longestRecovery, long critical) {}
 
@@ -121,7 +121,7 @@ public final class DrillPage {
     }
 
     private static ServiceRow service(ClientImpact impact) {
-        Measurement measured = impact.measured();
+        FailoverMeasurement measured = impact.measured();
         boolean hasLost = impact.lostWrites() > 0;
         return new ServiceRow(
                 impact.service().service(),
@@ -140,7 +140,7 @@ public final class DrillPage {
                 measured != null && hasLost ? String.join("\n", measured.lost().ids()) : "");
     }
 
-    private static CheckRow check(StoreCheck check) {
+    private static CheckRow check(DataStoreCheck check) {
         String style = switch (check.result()) {
             case PASSED -> "";
             case FAILED -> "bad";
@@ -153,8 +153,8 @@ public final class DrillPage {
         return new StepRow(step, step.result().contains("failed"));
     }
 
-    private static FindingRow finding(Found found) {
-        Finding finding = found.finding();
+    private static FindingRow finding(ReportedFinding found) {
+        ReadinessFinding finding = found.finding();
         String style = switch (finding.severity()) {
             case CRITICAL -> "bad";
             case WARNING -> "doubt";
@@ -173,9 +173,9 @@ public final class DrillPage {
                 journey.steps().stream().map(DrillPage::request).toList());
     }
 
-    private static RequestRow request(StepResult step) {
-        boolean hasFailed = step.outcome() == StepResult.Outcome.FAILED;
-        String took = step.outcome() == StepResult.Outcome.NOT_RUN ? "-" : format(step.tookMillis());
+    private static RequestRow request(HttpStepResult step) {
+        boolean hasFailed = step.outcome() == HttpStepResult.Outcome.FAILED;
+        String took = step.outcome() == HttpStepResult.Outcome.NOT_RUN ? "-" : format(step.tookMillis());
         return new RequestRow(step, hasFailed, words(step.outcome()), took, String.join("; ", step.problems()));
     }
 
@@ -186,7 +186,7 @@ public final class DrillPage {
                 .max(Long::compare)
                 .orElse(null);
         long critical = report.findings().stream()
-                .filter(found -> found.finding().severity() == Finding.Severity.CRITICAL)
+                .filter(found -> found.finding().severity() == ReadinessFinding.Severity.CRITICAL)
                 .count();
         String started = TIME.format(Instant.parse(report.run().begun()));
         return new HistoryRow(

@@ -1,9 +1,9 @@
 package io.headgate.drill.report;
 
-import io.headgate.failover.StoreCheck;
+import io.headgate.failover.DataStoreCheck;
+import io.headgate.probe.FailoverMeasurement;
 import io.headgate.probe.JourneyResult;
-import io.headgate.probe.Measurement;
-import io.headgate.telemetry.Finding;
+import io.headgate.telemetry.ReadinessFinding;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +25,9 @@ public record DrillReport(
         List<Moment> turns,
         List<ServiceReport> services,
         List<JourneyResult> journeys,
-        List<Found> findings,
+        List<ReportedFinding> findings,
         List<String> notes,
-        List<StoreCheck> checks) {
+        List<DataStoreCheck> checks) {
     /** More findings nobody reads, and a report has to fit into a value of the store. */
     static final int MOST_FINDINGS = 300;
 
@@ -44,7 +44,7 @@ public record DrillReport(
     /** Returns whether the run ended as planned and no check failed afterwards. */
     public boolean succeeded() {
         return ("done".equals(run.ending()) || "passed".equals(run.ending()))
-                && checks.stream().noneMatch(check -> check.result() == StoreCheck.Result.FAILED);
+                && checks.stream().noneMatch(check -> check.result() == DataStoreCheck.Result.FAILED);
     }
 
     /**
@@ -99,7 +99,7 @@ public record DrillReport(
             String service,
             long recoveryTimeMillis,
             long recoveryPointMillis,
-            @Nullable Measurement measured,
+            @Nullable FailoverMeasurement measured,
             String problem) {
         /** Whether clients had what the plan promises; false if nobody knows. */
         public boolean isKept() {
@@ -115,5 +115,5 @@ public record DrillReport(
      *
      * @param runsBefore in how many earlier runs of the plan the same was found
      */
-    public record Found(Finding finding, int runsBefore) {}
+    public record ReportedFinding(ReadinessFinding finding, int runsBefore) {}
 }

@@ -1,9 +1,9 @@
 package io.headgate.drill.report;
 
-import io.headgate.drill.report.DrillReport.Found;
 import io.headgate.drill.report.DrillReport.PartTime;
-import io.headgate.failover.StoreCheck;
-import io.headgate.telemetry.Finding;
+import io.headgate.drill.report.DrillReport.ReportedFinding;
+import io.headgate.failover.DataStoreCheck;
+import io.headgate.telemetry.ReadinessFinding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -62,13 +62,14 @@ public record DrillVerdict(Level level, String headline, List<String> reasons, L
     /** Adds what every verdict has: the client impact and the checks, of which a failed one overrides the rest. */
     private static DrillVerdict verdict(
             DrillReport report, Level level, String headline, List<String> reasons, String next) {
-        List<StoreCheck> failed = checks(report, StoreCheck.Result.FAILED);
-        List<StoreCheck> unknown = checks(report, StoreCheck.Result.UNKNOWN);
+        List<DataStoreCheck> failed = checks(report, DataStoreCheck.Result.FAILED);
+        List<DataStoreCheck> unknown = checks(report, DataStoreCheck.Result.UNKNOWN);
         List<String> all = new ArrayList<>(reasons);
         failed.forEach(check -> all.add(describe(check, "failed")));
         unknown.forEach(check -> all.add(describe(check, "could not be checked")));
         if (!failed.isEmpty()) {
-            String stores = failed.stream().map(StoreCheck::store).distinct().collect(Collectors.joining(" and "));
+            String stores =
+                    failed.stream().map(DataStoreCheck::store).distinct().collect(Collectors.joining(" and "));
             String outcome = level == Level.SUCCESS ? title(report.run()) + " finished, but " : headline + "; ";
             return new DrillVerdict(
                     Level.FAILURE,
@@ -88,13 +89,13 @@ public record DrillVerdict(Level level, String headline, List<String> reasons, L
                 "Verify by hand what could not be checked. " + next);
     }
 
-    private static List<StoreCheck> checks(DrillReport report, StoreCheck.Result result) {
+    private static List<DataStoreCheck> checks(DrillReport report, DataStoreCheck.Result result) {
         return report.checks().stream()
                 .filter(check -> check.result() == result)
                 .toList();
     }
 
-    private static String describe(StoreCheck check, String result) {
+    private static String describe(DataStoreCheck check, String result) {
         return sentence("Data store " + check.store() + ", " + check.id() + " " + result + ": " + check.detail());
     }
 
@@ -213,7 +214,7 @@ public record DrillVerdict(Level level, String headline, List<String> reasons, L
         } else if (!notRun.isEmpty()) {
             reasons.add("Steps that were not run: " + String.join(", ", notRun) + ".");
         }
-        List<Finding> noSandbox = findings(report).stream()
+        List<ReadinessFinding> noSandbox = findings(report).stream()
                 .filter(finding -> finding.subject().equals("bubble"))
                 .toList();
         if (!noSandbox.isEmpty()) {
@@ -235,8 +236,8 @@ public record DrillVerdict(Level level, String headline, List<String> reasons, L
 
     private static DrillVerdict failedRehearsal(DrillReport report) {
         RunRecord run = report.run();
-        List<Finding> critical = findings(report).stream()
-                .filter(finding -> finding.severity() == Finding.Severity.CRITICAL)
+        List<ReadinessFinding> critical = findings(report).stream()
+                .filter(finding -> finding.severity() == ReadinessFinding.Severity.CRITICAL)
                 .toList();
         List<String> dependencies = critical.stream()
                 .filter(finding -> DEPENDENCIES.contains(finding.id()))
@@ -269,8 +270,8 @@ public record DrillVerdict(Level level, String headline, List<String> reasons, L
                         + command("rehearse", run) + " again.");
     }
 
-    private static List<Finding> findings(DrillReport report) {
-        return report.findings().stream().map(Found::finding).toList();
+    private static List<ReadinessFinding> findings(DrillReport report) {
+        return report.findings().stream().map(ReportedFinding::finding).toList();
     }
 
     private static void addSome(List<String> sentences, List<String> reasons) {
@@ -280,7 +281,7 @@ public record DrillVerdict(Level level, String headline, List<String> reasons, L
         }
     }
 
-    private static String describe(Finding finding) {
+    private static String describe(ReadinessFinding finding) {
         String subject = finding.subject();
         String name = subject.substring(subject.indexOf('.') + 1);
         if (finding.id().equals("calls-other-site")) {

@@ -1,7 +1,7 @@
 package io.headgate.drill.report;
 
 import io.headgate.drill.report.DrillReport.PartTime;
-import io.headgate.failover.StoreCheck;
+import io.headgate.failover.DataStoreCheck;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -78,7 +78,7 @@ public final class ReportDetails {
     }
 
     /** Returns the result of a check in words. */
-    public static String result(StoreCheck check) {
+    public static String result(DataStoreCheck check) {
         return switch (check.result()) {
             case PASSED -> "passed";
             case FAILED -> "failed";

@@ -1,6 +1,6 @@
 package io.headgate.drill.report;
 
-import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.DurationBounds;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +25,7 @@ public final class ReportTime {
             long tenths = rounded % SECOND / 100;
             return rounded / SECOND + (tenths == 0 ? "" : "." + tenths) + "s";
         }
-        return DurationRange.format(Duration.ofMillis(rounded));
+        return DurationBounds.format(Duration.ofMillis(rounded));
     }
 
     /** Rounds {@code millis} to the precision with which {@code totalMillis} is shown. */

@@ -4,7 +4,7 @@ import static io.headgate.drill.report.ReportTime.format;
 
 import io.headgate.drill.report.DrillReport.PartTime;
 import io.headgate.drill.report.ReportDetails.StepSummary;
-import io.headgate.probe.Measurement;
+import io.headgate.probe.FailoverMeasurement;
 import io.headgate.report.Chart;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -161,12 +161,12 @@ final class TimelineChart {
     }
 
     private void addOutages(ClientImpact impact, long runEndMillis) {
-        Measurement measured = impact.measured();
+        FailoverMeasurement measured = impact.measured();
         if (measured == null) {
             return;
         }
         List<Bar> bars = new ArrayList<>();
-        for (Measurement.Outage outage : measured.outages()) {
+        for (FailoverMeasurement.Outage outage : measured.outages()) {
             long from = outage.begin().toEpochMilli();
             Instant end = outage.end();
             long to = end == null ? Math.max(from, runEndMillis) : end.toEpochMilli();

@@ -4,8 +4,8 @@ import io.headgate.configuration.yaml.Json;
 import io.headgate.drill.plan.RunKind;
 import io.headgate.drill.report.DrillReport;
 import io.headgate.drill.report.RunRecord;
-import io.headgate.drill.run.RunMachine.Input;
-import io.headgate.fleet.leader.Turn;
+import io.headgate.drill.run.RunStateMachine.Input;
+import io.headgate.fleet.leader.LeaderLease;
 import io.headgate.store.Bytes;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.KeyRange;
@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@code active}: the number of the run that is not over; there is one at most.
  *   <li>{@code runs/ID}: a {@link RunRecord}; {@code texts/ID}: its plan as it was.
- *   <li>{@code journal/ID/NUMBER}: an {@link Entry}.
- *   <li>{@code said/ID/STEP}: a {@link Said}.
+ *   <li>{@code journal/ID/NUMBER}: a {@link RunJournalEntry}.
+ *   <li>{@code said/ID/STEP}: an {@link OperatorSignal}.
  *   <li>{@code reports/ID}: a {@link DrillReport}.
- *   <li>{@code ready/PLAN}: a {@link ReadyRow}.
+ *   <li>{@code ready/PLAN}: a {@link ReadinessStatus}.
  *   <li>{@code practice/PLAN}: a plan that nodes practise by themselves; {@code practised/PLAN}: when they last did.
  * </ul>
  */
@@ -73,14 +73,14 @@ public final class DrillStore {
     }
 
     /** Keeps what was found of a plan, for nodes to show. */
-    public void keep(ReadyRow ready) {
+    public void keep(ReadinessStatus ready) {
         store.put(Bytes.of(READY + ready.plan()), json(ready));
     }
 
     /** What was last found of each plan. */
-    public List<ReadyRow> ready() {
+    public List<ReadinessStatus> ready() {
         return store.range(KeyRange.prefix(Bytes.of(READY)), 0).stream()
-                .map(found -> read(found, ReadyRow.class))
+                .map(found -> read(found, ReadinessStatus.class))
                 .toList();
     }
 
@@ -105,18 +105,18 @@ public final class DrillStore {
     }
 
     /** What nodes have practised, each plan once. */
-    public List<Practised> practised() {
+    public List<PracticeRecord> practised() {
         return store.range(KeyRange.prefix(Bytes.of(PRACTISED)), 0).stream()
-                .map(found -> read(found, Practised.class))
+                .map(found -> read(found, PracticeRecord.class))
                 .toList();
     }
 
-    public Optional<Practised> practised(String plan) {
-        return store.get(Bytes.of(PRACTISED + plan)).map(found -> read(found, Practised.class));
+    public Optional<PracticeRecord> practised(String plan) {
+        return store.get(Bytes.of(PRACTISED + plan)).map(found -> read(found, PracticeRecord.class));
     }
 
     /** Writes down what came of practice; only while the node has the turn. */
-    public static void practised(Turn turn, Practised practised) {
+    public static void practised(LeaderLease turn, PracticeRecord practised) {
         turn.write(transaction -> transaction.put(Bytes.of(PRACTISED + practised.plan()), json(practised)));
     }
 
@@ -148,7 +148,7 @@ public final class DrillStore {
      * @param run its number does not matter
      * @return with its number; the number of the other one, negative, if there is one
      */
-    public long begin(Turn turn, RunRecord run, String text) {
+    public long begin(LeaderLease turn, RunRecord run, String text) {
         long id = store.run(IsolationLevel.SERIALIZABLE, transaction -> {
             turn.check(transaction);
             Optional<KeyValue> active = transaction.get(ACTIVE);
@@ -193,9 +193,9 @@ public final class DrillStore {
     }
 
     /** The journal of a run, from its first line on. */
-    public List<Entry> journal(long id) {
+    public List<RunJournalEntry> journal(long id) {
         return store.range(KeyRange.prefix(Bytes.of(JOURNAL + digits(id) + "/")), 0).stream()
-                .map(found -> read(found, Entry.class))
+                .map(found -> read(found, RunJournalEntry.class))
                 .toList();
     }
 
@@ -205,7 +205,7 @@ public final class DrillStore {
      *
      * @param over the run as it has ended with this line; null: it goes on
      */
-    static void append(Turn turn, long id, Entry entry, @Nullable RunRecord over) {
+    static void append(LeaderLease turn, long id, RunJournalEntry entry, @Nullable RunRecord over) {
         turn.write(transaction -> {
             transaction.put(Bytes.of(JOURNAL + digits(id) + "/" + digits(entry.number())), json(entry));
             if (entry.input() instanceof Input.Stopped || entry.input() instanceof Input.Skipped) {
@@ -223,7 +223,7 @@ public final class DrillStore {
     }
 
     /** Ends a run that has no journal. */
-    public static void end(Turn turn, RunRecord over) {
+    public static void end(LeaderLease turn, RunRecord over) {
         turn.write(transaction -> end(transaction, over));
     }
 
@@ -244,14 +244,14 @@ public final class DrillStore {
                     .filter(run -> isForced || run.kind().equals(RunKind.REHEARSAL.word()));
             ended.ifPresent(run -> {
                 end(transaction, run.ended(now.toString(), "failed", why));
-                Turn.end(transaction, Runner.TURN);
+                LeaderLease.end(transaction, DrillRunner.TURN);
             });
             return ended;
         });
     }
 
     /** Says something to a run. What was said before about the same step is taken back. */
-    public void say(long id, Said said) {
+    public void say(long id, OperatorSignal said) {
         store.put(said(id, said.step()), json(said));
     }
 
@@ -260,10 +260,10 @@ public final class DrillStore {
     }
 
     /** What was said to a run and no runner has answered yet, by the revision that it was said at. */
-    SortedMap<Long, Said> said(long id) {
-        SortedMap<Long, Said> all = new TreeMap<>();
+    SortedMap<Long, OperatorSignal> said(long id) {
+        SortedMap<Long, OperatorSignal> all = new TreeMap<>();
         store.range(KeyRange.prefix(said(id, "")), 0)
-                .forEach(found -> all.put(found.modRevision(), read(found, Said.class)));
+                .forEach(found -> all.put(found.modRevision(), read(found, OperatorSignal.class)));
         return all;
     }
 

@@ -1,28 +1,28 @@
 package io.headgate.drill.run;
 
-import io.headgate.configuration.error.ConfigRefused;
+import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.model.SiteConfig;
 import io.headgate.configuration.model.SiteDrain;
-import io.headgate.configuration.yaml.DurationRange;
-import io.headgate.drill.plan.Action;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.drill.plan.DrillPlan;
-import io.headgate.drill.plan.FrontDoors;
-import io.headgate.drill.plan.Gate;
-import io.headgate.drill.plan.Guard;
-import io.headgate.drill.plan.Journeys;
-import io.headgate.drill.plan.Practice;
+import io.headgate.drill.plan.JourneyRunner;
+import io.headgate.drill.plan.PracticeSchedule;
+import io.headgate.drill.plan.ProxyConfigSnapshot;
+import io.headgate.drill.plan.RunGuard;
 import io.headgate.drill.plan.RunKind;
-import io.headgate.drill.plan.Step;
+import io.headgate.drill.plan.RunbookStep;
+import io.headgate.drill.plan.StepAction;
+import io.headgate.drill.plan.StepCondition;
 import io.headgate.drill.plan.StepGraph;
-import io.headgate.drill.plan.Undo;
+import io.headgate.drill.plan.StepRollback;
 import io.headgate.failover.DataStore;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.stores.DataStores;
 import io.headgate.fleet.config.ConfigChange;
 import io.headgate.probe.HttpStep;
 import io.headgate.probe.Journey;
-import io.headgate.probe.Names;
-import io.headgate.probe.Vantage;
+import io.headgate.probe.NameResolution;
+import io.headgate.probe.VantagePoint;
 import io.headgate.store.Store;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * Carries out plans for real: on the configuration that nodes share, on data stores, and by whatever commands reach.
  * Any thread.
  */
-public final class PlanExecutor implements Executor, AutoCloseable {
+public final class PlanExecutor implements StepExecutor, AutoCloseable {
     private static final long LOOK_MILLIS = 500;
 
     /** A guard's command has at least this long to say that all is well. */
@@ -75,28 +75,28 @@ public final class PlanExecutor implements Executor, AutoCloseable {
         plan.stores().forEach((name, spec) -> stores.put(name, DataStores.open(name, spec, store)));
     }
 
-    private StoreMoves moves(Run run, String name) {
-        return new StoreMoves(Objects.requireNonNull(stores.get(name), name), run.from(), run.to());
+    private DataStoreFailover moves(DrillRun run, String name) {
+        return new DataStoreFailover(Objects.requireNonNull(stores.get(name), name), run.from(), run.to());
     }
 
     @Override
-    public Outcome carryOut(Order order) throws InterruptedException {
-        Step step = order.step();
+    public StepOutcome carryOut(StepTask order) throws InterruptedException {
+        RunbookStep step = order.step();
         RunKind kind = order.run().kind();
         boolean isBestEffort = step.scope().isBestEffort(kind)
                 && StepGraph.target(step) == null
-                && !(step.action() instanceof Action.Confirm);
-        boolean needsLostSite = kind == RunKind.DISASTER && step.action() instanceof Action.Rejoin;
-        Outcome outcome = attempt(order);
-        return outcome instanceof Outcome.Failed(var words) && (isBestEffort || needsLostSite)
-                ? new Outcome.Done(
+                && !(step.action() instanceof StepAction.Confirm);
+        boolean needsLostSite = kind == RunKind.DISASTER && step.action() instanceof StepAction.Rejoin;
+        StepOutcome outcome = attempt(order);
+        return outcome instanceof StepOutcome.Failed(var words) && (isBestEffort || needsLostSite)
+                ? new StepOutcome.Done(
                         "failed, which is ignored because " + order.run().from() + " is lost: " + words,
-                        Map.of(Outcome.IGNORED, step.name()))
+                        Map.of(StepOutcome.IGNORED, step.name()))
                 : outcome;
     }
 
-    private Outcome attempt(Order order) throws InterruptedException {
-        Step step = order.step();
+    private StepOutcome attempt(StepTask order) throws InterruptedException {
+        RunbookStep step = order.step();
         try {
             return switch (order.part()) {
                 case CHECK -> await(order, step.requires());
@@ -104,77 +104,77 @@ public final class PlanExecutor implements Executor, AutoCloseable {
                 case ACT -> act(order);
                 case UNDO -> undo(order);
             };
-        } catch (DataStoreException | ConfigRefused | IOException failed) {
-            return new Outcome.Failed(String.valueOf(failed.getMessage()));
+        } catch (DataStoreException | ConfigRejectedException | IOException failed) {
+            return new StepOutcome.Failed(String.valueOf(failed.getMessage()));
         }
     }
 
     /** The readiness checks may be hours old by now, so the rollback is checked again while the primary is still up. */
-    private Outcome fence(Order order, String store) {
-        Run run = order.run();
-        StoreMoves moves = moves(run, store);
+    private StepOutcome fence(StepTask order, String store) {
+        DrillRun run = order.run();
+        DataStoreFailover moves = moves(run, store);
         boolean isDisaster = run.kind() == RunKind.DISASTER;
         String problem = isForced || isDisaster || !moves.isSourceWriting() ? null : moves.undoProblem();
-        return problem == null ? moves.fence(order.epoch(), isDisaster) : new Outcome.Failed(problem);
+        return problem == null ? moves.fence(order.epoch(), isDisaster) : new StepOutcome.Failed(problem);
     }
 
-    private Outcome act(Order order) throws IOException, InterruptedException {
-        Run run = order.run();
+    private StepOutcome act(StepTask order) throws IOException, InterruptedException {
+        DrillRun run = order.run();
         return switch (order.step().action()) {
-            case Action.Drain(var over) -> drain(order, over);
-            case Action.Shift(var percent, var _) -> shift(order, percent);
-            case Action.Wait(var time) -> {
+            case StepAction.Drain(var over) -> drain(order, over);
+            case StepAction.Shift(var percent, var _) -> shift(order, percent);
+            case StepAction.Wait(var time) -> {
                 TimeUnit.MILLISECONDS.sleep(time.toMillis());
-                yield new Outcome.Done(DurationRange.format(time) + " have passed");
+                yield new StepOutcome.Done(DurationBounds.format(time) + " have passed");
             }
-            case Action.Fence(var name) -> fence(order, name);
-            case Action.Promote(var name) ->
+            case StepAction.Fence(var name) -> fence(order, name);
+            case StepAction.Promote(var name) ->
                 moves(run, name)
                         .promote(order.epoch(), order.facts(), order.step().timeout());
-            case Action.Rejoin(var name) ->
+            case StepAction.Rejoin(var name) ->
                 moves(run, name).rejoin(order.epoch(), isForced && run.kind() == RunKind.REJOIN);
-            case Action.Verify(var journeys) -> verify(run, journeys);
-            case Action.Command(var words) -> command(order, words);
-            case Action.Call(var request) -> call(request);
-            case Action.Confirm(var question) -> confirm(order, question);
+            case StepAction.Verify(var journeys) -> verify(run, journeys);
+            case StepAction.Command(var words) -> command(order, words);
+            case StepAction.Call(var request) -> call(request);
+            case StepAction.Confirm(var question) -> confirm(order, question);
         };
     }
 
-    private Outcome undo(Order order) throws IOException, InterruptedException {
-        Run run = order.run();
-        if (order.step().undo() instanceof Undo.By(var action)) {
-            return action instanceof Action.Call(var request)
+    private StepOutcome undo(StepTask order) throws IOException, InterruptedException {
+        DrillRun run = order.run();
+        if (order.step().undo() instanceof StepRollback.By(var action)) {
+            return action instanceof StepAction.Call(var request)
                     ? call(request)
-                    : command(order, ((Action.Command) action).arguments());
+                    : command(order, ((StepAction.Command) action).arguments());
         }
         return switch (order.step().action()) {
-            case Action.Drain _ -> shift(order, 0);
-            case Action.Shift(var _, var before) -> shift(order, before);
-            case Action.Fence(var name) ->
+            case StepAction.Drain _ -> shift(order, 0);
+            case StepAction.Shift(var _, var before) -> shift(order, before);
+            case StepAction.Fence(var name) ->
                 moves(run, name).unfence(order.epoch(), run.kind() == RunKind.DISASTER, order.facts());
-            case Action.Promote(var name) -> moves(run, name).demote(order.epoch(), order.facts());
-            default -> new Outcome.Done("nothing to put back");
+            case StepAction.Promote(var name) -> moves(run, name).demote(order.epoch(), order.facts());
+            default -> new StepOutcome.Done("nothing to put back");
         };
     }
 
     /** Clients of the old site go to the new one. Who fails back has them return to where they were drained from. */
-    private Outcome shift(Order order, int percent) {
-        Run run = order.run();
+    private StepOutcome shift(StepTask order, int percent) {
+        DrillRun run = order.run();
         boolean isReturn = run.kind() == RunKind.FAILBACK;
         String site = isReturn ? run.to() : run.from();
         int gone = isReturn ? 100 - percent : percent;
-        Practice practice = run.plan().practice();
+        PracticeSchedule practice = run.plan().practice();
         Duration lasting = run.kind() == RunKind.PRACTICE && practice != null ? practice.lasting() : null;
         String words = isReturn
                 ? percent + "% of " + site + "'s clients are back"
                 : gone + "% of " + site + "'s clients go to " + run.to();
         change(order, site, gone == 0 ? null : SiteDrain.part(gone, lasting), words);
-        return new Outcome.Done(words);
+        return new StepOutcome.Done(words);
     }
 
     /** A disaster may move clients to a site that an earlier failover has drained. */
-    private void change(Order order, String site, @Nullable SiteDrain how, String words) {
-        Run run = order.run();
+    private void change(StepTask order, String site, @Nullable SiteDrain how, String words) {
+        DrillRun run = order.run();
         List<ConfigChange> changes = new ArrayList<>(List.of(new ConfigChange.Drain(site, how)));
         if (run.kind() == RunKind.DISASTER && drainOf(run.to()) != null) {
             changes.add(new ConfigChange.Drain(run.to(), /* how= */ null));
@@ -183,7 +183,7 @@ public final class PlanExecutor implements Executor, AutoCloseable {
     }
 
     private @Nullable SiteDrain drainOf(String name) {
-        return FrontDoors.read(plan, store, folder).frontDoor().sites().stream()
+        return ProxyConfigSnapshot.read(plan, store, folder).frontDoor().sites().stream()
                 .filter(site -> site.name().equals(name))
                 .map(SiteConfig::drain)
                 .filter(Objects::nonNull)
@@ -191,8 +191,8 @@ public final class PlanExecutor implements Executor, AutoCloseable {
                 .orElse(null);
     }
 
-    private Outcome drain(Order order, Duration over) throws InterruptedException {
-        Run run = order.run();
+    private StepOutcome drain(StepTask order, Duration over) throws InterruptedException {
+        DrillRun run = order.run();
         if (over.isZero() || run.kind() == RunKind.FAILBACK) {
             return shift(order, 100);
         }
@@ -200,34 +200,34 @@ public final class PlanExecutor implements Executor, AutoCloseable {
         SiteDrain drain = drainOf(run.from());
         if (drain == null || !drain.over().equals(over)) {
             drain = SiteDrain.slowly(over);
-            change(order, run.from(), drain, "its clients leave within " + DurationRange.format(over));
+            change(order, run.from(), drain, "its clients leave within " + DurationBounds.format(over));
         }
         long left =
                 Duration.between(order.turn().time(), drain.since().plus(over)).toMillis();
         TimeUnit.MILLISECONDS.sleep(Math.max(0, left));
-        return new Outcome.Done(run.from() + "'s clients have left");
+        return new StepOutcome.Done(run.from() + "'s clients have left");
     }
 
-    private Outcome verify(Run run, List<String> journeys) throws InterruptedException {
+    private StepOutcome verify(DrillRun run, List<String> journeys) throws InterruptedException {
         for (String name : journeys) {
             String trouble = journey(run, name);
             if (trouble != null) {
-                return new Outcome.Failed(trouble);
+                return new StepOutcome.Failed(trouble);
             }
         }
-        return new Outcome.Done(
+        return new StepOutcome.Done(
                 String.join(", ", journeys) + (journeys.size() == 1 ? " works at " : " work at ") + run.to());
     }
 
     /** At the new site's own address: DNS may send clients elsewhere still. */
-    private @Nullable String journey(Run run, String name) throws InterruptedException {
+    private @Nullable String journey(DrillRun run, String name) throws InterruptedException {
         Journey journey = plan.journeys().get(name);
-        List<InetAddress> there = FrontDoors.read(plan, store, folder).addresses(run.to());
-        Vantage vantage = plan.vantage();
+        List<InetAddress> there = ProxyConfigSnapshot.read(plan, store, folder).addresses(run.to());
+        VantagePoint vantage = plan.vantage();
         if (journey != null && !there.isEmpty()) {
-            vantage = vantage.with(new Names.At(new InetSocketAddress(there.getFirst(), port(journey))));
+            vantage = vantage.with(new NameResolution.At(new InetSocketAddress(there.getFirst(), port(journey))));
         }
-        return new Journeys(plan).trouble(name, vantage);
+        return new JourneyRunner(plan).trouble(name, vantage);
     }
 
     /** Where its first request goes. */
@@ -238,30 +238,30 @@ public final class PlanExecutor implements Executor, AutoCloseable {
         return place.getPort() >= 0 ? place.getPort() : "https".equals(place.getScheme()) ? HTTPS : HTTP;
     }
 
-    private Outcome call(HttpStep request) throws IOException, InterruptedException {
+    private StepOutcome call(HttpStep request) throws IOException, InterruptedException {
         var one = new Journey(request.name(), plan.secrets().keySet(), List.of(request));
-        String trouble = Journeys.trouble(new Journeys(plan).take(one, plan.vantage()));
-        return trouble == null ? new Outcome.Done("answered as expected") : new Outcome.Failed(trouble);
+        String trouble = JourneyRunner.trouble(new JourneyRunner(plan).take(one, plan.vantage()));
+        return trouble == null ? new StepOutcome.Done("answered as expected") : new StepOutcome.Failed(trouble);
     }
 
-    private static Outcome command(Order order, List<String> words) throws IOException, InterruptedException {
+    private static StepOutcome command(StepTask order, List<String> words) throws IOException, InterruptedException {
         // With its own timeout, a command that hangs fails like any other, which a disaster may ignore.
-        Programs.Result result = Programs.run(
+        PlanCommandRunner.Result result = PlanCommandRunner.run(
                 words,
                 environment(order.run(), order.step(), order.epoch()),
                 order.step().timeout());
-        return result.exitCode() == 0 ? new Outcome.Done(result.words()) : new Outcome.Failed(result.words());
+        return result.exitCode() == 0 ? new StepOutcome.Done(result.words()) : new StepOutcome.Failed(result.words());
     }
 
     /** Returns the environment variables of a step's command. */
-    public static Map<String, String> environment(Run run, Step step, long epoch) {
+    public static Map<String, String> environment(DrillRun run, RunbookStep step, long epoch) {
         Map<String, String> environment = new HashMap<>(variables(run));
         environment.put("HEADGATE_STEP", step.name());
         environment.put("HEADGATE_EPOCH", Long.toString(epoch));
         return environment;
     }
 
-    private static Map<String, String> variables(Run run) {
+    private static Map<String, String> variables(DrillRun run) {
         return Map.of(
                 "HEADGATE_RUN", Long.toString(run.id()),
                 "HEADGATE_KIND", run.kind().word(),
@@ -269,17 +269,17 @@ public final class PlanExecutor implements Executor, AutoCloseable {
                 "HEADGATE_TO", run.to());
     }
 
-    private Outcome confirm(Order order, String question) throws InterruptedException {
+    private StepOutcome confirm(StepTask order, String question) throws InterruptedException {
         long run = order.run().id();
         String step = order.step().name();
         prompt.ask(run, step, question);
         while (true) {
-            for (Said said : drills.said(run).values()) {
-                if (said.step().equals(step) && said.what().equals(Said.YES)) {
-                    return new Outcome.Done(said.by() + " says yes");
+            for (OperatorSignal said : drills.said(run).values()) {
+                if (said.step().equals(step) && said.what().equals(OperatorSignal.YES)) {
+                    return new StepOutcome.Done(said.by() + " says yes");
                 }
-                if (said.step().equals(step) && said.what().equals(Said.NO)) {
-                    return new Outcome.Failed(said.by() + " says no");
+                if (said.step().equals(step) && said.what().equals(OperatorSignal.NO)) {
+                    return new StepOutcome.Failed(said.by() + " says no");
                 }
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
@@ -287,7 +287,7 @@ public final class PlanExecutor implements Executor, AutoCloseable {
     }
 
     /** Waits until it holds, for as long as it has to. */
-    private Outcome await(Order order, Gate gate) throws InterruptedException {
+    private StepOutcome await(StepTask order, StepCondition gate) throws InterruptedException {
         long begin = System.nanoTime();
         long allowed = order.step().timeout().plus(gate.lasting()).toNanos();
         long since = begin;
@@ -297,29 +297,29 @@ public final class PlanExecutor implements Executor, AutoCloseable {
             if (trouble != null) {
                 since = now;
             } else if (now - since >= gate.lasting().toNanos()) {
-                return new Outcome.Done(
+                return new StepOutcome.Done(
                         gate.lasting().isZero()
                                 ? "as it has to be"
-                                : "as it has to be, for " + DurationRange.format(gate.lasting()));
+                                : "as it has to be, for " + DurationBounds.format(gate.lasting()));
             }
             if (now - begin > allowed) {
-                return new Outcome.Failed(trouble == null ? "it held, but not for long enough" : trouble);
+                return new StepOutcome.Failed(trouble == null ? "it held, but not for long enough" : trouble);
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
         }
     }
 
     @Override
-    public @Nullable String trouble(Run run, Guard guard) throws InterruptedException {
+    public @Nullable String trouble(DrillRun run, RunGuard guard) throws InterruptedException {
         Duration limit = guard.patience().compareTo(ANSWER) > 0 ? guard.patience() : ANSWER;
         return trouble(run, guard.gate(), limit, /* isAtNewSite= */ false);
     }
 
     /** @param limit of the gate's command */
-    private @Nullable String trouble(Run run, Gate gate, Duration limit, boolean isAtNewSite)
+    private @Nullable String trouble(DrillRun run, StepCondition gate, Duration limit, boolean isAtNewSite)
             throws InterruptedException {
         for (String name : gate.journeys()) {
-            String trouble = isAtNewSite ? journey(run, name) : new Journeys(plan).trouble(name, plan.vantage());
+            String trouble = isAtNewSite ? journey(run, name) : new JourneyRunner(plan).trouble(name, plan.vantage());
             if (trouble != null) {
                 return trouble;
             }
@@ -334,7 +334,7 @@ public final class PlanExecutor implements Executor, AutoCloseable {
             return null;
         }
         try {
-            Programs.Result result = Programs.run(gate.command(), variables(run), limit);
+            PlanCommandRunner.Result result = PlanCommandRunner.run(gate.command(), variables(run), limit);
             return result.exitCode() == 0 ? null : gate.command().getFirst() + ": " + result.words();
         } catch (IOException e) {
             return e.getMessage();
@@ -347,7 +347,7 @@ public final class PlanExecutor implements Executor, AutoCloseable {
     }
 
     @Override
-    public boolean hasTakenWrites(Run run, String name, Map<String, String> facts) {
+    public boolean hasTakenWrites(DrillRun run, String name, Map<String, String> facts) {
         return moves(run, name).hasTakenWrites(facts);
     }
 

@@ -1,14 +1,14 @@
 package io.headgate.drill.run;
 
-import io.headgate.drill.plan.Action;
 import io.headgate.drill.plan.DrillPlan;
-import io.headgate.drill.plan.Gate;
-import io.headgate.drill.plan.Practice;
+import io.headgate.drill.plan.PracticeSchedule;
 import io.headgate.drill.plan.RunKind;
-import io.headgate.drill.plan.Step;
+import io.headgate.drill.plan.RunbookStep;
+import io.headgate.drill.plan.StepAction;
+import io.headgate.drill.plan.StepCondition;
+import io.headgate.drill.plan.StepRollback;
 import io.headgate.drill.plan.StepScope;
-import io.headgate.drill.plan.Undo;
-import io.headgate.failover.StoreSpec;
+import io.headgate.failover.DataStoreSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,13 +31,13 @@ public final class Runbook {
     private Runbook() {}
 
     /** Returns the steps in an order in which each follows those that it depends on. */
-    public static List<Step> of(Run run) {
+    public static List<RunbookStep> of(DrillRun run) {
         return of(run.plan(), run.kind(), run.from());
     }
 
     /** @param from the source site of the run */
-    public static List<Step> of(DrillPlan plan, RunKind kind, String from) {
-        List<Step> steps = included(from.equals(plan.from()) ? plan.steps() : plan.failbackSteps(), kind);
+    public static List<RunbookStep> of(DrillPlan plan, RunKind kind, String from) {
+        List<RunbookStep> steps = included(from.equals(plan.from()) ? plan.steps() : plan.failbackSteps(), kind);
         return switch (kind) {
             case FAILOVER, REHEARSAL -> steps;
             case DISASTER -> behind(confirmation(plan, from), steps);
@@ -48,10 +48,10 @@ public final class Runbook {
     }
 
     /** A step that depended on an omitted one depends on that one's predecessors instead. */
-    private static List<Step> included(List<Step> steps, RunKind kind) {
+    private static List<RunbookStep> included(List<RunbookStep> steps, RunKind kind) {
         Map<String, List<String>> omitted = new HashMap<>();
-        List<Step> included = new ArrayList<>();
-        for (Step step : steps) {
+        List<RunbookStep> included = new ArrayList<>();
+        for (RunbookStep step : steps) {
             List<String> after = step.after().stream()
                     .flatMap(name -> omitted.getOrDefault(name, List.of(name)).stream())
                     .toList();
@@ -65,9 +65,10 @@ public final class Runbook {
     }
 
     /** An operator must confirm that the source site is down, unless all its data stores stop writing by themselves. */
-    private static List<Step> confirmation(DrillPlan plan, String from) {
+    private static List<RunbookStep> confirmation(DrillPlan plan, String from) {
         List<String> stores = plan.steps().stream()
-                .flatMap(step -> step.action() instanceof Action.Fence(var store) ? Stream.of(store) : Stream.empty())
+                .flatMap(step ->
+                        step.action() instanceof StepAction.Fence(var store) ? Stream.of(store) : Stream.empty())
                 .filter(store -> !isGuarded(plan.stores().get(store)))
                 .distinct()
                 .toList();
@@ -76,15 +77,16 @@ public final class Runbook {
                 + " that it has not replicated are lost, and so are any later ones there.";
         return stores.isEmpty()
                 ? List.of()
-                : List.of(Step.of("presumed-gone", List.of(), new Action.Confirm(question), CONFIRM_TIMEOUT));
+                : List.of(
+                        RunbookStep.of("presumed-gone", List.of(), new StepAction.Confirm(question), CONFIRM_TIMEOUT));
     }
 
-    private static boolean isGuarded(@Nullable StoreSpec store) {
+    private static boolean isGuarded(@Nullable DataStoreSpec store) {
         return switch (store) {
-            case StoreSpec.Postgres postgres -> postgres.guardLease() != null;
-            case StoreSpec.Patroni patroni -> !patroni.hasStandbyCluster();
-            case StoreSpec.Commands commands -> commands.isGuarded();
-            case StoreSpec.Headgate _ -> true;
+            case DataStoreSpec.Postgres postgres -> postgres.guardLease() != null;
+            case DataStoreSpec.Patroni patroni -> !patroni.hasStandbyCluster();
+            case DataStoreSpec.Commands commands -> commands.isGuarded();
+            case DataStoreSpec.Headgate _ -> true;
             case null -> false;
         };
     }
@@ -92,40 +94,42 @@ public final class Runbook {
     /** Returns the data stores that the plan promotes. */
     public static List<String> promotedStores(DrillPlan plan) {
         return plan.steps().stream()
-                .flatMap(step -> step.action() instanceof Action.Promote(var store) ? Stream.of(store) : Stream.empty())
+                .flatMap(step ->
+                        step.action() instanceof StepAction.Promote(var store) ? Stream.of(store) : Stream.empty())
                 .distinct()
                 .toList();
     }
 
-    private static List<Step> rejoins(DrillPlan plan, int attempts, boolean awaitsLag) {
-        List<Step> steps = new ArrayList<>();
+    private static List<RunbookStep> rejoins(DrillPlan plan, int attempts, boolean awaitsLag) {
+        List<RunbookStep> steps = new ArrayList<>();
         for (String store : promotedStores(plan)) {
-            var caughtUp = new Gate(List.of(), new LinkedHashMap<>(Map.of(store, MAX_LAG)), List.of(), Duration.ZERO);
+            var caughtUp =
+                    new StepCondition(List.of(), new LinkedHashMap<>(Map.of(store, MAX_LAG)), List.of(), Duration.ZERO);
             String name = "rejoin-" + store;
-            boolean isTaken = plan.steps().stream().map(Step::name).anyMatch(name::equals);
-            steps.add(new Step(
+            boolean isTaken = plan.steps().stream().map(RunbookStep::name).anyMatch(name::equals);
+            steps.add(new RunbookStep(
                     isTaken && awaitsLag ? name + " first" : name,
                     new LinkedHashSet<>(),
-                    new Action.Rejoin(store),
-                    Gate.OPEN,
-                    awaitsLag ? caughtUp : Gate.OPEN,
+                    new StepAction.Rejoin(store),
+                    StepCondition.OPEN,
+                    awaitsLag ? caughtUp : StepCondition.OPEN,
                     REJOINED,
                     attempts,
-                    new Undo.Usual(),
+                    new StepRollback.Usual(),
                     StepScope.ALWAYS));
         }
         return steps;
     }
 
-    private static List<Step> behind(List<Step> first, List<Step> steps) {
-        List<String> names = first.stream().map(Step::name).toList();
-        List<Step> all = new ArrayList<>(first);
+    private static List<RunbookStep> behind(List<RunbookStep> first, List<RunbookStep> steps) {
+        List<String> names = first.stream().map(RunbookStep::name).toList();
+        List<RunbookStep> all = new ArrayList<>(first);
         steps.forEach(step -> all.add(step.after().isEmpty() ? step.after(names) : step));
         return all;
     }
 
-    private static List<Step> practice(DrillPlan plan) {
-        Practice practice = plan.practice();
+    private static List<RunbookStep> practice(DrillPlan plan) {
+        PracticeSchedule practice = plan.practice();
         if (practice == null) {
             throw new IllegalArgumentException(plan.name() + ": no practice (expected: practice: { share: 5%, ... })");
         }
@@ -133,16 +137,18 @@ public final class Runbook {
                 .flatMap(service -> service.journeys().stream())
                 .distinct()
                 .toList();
-        var away = new Step(
+        var away = new RunbookStep(
                 "away",
                 new LinkedHashSet<>(),
-                new Action.Shift(practice.percent(), /* before= */ 0),
-                Gate.OPEN,
-                new Gate(journeys, new LinkedHashMap<>(), List.of(), practice.lasting()),
+                new StepAction.Shift(practice.percent(), /* before= */ 0),
+                StepCondition.OPEN,
+                new StepCondition(journeys, new LinkedHashMap<>(), List.of(), practice.lasting()),
                 SHIFT_TIMEOUT,
                 /* attempts= */ 1,
-                new Undo.Usual(),
+                new StepRollback.Usual(),
                 StepScope.ALWAYS);
-        return List.of(away, Step.of("back", List.of("away"), new Action.Shift(0, practice.percent()), SHIFT_TIMEOUT));
+        return List.of(
+                away,
+                RunbookStep.of("back", List.of("away"), new StepAction.Shift(0, practice.percent()), SHIFT_TIMEOUT));
     }
 }

@@ -4,23 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
-import io.headgate.drill.plan.Action;
 import io.headgate.drill.plan.DrillPlan;
 import io.headgate.drill.plan.PlanReader;
 import io.headgate.drill.plan.PlanResult;
 import io.headgate.drill.plan.RunKind;
-import io.headgate.drill.plan.Step;
+import io.headgate.drill.plan.RunbookStep;
+import io.headgate.drill.plan.StepAction;
 import io.headgate.drill.run.Runbook;
-import io.headgate.failover.PostgresServer;
-import io.headgate.failover.StoreSpec;
+import io.headgate.failover.DataStoreSpec;
+import io.headgate.failover.PostgresServerSpec;
 import io.headgate.failover.postgres.PostgresDiscovery.Cluster;
 import io.headgate.failover.postgres.PostgresDiscovery.Patroni;
 import io.headgate.failover.postgres.PostgresDiscovery.Server;
 import io.headgate.failover.postgres.PostgresDiscovery.Unreached;
 import io.headgate.failover.postgres.PostgresTarget;
-import io.headgate.sandbox.model.Application;
-import io.headgate.sandbox.model.Network;
-import io.headgate.sandbox.model.ReadyCheck;
+import io.headgate.sandbox.model.ApplicationReadyCheck;
+import io.headgate.sandbox.model.ApplicationSpec;
+import io.headgate.sandbox.model.IpNetwork;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -71,11 +71,11 @@ class PlanDraftTest {
         return ((PlanResult.Valid) result).plan();
     }
 
-    private static StoreSpec.Postgres store(DrillPlan plan, String name) {
-        return (StoreSpec.Postgres) Objects.requireNonNull(plan.stores().get(name));
+    private static DataStoreSpec.Postgres store(DrillPlan plan, String name) {
+        return (DataStoreSpec.Postgres) Objects.requireNonNull(plan.stores().get(name));
     }
 
-    private static PostgresServer at(DrillPlan plan, String site) {
+    private static PostgresServerSpec at(DrillPlan plan, String site) {
         return Objects.requireNonNull(store(plan, "orders").servers().get(site));
     }
 
@@ -92,25 +92,27 @@ class PlanDraftTest {
         assertThat(at(plan, "east").host()).isEqualTo("db.east.example");
         assertThat(at(plan, "west"))
                 .extracting(
-                        PostgresServer::host,
-                        PostgresServer::port,
-                        PostgresServer::data,
-                        PostgresServer::configuration,
-                        PostgresServer::programs)
+                        PostgresServerSpec::host,
+                        PostgresServerSpec::port,
+                        PostgresServerSpec::data,
+                        PostgresServerSpec::configuration,
+                        PostgresServerSpec::programs)
                 .containsExactly("10.1.2.20", 5433, Path.of("/data: #1"), Path.of("/etc/pg"), Path.of("/pg/bin"));
         assertThat(store(plan, "orders").login().password()).isEqualTo(Path.of("/plans/orders.password"));
         assertThat(plan.steps())
-                .extracting(Step::action)
+                .extracting(RunbookStep::action)
                 .containsSubsequence(
-                        new Action.Fence("orders"), new Action.Promote("orders"), new Action.Rejoin("orders"));
+                        new StepAction.Fence("orders"),
+                        new StepAction.Promote("orders"),
+                        new StepAction.Rejoin("orders"));
         assertThat(Runbook.of(plan, RunKind.FAILBACK, "west"))
-                .extracting(Step::name)
+                .extracting(RunbookStep::name)
                 .doesNotHaveDuplicates();
         assertThat(plan.site("east").networks())
-                .containsExactly(Network.parse("10.0.1.0/24"), Network.parse("10.0.2.0/24"));
+                .containsExactly(IpNetwork.parse("10.0.1.0/24"), IpNetwork.parse("10.0.2.0/24"));
         assertThat(plan.site("west").names()).containsOnlyKeys("api.west.example", "db.east.example");
         assertThat(text).doesNotContain("hunter2");
-        assertThat(((StoreSpec.Postgres) plan.stores().firstEntry().getValue()).standbys())
+        assertThat(((DataStoreSpec.Postgres) plan.stores().firstEntry().getValue()).standbys())
                 .extracting(standby -> standby.name() + " " + standby.server().host())
                 .containsExactly("east-2 10.0.2.21");
     }
@@ -120,7 +122,7 @@ class PlanDraftTest {
         DrillPlan plan = checked(draft(
                 cluster(List.of(), server("10.0.2.20", true, Patroni.YES), server("10.1.2.20", false, Patroni.YES))));
 
-        assertThat(((StoreSpec.Patroni) plan.stores().firstEntry().getValue())
+        assertThat(((DataStoreSpec.Patroni) plan.stores().firstEntry().getValue())
                         .members()
                         .get("west"))
                 .containsValue(URI.create("http://10.1.2.20:8008"));
@@ -130,11 +132,11 @@ class PlanDraftTest {
     void applicationsComeFromTheTargetSitesEndpointsAndHealthChecks() {
         DrillPlan plan = checked(draft(cluster(List.of(), server("10.0.2.20", true, Patroni.NO))));
 
-        assertThat(plan.applications()).extracting(Application::name).containsExactly("shop", "api", "api-2");
+        assertThat(plan.applications()).extracting(ApplicationSpec::name).containsExactly("shop", "api", "api-2");
         assertThat(plan.applications().getFirst().ready())
-                .isEqualTo(new ReadyCheck.Answers(URI.create("http://10.1.1.10:9000/up")));
+                .isEqualTo(new ApplicationReadyCheck.Answers(URI.create("http://10.1.1.10:9000/up")));
         assertThat(plan.applications().getLast().ready())
-                .isEqualTo(new ReadyCheck.Succeeds(List.of("bash", "-c", "exec 3<>/dev/tcp/fd00::7/81")));
+                .isEqualTo(new ApplicationReadyCheck.Succeeds(List.of("bash", "-c", "exec 3<>/dev/tcp/fd00::7/81")));
     }
 
     @Test
@@ -156,6 +158,6 @@ class PlanDraftTest {
         DrillPlan plan = checked(draft());
 
         assertThat(plan.stores()).isEmpty();
-        assertThat(plan.steps()).extracting(Step::action).contains(new Action.Shift(5, 0));
+        assertThat(plan.steps()).extracting(RunbookStep::action).contains(new StepAction.Shift(5, 0));
     }
 }

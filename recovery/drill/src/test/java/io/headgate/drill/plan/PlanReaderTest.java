@@ -2,7 +2,7 @@ package io.headgate.drill.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.configuration.yaml.Problem;
+import io.headgate.configuration.yaml.ConfigProblem;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -29,8 +29,8 @@ final class PlanReaderTest {
                 steps:
                 """ + steps.indent(2);
         return PlanReader.read("plan.yaml", text, Path.of("/plans")).problems().stream()
-                .filter(problem -> problem.severity() == Problem.Severity.ERROR)
-                .map(Problem::toString)
+                .filter(problem -> problem.severity() == ConfigProblem.Severity.ERROR)
+                .map(ConfigProblem::toString)
                 .toList();
     }
 
@@ -38,7 +38,7 @@ final class PlanReaderTest {
     void theExampleIsReadAsItIsMeant() {
         DrillPlan plan = example();
         assertThat(plan.name()).isEqualTo("drill");
-        assertThat(plan.steps().stream().map(Step::name))
+        assertThat(plan.steps().stream().map(RunbookStep::name))
                 .containsExactly("ask", "stop-jobs", "fence", "promote", "look", "move", "start-jobs", "rejoin");
         assertThat(plan.steps().get(3).after()).containsExactly("fence");
         assertThat(plan.steps().get(5).ensures().lasting()).isEqualTo(Duration.ofSeconds(30));
@@ -56,8 +56,8 @@ final class PlanReaderTest {
                   tell: { command: [mail], undo: nothing }
                 """;
         var plan = ((PlanResult.Valid) PlanReader.read("p.yaml", text, Path.of("/"))).plan();
-        assertThat(plan.steps().stream().map(Step::name)).containsExactly("move 5%", "move 100%", "tell");
-        assertThat(plan.steps().get(1).action()).isEqualTo(new Action.Shift(100, 5));
+        assertThat(plan.steps().stream().map(RunbookStep::name)).containsExactly("move 5%", "move 100%", "tell");
+        assertThat(plan.steps().get(1).action()).isEqualTo(new StepAction.Shift(100, 5));
         assertThat(plan.steps().get(2).after()).containsExactly("move 100%");
     }
 

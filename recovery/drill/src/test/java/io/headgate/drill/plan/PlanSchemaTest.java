@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
-import io.headgate.configuration.yaml.Problem;
-import io.headgate.configuration.yaml.Problem.Kind;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -56,12 +56,12 @@ final class PlanSchemaTest {
 
     private boolean isRefusedByBothOrByNone(JsonNode document, String change) {
         boolean bySchema = !schema.validate(document).isEmpty();
-        List<Problem> problems =
+        List<ConfigProblem> problems =
                 PlanReader.read("plan.yaml", document.toString(), Path.of("/")).problems();
         if (bySchema) {
             assertThat(problems)
                     .as("refused by the schema, %s: %s", change, schema.validate(document))
-                    .anyMatch(problem -> problem.severity() == Problem.Severity.ERROR);
+                    .anyMatch(problem -> problem.severity() == ConfigProblem.Severity.ERROR);
         } else {
             assertThat(problems)
                     .as("accepted by the schema, %s", change)

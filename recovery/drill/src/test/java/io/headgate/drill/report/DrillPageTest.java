@@ -3,11 +3,11 @@ package io.headgate.drill.report;
 import static io.headgate.drill.report.SampleReports.part;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.drill.report.DrillReport.Found;
 import io.headgate.drill.report.DrillReport.Moment;
+import io.headgate.drill.report.DrillReport.ReportedFinding;
 import io.headgate.drill.report.DrillReport.ServiceReport;
-import io.headgate.failover.StoreCheck;
-import io.headgate.telemetry.Finding.Severity;
+import io.headgate.failover.DataStoreCheck;
+import io.headgate.telemetry.ReadinessFinding.Severity;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +22,7 @@ class DrillPageTest {
 
     @Test
     void theVerdictComesFirstAndTheTimesAddUp() {
-        var unknown = new StoreCheck("orders", "archive", StoreCheck.Result.UNKNOWN, "no restore_command");
+        var unknown = new DataStoreCheck("orders", "archive", DataStoreCheck.Result.UNKNOWN, "no restore_command");
 
         assertThat(visibleText(SampleReports.failover(unknown)))
                 .startsWith("Failover succeeded: west has taken over from east")
@@ -60,9 +60,10 @@ class DrillPageTest {
                             new ServiceReport(text, 1, 1, null, text),
                             new ServiceReport(text, 1, 1, SampleReports.moved().measured(), "")),
                     List.of(),
-                    List.of(new Found(SampleReports.finding("calls-other-site", Severity.CRITICAL, text, text), 0)),
+                    List.of(new ReportedFinding(
+                            SampleReports.finding("calls-other-site", Severity.CRITICAL, text, text), 0)),
                     List.of(text),
-                    List.of(new StoreCheck(text, text, StoreCheck.Result.FAILED, text)));
+                    List.of(new DataStoreCheck(text, text, DataStoreCheck.Result.FAILED, text)));
 
             assertThat(DrillPage.html(report, List.of(report)))
                     .doesNotContain("<b>")

@@ -15,9 +15,9 @@ import io.headgate.drill.report.ClientImpact.Kept;
 import io.headgate.drill.report.DrillReport.PartTime;
 import io.headgate.drill.report.DrillReport.ServiceReport;
 import io.headgate.drill.report.DrillVerdict.Level;
-import io.headgate.failover.StoreCheck;
-import io.headgate.probe.Measurement.Lost;
-import io.headgate.telemetry.Finding.Severity;
+import io.headgate.failover.DataStoreCheck;
+import io.headgate.probe.FailoverMeasurement.Lost;
+import io.headgate.telemetry.ReadinessFinding.Severity;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ class DrillVerdictTest {
     private static final List<String> REAL_KINDS = List.of("failover", "disaster", "failback", "practice", "rejoin");
 
     private static DrillVerdict verdict(
-            String kind, @Nullable String ending, ServiceReport service, StoreCheck... checks) {
+            String kind, @Nullable String ending, ServiceReport service, DataStoreCheck... checks) {
         return DrillVerdict.of(report(run(kind, ending, ""), List.of(), service, checks));
     }
 
@@ -85,9 +85,10 @@ class DrillVerdictTest {
 
     @Test
     void aFailedCheckOverridesEveryEndingAndAnUnknownOneIsListed() {
-        var failed = new StoreCheck("orders", "one-writer", StoreCheck.Result.FAILED, "both sites accept writes");
-        var unknown = new StoreCheck("orders", "archive", StoreCheck.Result.UNKNOWN, "no restore_command");
-        var passed = new StoreCheck("orders", "commit", StoreCheck.Result.PASSED, "a commit returned");
+        var failed =
+                new DataStoreCheck("orders", "one-writer", DataStoreCheck.Result.FAILED, "both sites accept writes");
+        var unknown = new DataStoreCheck("orders", "archive", DataStoreCheck.Result.UNKNOWN, "no restore_command");
+        var passed = new DataStoreCheck("orders", "commit", DataStoreCheck.Result.PASSED, "a commit returned");
         for (String kind : REAL_KINDS) {
             for (String ending : List.of("done", "put back")) {
                 DrillVerdict verdict = verdict(kind, ending, moved(), failed, passed);

@@ -1,15 +1,15 @@
 package io.headgate.drill.report;
 
-import io.headgate.drill.report.DrillReport.Found;
 import io.headgate.drill.report.DrillReport.Moment;
 import io.headgate.drill.report.DrillReport.PartTime;
+import io.headgate.drill.report.DrillReport.ReportedFinding;
 import io.headgate.drill.report.DrillReport.ServiceReport;
-import io.headgate.failover.StoreCheck;
+import io.headgate.failover.DataStoreCheck;
+import io.headgate.probe.FailoverMeasurement;
+import io.headgate.probe.FailoverPhase;
+import io.headgate.probe.HttpStepResult;
 import io.headgate.probe.JourneyResult;
-import io.headgate.probe.Measurement;
-import io.headgate.probe.Phase;
-import io.headgate.probe.StepResult;
-import io.headgate.telemetry.Finding;
+import io.headgate.telemetry.ReadinessFinding;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,28 +32,30 @@ final class SampleReports {
         return new PartTime(step, part, 1, BEGUN.toEpochMilli() + from, BEGUN.toEpochMilli() + to, result, words);
     }
 
-    static Measurement.Outage outage(long from, @Nullable Long to) {
-        return new Measurement.Outage(
+    static FailoverMeasurement.Outage outage(long from, @Nullable Long to) {
+        return new FailoverMeasurement.Outage(
                 "asking", BEGUN.plusMillis(from), to == null ? null : BEGUN.plusMillis(to), 2, "503");
     }
 
     /** Clients that reached west; {@code rtoMillis} is null if they were never served at east. */
-    static ServiceReport moved(@Nullable Long rtoMillis, Measurement.Lost lost) {
-        var client = new Measurement.Client("asking", rtoMillis == null ? null : BEGUN, BEGUN, rtoMillis, rtoMillis);
-        var phases = new LinkedHashMap<>(Map.of(Phase.PROMOTE, 40L, Phase.FENCE, 0L, Phase.WARM_UP, 2_960L));
-        return service(new Measurement(
+    static ServiceReport moved(@Nullable Long rtoMillis, FailoverMeasurement.Lost lost) {
+        var client =
+                new FailoverMeasurement.Client("asking", rtoMillis == null ? null : BEGUN, BEGUN, rtoMillis, rtoMillis);
+        var phases = new LinkedHashMap<>(
+                Map.of(FailoverPhase.PROMOTE, 40L, FailoverPhase.FENCE, 0L, FailoverPhase.WARM_UP, 2_960L));
+        return service(new FailoverMeasurement(
                 List.of(client), rtoMillis, rtoMillis, phases, lost, List.of(outage(4_000, 6_000L)), 2, 0, 2, null));
     }
 
     static ServiceReport moved() {
-        return moved(3_000L, new Measurement.Lost(24, List.of(), 0, 0));
+        return moved(3_000L, new FailoverMeasurement.Lost(24, List.of(), 0, 0));
     }
 
     /** Clients that stayed at east, where the canary does not read its writes back. */
-    static ServiceReport stayed(Measurement.Outage... outages) {
-        var client = new Measurement.Client("asking", BEGUN, null, null, null);
-        var lost = new Measurement.Lost(24, List.of(), 24, 0);
-        return service(new Measurement(
+    static ServiceReport stayed(FailoverMeasurement.Outage... outages) {
+        var client = new FailoverMeasurement.Client("asking", BEGUN, null, null, null);
+        var lost = new FailoverMeasurement.Lost(24, List.of(), 24, 0);
+        return service(new FailoverMeasurement(
                 List.of(client),
                 null,
                 null,
@@ -66,16 +68,16 @@ final class SampleReports {
                 null));
     }
 
-    private static ServiceReport service(Measurement measured) {
+    private static ServiceReport service(FailoverMeasurement measured) {
         return new ServiceReport("shop", 10_000, 1_000, measured, "");
     }
 
-    static DrillReport report(RunRecord run, List<PartTime> parts, ServiceReport service, StoreCheck... checks) {
+    static DrillReport report(RunRecord run, List<PartTime> parts, ServiceReport service, DataStoreCheck... checks) {
         List<Moment> turns = List.of(new Moment(BEGUN.toEpochMilli() + 3_260, "ann@ops/12 carries it out"));
         return new DrillReport(run, parts, turns, List.of(service), List.of(), List.of(), List.of(), List.of(checks));
     }
 
-    static DrillReport failover(StoreCheck... checks) {
+    static DrillReport failover(DataStoreCheck... checks) {
         return report(
                 run("failover", "done", ""),
                 List.of(
@@ -99,16 +101,16 @@ final class SampleReports {
                 service);
     }
 
-    static Finding finding(String id, Finding.Severity severity, String subject, String message) {
-        return new Finding(
+    static ReadinessFinding finding(String id, ReadinessFinding.Severity severity, String subject, String message) {
+        return new ReadinessFinding(
                 id, severity, subject, message, "an address at west", new LinkedHashMap<>(Map.of("to", message)));
     }
 
-    static DrillReport rehearsal(String ending, Finding... findings) {
+    static DrillReport rehearsal(String ending, ReadinessFinding... findings) {
         boolean hasPassed = ending.equals("passed");
-        var request = new StepResult(
+        var request = new HttpStepResult(
                 "order a cup",
-                hasPassed ? StepResult.Outcome.PASSED : StepResult.Outcome.FAILED,
+                hasPassed ? HttpStepResult.Outcome.PASSED : HttpStepResult.Outcome.FAILED,
                 "10.1.1.5",
                 "PUT /orders/1",
                 hasPassed ? "200" : "503",
@@ -122,7 +124,9 @@ final class SampleReports {
                 List.of(),
                 List.of(),
                 List.of(new JourneyResult("order", List.of(request))),
-                List.of(findings).stream().map(finding -> new Found(finding, 0)).toList(),
+                List.of(findings).stream()
+                        .map(finding -> new ReportedFinding(finding, 0))
+                        .toList(),
                 List.of("stores.orders: it has one member, in memory", "stores.orders: it speaks plain text"),
                 List.of());
     }
@@ -130,10 +134,14 @@ final class SampleReports {
     static DrillReport dependentRehearsal() {
         return rehearsal(
                 "failed",
-                finding("journey-failed", Finding.Severity.CRITICAL, "journeys.order", "order a cup: status 503"),
+                finding(
+                        "journey-failed",
+                        ReadinessFinding.Severity.CRITICAL,
+                        "journeys.order",
+                        "order a cup: status 503"),
                 finding(
                         "calls-other-site",
-                        Finding.Severity.CRITICAL,
+                        ReadinessFinding.Severity.CRITICAL,
                         "applications.shop",
                         "calls 10.0.1.10:9000, an address of east"));
     }

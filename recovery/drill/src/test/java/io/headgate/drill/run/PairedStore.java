@@ -1,15 +1,15 @@
 package io.headgate.drill.run;
 
+import io.headgate.failover.ActionResult;
 import io.headgate.failover.CopyEstimate;
+import io.headgate.failover.CopyPlacement;
 import io.headgate.failover.CopyProgress;
 import io.headgate.failover.DataStore;
-import io.headgate.failover.Done;
-import io.headgate.failover.Fork;
-import io.headgate.failover.ForkPlace;
-import io.headgate.failover.Position;
-import io.headgate.failover.Standing;
-import io.headgate.failover.Standing.Role;
-import io.headgate.telemetry.Finding;
+import io.headgate.failover.DataStoreCopy;
+import io.headgate.failover.ReplicationPosition;
+import io.headgate.failover.ReplicationStatus;
+import io.headgate.failover.ReplicationStatus.Role;
+import io.headgate.telemetry.ReadinessFinding;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -118,12 +118,12 @@ final class PairedStore implements DataStore {
         }
     }
 
-    private Position position(String site) {
-        return new Position(Integer.toString(data(site).size()));
+    private ReplicationPosition position(String site) {
+        return new ReplicationPosition(Integer.toString(data(site).size()));
     }
 
-    private Done done(String site, String said) {
-        return new Done(/* wasDone= */ false, position(site), site + said, new LinkedHashMap<>());
+    private ActionResult done(String site, String said) {
+        return new ActionResult(/* wasDone= */ false, position(site), site + said, new LinkedHashMap<>());
     }
 
     private void refuseSecondPrimary(String site) {
@@ -153,25 +153,25 @@ final class PairedStore implements DataStore {
     }
 
     @Override
-    public synchronized Standing standing(String site) {
+    public synchronized ReplicationStatus standing(String site) {
         meanwhile.run();
         replicate();
-        return new Standing(
+        return new ReplicationStatus(
                 site,
                 Objects.requireNonNull(roles.get(site)),
                 position(site),
-                new Standing.Lag(0, Duration.ZERO),
+                new ReplicationStatus.Lag(0, Duration.ZERO),
                 /* timeline= */ 1,
                 "");
     }
 
     @Override
-    public List<Finding> findings(String from, String to) {
+    public List<ReadinessFinding> findings(String from, String to) {
         return List.of();
     }
 
     @Override
-    public synchronized Done fence(String site, long next) {
+    public synchronized ActionResult fence(String site, long next) {
         begin(next);
         replicate();
         if (writer.equals(site)) {
@@ -180,14 +180,15 @@ final class PairedStore implements DataStore {
         }
         epoch = next;
         if (roles.get(site) == Role.STANDBY) {
-            return new Done(/* wasDone= */ true, /* position= */ null, site + " follows", new LinkedHashMap<>());
+            return new ActionResult(
+                    /* wasDone= */ true, /* position= */ null, site + " follows", new LinkedHashMap<>());
         }
         roles.put(site, Role.FENCED);
         return done(site, " has stopped");
     }
 
     @Override
-    public synchronized Done unfence(String site, long next) {
+    public synchronized ActionResult unfence(String site, long next) {
         begin(next);
         refuseSecondPrimary(site);
         write(site, next);
@@ -196,7 +197,7 @@ final class PairedStore implements DataStore {
     }
 
     @Override
-    public synchronized Done await(String site, Position position, Duration patience) {
+    public synchronized ActionResult await(String site, ReplicationPosition position, Duration patience) {
         if (data(site).size() < Integer.parseInt(position.text())) {
             throw new IllegalStateException(site + " has not everything");
         }
@@ -204,7 +205,7 @@ final class PairedStore implements DataStore {
     }
 
     @Override
-    public synchronized Done promote(String site, long next) {
+    public synchronized ActionResult promote(String site, long next) {
         begin(next);
         refuseSecondPrimary(site);
         if (roles.get(site) == Role.FENCED) {
@@ -214,21 +215,21 @@ final class PairedStore implements DataStore {
         if (roles.put(site, Role.PRIMARY) != Role.PRIMARY) {
             promotedAt.put(site, data(site).size());
         }
-        return new Done(
+        return new ActionResult(
                 /* wasDone= */ false,
-                new Position(promotedAt.getOrDefault(site, 0).toString()),
+                new ReplicationPosition(promotedAt.getOrDefault(site, 0).toString()),
                 site + " takes writes",
                 new LinkedHashMap<>());
     }
 
     @Override
-    public synchronized boolean hasTakenWrites(String site, Position since) {
+    public synchronized boolean hasTakenWrites(String site, ReplicationPosition since) {
         meanwhile.run();
         return data(site).size() > Integer.parseInt(since.text());
     }
 
     @Override
-    public synchronized Done rejoin(String site, String primary) {
+    public synchronized ActionResult rejoin(String site, String primary) {
         meanwhile.run();
         if (roles.get(primary) != Role.PRIMARY) {
             throw new IllegalStateException(primary + " takes no writes");
@@ -244,7 +245,7 @@ final class PairedStore implements DataStore {
     }
 
     @Override
-    public Fork fork(String site, ForkPlace place, Consumer<CopyProgress> progress) {
+    public DataStoreCopy fork(String site, CopyPlacement place, Consumer<CopyProgress> progress) {
         throw new UnsupportedOperationException(site);
     }
 

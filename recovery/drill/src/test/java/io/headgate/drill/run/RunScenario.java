@@ -2,12 +2,12 @@ package io.headgate.drill.run;
 
 import static io.headgate.property.Generators.enums;
 
-import io.headgate.drill.plan.Action;
-import io.headgate.drill.plan.Step;
-import io.headgate.drill.run.RunMachine.Effect;
-import io.headgate.drill.run.RunMachine.Ending;
-import io.headgate.drill.run.RunMachine.Input;
-import io.headgate.failover.Standing.Role;
+import io.headgate.drill.plan.RunbookStep;
+import io.headgate.drill.plan.StepAction;
+import io.headgate.drill.run.RunStateMachine.Effect;
+import io.headgate.drill.run.RunStateMachine.Ending;
+import io.headgate.drill.run.RunStateMachine.Input;
+import io.headgate.failover.ReplicationStatus.Role;
 import io.headgate.property.Generator;
 import io.headgate.simulation.Client;
 import io.headgate.simulation.ClientEnvironment;
@@ -50,11 +50,11 @@ final class RunScenario implements Scenario<String, RunScenario.Deed, Boolean> {
         STOP
     }
 
-    private final List<Step> steps;
+    private final List<RunbookStep> steps;
     private final Set<String> reached;
     private final Map<String, PairedStore> stores = new TreeMap<>();
     private final Map<String, Boolean> commands = new TreeMap<>();
-    private final List<Entry> journal = new ArrayList<>();
+    private final List<RunJournalEntry> journal = new ArrayList<>();
     private int percent;
     private boolean isStopped;
     private long epoch;
@@ -71,11 +71,11 @@ final class RunScenario implements Scenario<String, RunScenario.Deed, Boolean> {
     private @Nullable Ending ending;
 
     /** @param reached gets the situations that came up */
-    RunScenario(List<Step> steps, Set<String> reached) {
+    RunScenario(List<RunbookStep> steps, Set<String> reached) {
         this.steps = steps;
         this.reached = reached;
-        for (Step step : steps) {
-            if (step.action() instanceof Action.Promote(var store)) {
+        for (RunbookStep step : steps) {
+            if (step.action() instanceof StepAction.Promote(var store)) {
                 stores.put(store, new PairedStore(store, "east", "west"));
             }
         }
@@ -142,8 +142,8 @@ final class RunScenario implements Scenario<String, RunScenario.Deed, Boolean> {
                     : Map.of("east", Role.PRIMARY, "west", Role.STANDBY);
             probes.always(store.roles().equals(wanted), "a store is not left half", () -> how + " " + store.roles());
         }
-        for (Step step : steps) {
-            if (step.action() instanceof Action.Command) {
+        for (RunbookStep step : steps) {
+            if (step.action() instanceof StepAction.Command) {
                 probes.always(
                         commands.getOrDefault(step.name(), false) == isDone,
                         "a command is not left half",
@@ -163,10 +163,10 @@ final class RunScenario implements Scenario<String, RunScenario.Deed, Boolean> {
         return Set.of(DONE, PUT_BACK, TOO_LATE, TAKEN_OVER);
     }
 
-    /** A machine on which a runner lives: what {@link Runner} does, without waiting for anything. */
+    /** A machine on which a runner lives: what {@link DrillRunner} does, without waiting for anything. */
     private final class Machine implements Node<String> {
         private final NodeEnvironment<String> environment;
-        private @Nullable RunMachine run;
+        private @Nullable RunStateMachine run;
         private final Map<String, String> facts = new HashMap<>();
         private long own;
 
@@ -194,7 +194,7 @@ final class RunScenario implements Scenario<String, RunScenario.Deed, Boolean> {
             }
         }
 
-        private void watch(RunMachine its) {
+        private void watch(RunStateMachine its) {
             if (isStopped) {
                 take(new Input.Stopped("somebody"));
             }
@@ -213,9 +213,9 @@ final class RunScenario implements Scenario<String, RunScenario.Deed, Boolean> {
             holder = environment.self();
             leaseEndNanos = nowNanos + LEASE_NANOS;
             own = ++token;
-            var next = new RunMachine(steps);
+            var next = new RunStateMachine(steps);
             facts.clear();
-            for (Entry entry : journal) {
+            for (RunJournalEntry entry : journal) {
                 List<Effect> _ = next.step(entry.input(), entry.millis());
                 facts.putAll(entry.facts());
             }
@@ -224,7 +224,7 @@ final class RunScenario implements Scenario<String, RunScenario.Deed, Boolean> {
         }
 
         private void take(Input input) {
-            RunMachine its = run;
+            RunStateMachine its = run;
             if (its == null) {
                 return;
             }
@@ -238,7 +238,7 @@ final class RunScenario implements Scenario<String, RunScenario.Deed, Boolean> {
                     run = null; // another one has the turn: the store refuses the line
                     return;
                 }
-                Entry entry = Entry.of(journal.size() + 1, millis, input);
+                RunJournalEntry entry = RunJournalEntry.of(journal.size() + 1, millis, input);
                 facts.putAll(entry.facts());
                 journal.add(entry);
             }
@@ -248,13 +248,13 @@ final class RunScenario implements Scenario<String, RunScenario.Deed, Boolean> {
         private void carryOut(Effect effect) {
             switch (effect) {
                 case Effect.Begin(var name, var part, var attempt) -> {
-                    Step step = steps.stream()
+                    RunbookStep step = steps.stream()
                             .filter(each -> each.name().equals(name))
                             .findFirst()
                             .orElseThrow();
-                    long mine = Runner.epoch(own, journal.size());
+                    long mine = DrillRunner.epoch(own, journal.size());
                     environment.after(delay(), "do " + name, () -> {
-                        Outcome outcome = outcome(step, part, mine);
+                        StepOutcome outcome = outcome(step, part, mine);
                         environment.after(
                                 delay(), "say " + name, () -> take(new Input.Ended(name, part, attempt, outcome)));
                     });
@@ -269,34 +269,34 @@ final class RunScenario implements Scenario<String, RunScenario.Deed, Boolean> {
             return environment.random().nextLong(2 * LOOK_NANOS);
         }
 
-        private Outcome outcome(Step step, Part part, long mine) {
+        private StepOutcome outcome(RunbookStep step, StepPhase part, long mine) {
             int luck = environment.random().nextInt(10);
             if (luck == 0) {
-                return new Outcome.Failed("nothing was done");
+                return new StepOutcome.Failed("nothing was done");
             }
             try {
-                Outcome outcome = switch (part) {
-                    case CHECK, PROVE -> new Outcome.Done("holds");
+                StepOutcome outcome = switch (part) {
+                    case CHECK, PROVE -> new StepOutcome.Done("holds");
                     case ACT -> act(step, mine);
                     case UNDO -> undo(step, mine);
                 };
-                if (outcome instanceof Outcome.TooLate) {
+                if (outcome instanceof StepOutcome.TooLate) {
                     reached.add(TOO_LATE);
                 }
-                return luck == 1 ? new Outcome.Failed("it was done, and nobody heard of it") : outcome;
+                return luck == 1 ? new StepOutcome.Failed("it was done, and nobody heard of it") : outcome;
             } catch (IllegalStateException refused) {
-                return new Outcome.Failed(String.valueOf(refused.getMessage()));
+                return new StepOutcome.Failed(String.valueOf(refused.getMessage()));
             }
         }
 
-        private StoreMoves moves(String store) {
+        private DataStoreFailover moves(String store) {
             PairedStore its = Objects.requireNonNull(stores.get(store));
             its.meanwhile(() -> {
                 if (environment.random().nextInt(20) == 0) {
                     its.write();
                 }
             });
-            return new StoreMoves(its, "east", "west");
+            return new DataStoreFailover(its, "east", "west");
         }
 
         /** As transactions of the store do: who has lost the turn changes nothing. */
@@ -307,36 +307,36 @@ final class RunScenario implements Scenario<String, RunScenario.Deed, Boolean> {
             epoch = mine;
         }
 
-        private Outcome act(Step step, long mine) {
+        private StepOutcome act(RunbookStep step, long mine) {
             return switch (step.action()) {
-                case Action.Fence(var store) -> moves(store).fence(mine, /* isPresumedGone= */ false);
-                case Action.Promote(var store) -> moves(store).promote(mine, facts, Duration.ZERO);
-                case Action.Shift(var share, var _) -> {
+                case StepAction.Fence(var store) -> moves(store).fence(mine, /* isPresumedGone= */ false);
+                case StepAction.Promote(var store) -> moves(store).promote(mine, facts, Duration.ZERO);
+                case StepAction.Shift(var share, var _) -> {
                     fence(mine);
                     percent = share;
-                    yield new Outcome.Done("moved");
+                    yield new StepOutcome.Done("moved");
                 }
                 default -> {
                     fence(mine);
                     commands.put(step.name(), true);
-                    yield new Outcome.Done("ran");
+                    yield new StepOutcome.Done("ran");
                 }
             };
         }
 
-        private Outcome undo(Step step, long mine) {
+        private StepOutcome undo(RunbookStep step, long mine) {
             return switch (step.action()) {
-                case Action.Fence(var store) -> moves(store).unfence(mine, /* isPresumedGone= */ false, facts);
-                case Action.Promote(var store) -> moves(store).demote(mine, facts);
-                case Action.Shift(var _, var before) -> {
+                case StepAction.Fence(var store) -> moves(store).unfence(mine, /* isPresumedGone= */ false, facts);
+                case StepAction.Promote(var store) -> moves(store).demote(mine, facts);
+                case StepAction.Shift(var _, var before) -> {
                     fence(mine);
                     percent = before;
-                    yield new Outcome.Done("moved back");
+                    yield new StepOutcome.Done("moved back");
                 }
                 default -> {
                     fence(mine);
                     commands.put(step.name(), false);
-                    yield new Outcome.Done("ran back");
+                    yield new StepOutcome.Done("ran back");
                 }
             };
         }

@@ -5,19 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.configuration.model.SiteConfig;
 import io.headgate.configuration.objects.ConfigFiles;
-import io.headgate.configuration.yaml.Problem;
-import io.headgate.drill.Drills;
-import io.headgate.drill.plan.Action;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.drill.DrillCoordinator;
 import io.headgate.drill.plan.DrillPlan;
-import io.headgate.drill.plan.FrontDoors;
 import io.headgate.drill.plan.PlanReader;
 import io.headgate.drill.plan.PlanResult;
+import io.headgate.drill.plan.ProxyConfigSnapshot;
 import io.headgate.drill.plan.RunKind;
-import io.headgate.drill.plan.Step;
+import io.headgate.drill.plan.RunbookStep;
+import io.headgate.drill.plan.StepAction;
 import io.headgate.drill.report.DrillReport;
 import io.headgate.drill.report.RunRecord;
 import io.headgate.fleet.config.ConfigEditor;
-import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
 import java.nio.file.Path;
@@ -52,7 +52,7 @@ class RunbookTest {
     }
 
     private static List<String> problems(String steps) {
-        return read(steps).problems().stream().map(Problem::toString).toList();
+        return read(steps).problems().stream().map(ConfigProblem::toString).toList();
     }
 
     @Test
@@ -63,11 +63,11 @@ class RunbookTest {
                 """);
 
         assertThat(Runbook.of(plan, RunKind.FAILOVER, "east").getFirst().action())
-                .isEqualTo(new Action.Command(List.of("ssh", "10.0.1.10", "west", "${source.app}", "${HOME}")));
-        List<Step> back = Runbook.of(plan, RunKind.FAILBACK, "west");
+                .isEqualTo(new StepAction.Command(List.of("ssh", "10.0.1.10", "west", "${source.app}", "${HOME}")));
+        List<RunbookStep> back = Runbook.of(plan, RunKind.FAILBACK, "west");
         assertThat(back.getFirst().action())
-                .isEqualTo(new Action.Command(List.of("ssh", "10.1.1.10", "east", "${source.app}", "${HOME}")));
-        assertThat(((Action.Call) back.getLast().action()).request().url()).isEqualTo("http://10.0.1.10/start");
+                .isEqualTo(new StepAction.Command(List.of("ssh", "10.1.1.10", "east", "${source.app}", "${HOME}")));
+        assertThat(((StepAction.Call) back.getLast().action()).request().url()).isEqualTo("http://10.0.1.10/start");
     }
 
     @Test
@@ -75,10 +75,10 @@ class RunbookTest {
         DrillPlan plan = plan("a: { wait: 1s }\nb: { wait: 1s, only: failover }\nc: { wait: 1s }");
 
         assertThat(Runbook.of(plan, RunKind.FAILOVER, "east"))
-                .extracting(Step::name)
+                .extracting(RunbookStep::name)
                 .containsExactly("a", "b", "c");
-        List<Step> disaster = Runbook.of(plan, RunKind.DISASTER, "east");
-        assertThat(disaster).extracting(Step::name).containsExactly("a", "c");
+        List<RunbookStep> disaster = Runbook.of(plan, RunKind.DISASTER, "east");
+        assertThat(disaster).extracting(RunbookStep::name).containsExactly("a", "c");
         assertThat(disaster.getLast().after()).containsExactly("a");
     }
 
@@ -124,23 +124,24 @@ class RunbookTest {
     void aForcedDisasterAbandonsAStuckRunAndUndrainsItsTarget() throws Exception {
         try (var member = new EphemeralMember();
                 var store = new MemberStore(member, Duration.ofSeconds(30))) {
-            var editor = new ConfigEditor(new SharedConfiguration(store), ConfigFiles.elsewhere(directory));
+            var editor = new ConfigEditor(new ConfigRepository(store), ConfigFiles.elsewhere(directory));
             var objects = ConfigFiles.objects("front.yaml", """
                     sites: { east: { addresses: ["10.0.1.5"] }, west: { addresses: ["10.1.1.5"] } }
                     listeners: { web: { bind: "0.0.0.0:8080" } }
                     hosts: { "*": { routes: [{ respond: { body: hello } }] } }
                     """);
             editor.apply(
-                    new ConfigEditor.Wish(objects, Set.of(), /* isWhole= */ true, /* base= */ null, /* force= */ false),
-                    new ConfigEditor.Signature(Instant.EPOCH.toString(), "tester", ""));
-            var drills = new Drills(
-                    new Drills.Surroundings(store, directory, "tester", List.of(), (_, _, _) -> {}, _ -> {}));
+                    new ConfigEditor.EditRequest(
+                            objects, Set.of(), /* isWhole= */ true, /* base= */ null, /* force= */ false),
+                    new ConfigEditor.Attribution(Instant.EPOCH.toString(), "tester", ""));
+            var drills = new DrillCoordinator(
+                    new DrillCoordinator.Environment(store, directory, "tester", List.of(), (_, _, _) -> {}, _ -> {}));
             var plan = (PlanResult.Valid) read("move: { shift: 100% }");
             Path file = directory.resolve("plan.yaml");
             drills.run(RunKind.FAILOVER, plan, file, /* isForced= */ true);
             var stuck = new RunRecord(
                     0, "failback", "plan", "", "west", "east", Instant.EPOCH.toString(), "tester", null, null, "");
-            long id = Runner.inTurn(
+            long id = DrillRunner.inTurn(
                     store,
                     "gone",
                     InstantSource.system(),
@@ -152,7 +153,7 @@ class RunbookTest {
                     .isTrue();
 
             assertThat(new DrillStore(store).run(id).orElseThrow().ending()).isEqualTo("failed");
-            assertThat(FrontDoors.read(plan.plan(), store, directory)
+            assertThat(ProxyConfigSnapshot.read(plan.plan(), store, directory)
                             .frontDoor()
                             .sites())
                     .filteredOn(site -> site.drain() != null)
@@ -164,8 +165,9 @@ class RunbookTest {
     private DrillReport run(RunKind kind, String steps) throws Exception {
         try (var member = new EphemeralMember();
                 var store = new MemberStore(member, Duration.ofSeconds(30))) {
-            var around = new Drills.Surroundings(store, directory, "tester", List.of(), (_, _, _) -> {}, _ -> {});
-            return new Drills(around)
+            var around =
+                    new DrillCoordinator.Environment(store, directory, "tester", List.of(), (_, _, _) -> {}, _ -> {});
+            return new DrillCoordinator(around)
                     .run(kind, (PlanResult.Valid) read(steps), directory.resolve("plan.yaml"), /* isForced= */ true);
         }
     }

@@ -3,10 +3,10 @@ package io.headgate.failover.patroni;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreException.Kind;
 import io.headgate.failover.PatroniAccess;
-import io.headgate.failover.postgres.PostgresSession;
-import io.headgate.pki.Authorities;
+import io.headgate.failover.postgres.PostgresConnection;
 import io.headgate.pki.CertifiedKey;
-import io.headgate.pki.ClientTls;
+import io.headgate.pki.JdkClientTls;
+import io.headgate.pki.TrustedCas;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -148,7 +148,7 @@ final class PatroniApi implements AutoCloseable {
         if (file == null) {
             return Optional.empty();
         }
-        String credentials = access.user() + ":" + PostgresSession.readPassword("Patroni's REST API", file);
+        String credentials = access.user() + ":" + PostgresConnection.readPassword("Patroni's REST API", file);
         return Optional.of("Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8)));
     }
 
@@ -161,8 +161,8 @@ final class PatroniApi implements AutoCloseable {
             Path certificate = access.certificate();
             if (access.ca() != null || certificate != null) {
                 try {
-                    builder.sslContext(ClientTls.context(
-                            Authorities.read(Objects.requireNonNullElse(access.ca(), Authorities.SYSTEM)),
+                    builder.sslContext(JdkClientTls.context(
+                            TrustedCas.read(Objects.requireNonNullElse(access.ca(), TrustedCas.SYSTEM)),
                             certificate == null ? null : CertifiedKey.read(certificate, access.key())));
                 } catch (IOException e) {
                     throw new DataStoreException(Kind.SETUP, "TLS for Patroni's REST API: " + e.getMessage(), e);

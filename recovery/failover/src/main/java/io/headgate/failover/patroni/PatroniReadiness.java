@@ -1,12 +1,12 @@
 package io.headgate.failover.patroni;
 
 import io.headgate.failover.DataStoreException;
-import io.headgate.failover.StoreSpec;
+import io.headgate.failover.DataStoreSpec;
 import io.headgate.failover.postgres.FindingList;
 import io.headgate.failover.postgres.PostgresFacts;
 import io.headgate.failover.postgres.PostgresFindings;
-import io.headgate.telemetry.Finding;
-import io.headgate.telemetry.Finding.Severity;
+import io.headgate.telemetry.ReadinessFinding;
+import io.headgate.telemetry.ReadinessFinding.Severity;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -32,13 +32,13 @@ final class PatroniReadiness {
         findings = new FindingList(subject);
     }
 
-    List<Finding> findings(String from, String to) {
-        List<Finding> all = new ArrayList<>();
+    List<ReadinessFinding> findings(String from, String to) {
+        List<ReadinessFinding> all = new ArrayList<>();
         try {
             sites.verify();
             site(from);
             candidate(site(to));
-            StoreSpec.Postgres servers = sites.asPostgres(List.of(from, to));
+            DataStoreSpec.Postgres servers = sites.asPostgres(List.of(from, to));
             PostgresFacts primary = PostgresFacts.read(from, servers);
             if (primary.server().is("standby")) {
                 problem(from + " does not have the primary", "a run in the other direction");
@@ -50,7 +50,7 @@ final class PatroniReadiness {
             problem(String.valueOf(e.getMessage()), "members that answer Headgate, as the plan lists them");
         }
         all.addAll(findings.toList());
-        all.sort(Comparator.comparing(Finding::severity).reversed());
+        all.sort(Comparator.comparing(ReadinessFinding::severity).reversed());
         return all;
     }
 

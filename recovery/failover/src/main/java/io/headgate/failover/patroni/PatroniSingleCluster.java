@@ -1,7 +1,7 @@
 package io.headgate.failover.patroni;
 
-import io.headgate.failover.Patience;
-import io.headgate.failover.Program;
+import io.headgate.failover.ExternalProgram;
+import io.headgate.failover.Waits;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -27,7 +27,7 @@ record PatroniSingleCluster(PatroniSites sites) implements PatroniTopology {
     public void promote(String site) {
         var last = new AtomicReference<>("");
         BooleanSupplier isPrimary = () -> sites.isPrimary(site);
-        Patience.require(
+        Waits.require(
                 TIMEOUT,
                 () -> {
                     if (!isPrimary.getAsBoolean()) {
@@ -36,9 +36,9 @@ record PatroniSingleCluster(PatroniSites sites) implements PatroniTopology {
                                 .map(this::request)
                                 .ifPresent(last::set);
                     }
-                    return Patience.until(RETRY_PAUSE, isPrimary);
+                    return Waits.until(RETRY_PAUSE, isPrimary);
                 },
-                () -> "Patroni has not made " + site + " the primary" + Program.after(last.get()));
+                () -> "Patroni has not made " + site + " the primary" + ExternalProgram.after(last.get()));
     }
 
     /** A failover can lose writes, so it is only for a cluster without a leader. */
@@ -56,7 +56,7 @@ record PatroniSingleCluster(PatroniSites sites) implements PatroniTopology {
 
     @Override
     public void settle(String site) {
-        Patience.until(SETTLE_TIMEOUT, () -> sites.isPrimary(site));
+        Waits.until(SETTLE_TIMEOUT, () -> sites.isPrimary(site));
     }
 
     @Override

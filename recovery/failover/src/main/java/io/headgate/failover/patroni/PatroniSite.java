@@ -2,7 +2,7 @@ package io.headgate.failover.patroni;
 
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreException.Kind;
-import io.headgate.failover.PostgresServer;
+import io.headgate.failover.PostgresServerSpec;
 import io.headgate.failover.postgres.PostgresNode;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -45,7 +45,7 @@ record PatroniSite(String site, List<Member> members, String leader, boolean isP
                 leader = name;
             }
             if (names.contains(name) && member.has("host")) {
-                var server = PostgresServer.withoutShell(
+                var server = PostgresServerSpec.withoutShell(
                         member.path("host").asString(""), member.path("port").asInt(5432));
                 long lag = member.path("lag").isNumber() ? member.path("lag").asLong() : Long.MAX_VALUE;
                 boolean mayLead = !member.path("tags").path("nofailover").asBoolean(false);

@@ -2,9 +2,9 @@ package io.headgate.failover.patroni;
 
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreException.Kind;
-import io.headgate.failover.Patience;
-import io.headgate.failover.PostgresServer;
-import io.headgate.failover.StoreSpec;
+import io.headgate.failover.DataStoreSpec;
+import io.headgate.failover.PostgresServerSpec;
+import io.headgate.failover.Waits;
 import io.headgate.failover.postgres.PostgresCluster;
 import io.headgate.failover.postgres.PostgresIdentity;
 import io.headgate.failover.postgres.PostgresNode;
@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /** The sites of a data store under Patroni: their current members, by the REST API, and SQL access to those. */
-record PatroniSites(StoreSpec.Patroni spec, PatroniApi api) {
+record PatroniSites(DataStoreSpec.Patroni spec, PatroniApi api) {
     /** Returns the APIs that can describe or change a site: its own first, and in a single cluster all others. */
     List<URI> apis(String site) {
         List<URI> apis = new ArrayList<>(spec.members(site).values());
@@ -78,10 +78,11 @@ record PatroniSites(StoreSpec.Patroni spec, PatroniApi api) {
     }
 
     /** The same servers as a plain data store, for the readiness checks and rehearsal copies, which only read. */
-    StoreSpec.Postgres asPostgres(List<String> sites) {
-        var servers = new LinkedHashMap<String, PostgresServer>();
+    DataStoreSpec.Postgres asPostgres(List<String> sites) {
+        var servers = new LinkedHashMap<String, PostgresServerSpec>();
         sites.forEach(site -> servers.put(site, read(site).node().server()));
-        return new StoreSpec.Postgres(servers, spec.login(), spec.replication(), spec.copies(), /* guardLease= */ null);
+        return new DataStoreSpec.Postgres(
+                servers, spec.login(), spec.replication(), spec.copies(), /* guardLease= */ null);
     }
 
     /**
@@ -93,7 +94,7 @@ record PatroniSites(StoreSpec.Patroni spec, PatroniApi api) {
     void verify() {
         var systems = new ConcurrentSkipListMap<String, String>();
         var scopes = new ConcurrentSkipListMap<String, Set<String>>();
-        Patience.concurrently(PostgresCluster.QUERY_TIMEOUT, spec.sites(), site -> {
+        Waits.concurrently(PostgresCluster.QUERY_TIMEOUT, spec.sites(), site -> {
             Collection<URI> own = spec.members(site).values();
             JsonNode cluster = api.get(own, "/cluster");
             scopes.put(

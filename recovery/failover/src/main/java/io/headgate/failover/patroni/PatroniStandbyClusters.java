@@ -1,7 +1,7 @@
 package io.headgate.failover.patroni;
 
-import io.headgate.failover.Patience;
-import io.headgate.failover.PostgresServer;
+import io.headgate.failover.PostgresServerSpec;
+import io.headgate.failover.Waits;
 import io.headgate.failover.postgres.PostgresStatus;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -25,7 +25,7 @@ record PatroniStandbyClusters(PatroniSites sites) implements PatroniTopology {
      */
     @Override
     public String demote(String site) {
-        PostgresServer leader = sites.read(site).node().server();
+        PostgresServerSpec leader = sites.read(site).node().server();
         List<String> others = sites.others(site);
         for (String other : others) {
             JsonNode config = sites.config(other);
@@ -36,7 +36,7 @@ record PatroniStandbyClusters(PatroniSites sites) implements PatroniTopology {
             }
         }
         becomeStandby(site, others.getFirst());
-        Patience.require(
+        Waits.require(
                 TIMEOUT,
                 () -> sites.status(site).filter(PostgresStatus::isStandby).isPresent(),
                 () -> "Patroni has not demoted " + site);
@@ -62,11 +62,11 @@ record PatroniStandbyClusters(PatroniSites sites) implements PatroniTopology {
 
     /** The section has one port for all hosts. */
     private static JsonNode sectionFor(PatroniSite upstream) {
-        PostgresServer leader = upstream.node().server();
+        PostgresServerSpec leader = upstream.node().server();
         String hosts = upstream.members().stream()
                 .map(member -> member.node().server())
                 .filter(server -> server.port() == leader.port())
-                .map(PostgresServer::host)
+                .map(PostgresServerSpec::host)
                 .collect(Collectors.joining(","));
         return PatroniApi.object().put("host", hosts).put("port", leader.port());
     }
@@ -88,7 +88,7 @@ record PatroniStandbyClusters(PatroniSites sites) implements PatroniTopology {
     }
 
     private void awaitPrimary(String site) {
-        Patience.require(TIMEOUT, () -> sites.isPrimary(site), () -> "Patroni has not promoted " + site);
+        Waits.require(TIMEOUT, () -> sites.isPrimary(site), () -> "Patroni has not promoted " + site);
     }
 
     @Override

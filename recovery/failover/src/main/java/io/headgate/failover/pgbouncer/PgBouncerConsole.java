@@ -1,15 +1,15 @@
 package io.headgate.failover.pgbouncer;
 
+import io.headgate.failover.CommandHost.Script;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreException.Kind;
-import io.headgate.failover.Machine.Script;
-import io.headgate.failover.Patience;
-import io.headgate.failover.PgBouncer;
-import io.headgate.failover.PostgresServer;
-import io.headgate.failover.Program;
+import io.headgate.failover.ExternalProgram;
+import io.headgate.failover.PgBouncerSpec;
+import io.headgate.failover.PostgresServerSpec;
+import io.headgate.failover.Waits;
 import io.headgate.failover.postgres.LibpqConnection;
+import io.headgate.failover.postgres.PostgresConnection.Row;
 import io.headgate.failover.postgres.PostgresNode;
-import io.headgate.failover.postgres.PostgresSession.Row;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,12 +22,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pauses, repoints and resumes one PgBouncer through its admin console and its configuration file. Idempotent.
+ * Pauses, repoints and resumes one PgBouncerSpec through its admin console and its configuration file. Idempotent.
  *
- * <p>The console is reached with {@code psql} on PgBouncer's machine. The JDBC driver cannot connect to it: the driver
- * sends {@code SET extra_float_digits}, which PgBouncer up to 1.25 rejects.
+ * <p>The console is reached with {@code psql} on PgBouncerSpec's machine. The JDBC driver cannot connect to it: the
+ * driver sends {@code SET extra_float_digits}, which PgBouncerSpec up to 1.25 rejects.
  */
-public record PgBouncerConsole(PgBouncer pooler) {
+public record PgBouncerConsole(PgBouncerSpec pooler) {
     /**
      * {@code PAUSE} waits for open transactions, and in session mode for clients to disconnect. New queries are held
      * from its start, so the failover continues after this time, and the shutdown ends what is left.
@@ -113,7 +113,7 @@ public record PgBouncerConsole(PgBouncer pooler) {
         return database.number("paused") != 0;
     }
 
-    private static boolean leadsTo(Row database, PostgresServer server) {
+    private static boolean leadsTo(Row database, PostgresServerSpec server) {
         return database.text("host").equals(server.internalHost()) && database.number("port") == server.internalPort();
     }
 
@@ -121,7 +121,7 @@ public record PgBouncerConsole(PgBouncer pooler) {
     void pause() {
         List<Row> running =
                 databases().stream().filter(database -> !isPaused(database)).toList();
-        Patience.concurrently(
+        Waits.concurrently(
                 PostgresNode.SHORT, running, database -> console(PAUSE_TIMEOUT, List.of(command("PAUSE", database))));
         Set<String> names =
                 running.stream().map(database -> database.text("name")).collect(Collectors.toSet());
@@ -141,7 +141,7 @@ public record PgBouncerConsole(PgBouncer pooler) {
      *
      * @return whether anything changed
      */
-    boolean resumeAt(PostgresServer server) {
+    boolean resumeAt(PostgresServerSpec server) {
         List<Row> before = databases();
         PgBouncerFile file = read();
         PgBouncerFile repointed = file.pointedAt(pooler.databases(), server.internalHost(), server.internalPort());
@@ -168,7 +168,7 @@ public record PgBouncerConsole(PgBouncer pooler) {
         return isStale || !commands.isEmpty();
     }
 
-    private void reload(PostgresServer server) {
+    private void reload(PostgresServerSpec server) {
         console("RELOAD");
         for (Row database : databases()) {
             if (!leadsTo(database, server)) {
@@ -180,7 +180,7 @@ public record PgBouncerConsole(PgBouncer pooler) {
         }
     }
 
-    /** Returns why Headgate could not repoint this PgBouncer. Changes nothing. */
+    /** Returns why Headgate could not repoint this PgBouncerSpec. Changes nothing. */
     List<String> problems() {
         try {
             List<String> problems = new ArrayList<>();
@@ -206,7 +206,7 @@ public record PgBouncerConsole(PgBouncer pooler) {
     }
 
     /** Returns the databases that are paused or lead to another server. */
-    List<String> notServing(PostgresServer server) {
+    List<String> notServing(PostgresServerSpec server) {
         return databases().stream()
                 .filter(database -> isPaused(database) || !leadsTo(database, server))
                 .map(database -> database.text("name"))
@@ -220,14 +220,14 @@ public record PgBouncerConsole(PgBouncer pooler) {
 
     private String run(String action, Script script) {
         String what = pooler.name() + ": " + action;
-        Program.Ended ended =
+        ExternalProgram.Ended ended =
                 pooler.machine().program(what, script, PostgresNode.SHORT).run();
         if (ended.exitCode() != 0) {
             boolean isUnreachable = NO_ANSWER.contains(ended.exitCode())
                     && !REJECTED.matcher(ended.errors()).find();
             throw new DataStoreException(
                     isUnreachable ? Kind.UNREACHABLE : Kind.FAILED,
-                    what + " failed with exit code " + ended.exitCode() + Program.after(ended.errors()));
+                    what + " failed with exit code " + ended.exitCode() + ExternalProgram.after(ended.errors()));
         }
         return ended.output();
     }

@@ -115,7 +115,7 @@ public record Conninfo(SequencedMap<String, String> keywords) {
     /** The user, database and password of a login. The caller adds the CA, whose path depends on the machine. */
     static Conninfo of(String name, PostgresLogin login) {
         Conninfo conninfo = EMPTY.with("user", login.user()).with("dbname", login.database());
-        String password = PostgresSession.password(name, login);
+        String password = PostgresConnection.password(name, login);
         return password == null ? conninfo : conninfo.with("password", password);
     }
 

@@ -1,7 +1,7 @@
 package io.headgate.failover.postgres;
 
-import io.headgate.telemetry.Finding;
-import io.headgate.telemetry.Finding.Severity;
+import io.headgate.telemetry.ReadinessFinding;
+import io.headgate.telemetry.ReadinessFinding.Severity;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,7 +11,7 @@ public final class FindingList {
     private static final int MOST_SHOWN = 5;
 
     private final String subject;
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<ReadinessFinding> findings = new ArrayList<>();
 
     public FindingList(String subject) {
         this.subject = subject;
@@ -23,7 +23,7 @@ public final class FindingList {
         for (int index = 0; index < evidence.length; index += 2) {
             seen.put(evidence[index], evidence[index + 1]);
         }
-        findings.add(new Finding(id, severity, subject, message, expected, seen));
+        findings.add(new ReadinessFinding(id, severity, subject, message, expected, seen));
     }
 
     /** Adds one finding that lists the first few {@code items} after {@code heading}, unless there are none. */
@@ -35,7 +35,7 @@ public final class FindingList {
         }
     }
 
-    public List<Finding> toList() {
+    public List<ReadinessFinding> toList() {
         return List.copyOf(findings);
     }
 }

@@ -1,6 +1,6 @@
 package io.headgate.failover.postgres;
 
-import io.headgate.failover.postgres.PostgresSession.Row;
+import io.headgate.failover.postgres.PostgresConnection.Row;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;

@@ -1,8 +1,8 @@
 package io.headgate.failover.postgres;
 
+import io.headgate.failover.CommandHost.Script;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreException.Kind;
-import io.headgate.failover.Machine.Script;
 import io.headgate.failover.PostgresLogin;
 import java.io.IOException;
 import java.nio.file.Files;

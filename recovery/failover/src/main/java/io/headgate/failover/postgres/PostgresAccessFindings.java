@@ -2,7 +2,7 @@ package io.headgate.failover.postgres;
 
 import io.headgate.failover.postgres.HbaComparison.Client;
 import io.headgate.failover.postgres.HbaComparison.Difference;
-import io.headgate.telemetry.Finding.Severity;
+import io.headgate.telemetry.ReadinessFinding.Severity;
 import java.util.List;
 
 /** Reports the differences between the {@code pg_hba.conf} files of a primary and a standby. No I/O. */

@@ -1,16 +1,16 @@
 package io.headgate.failover.postgres;
 
 import io.headgate.failover.DataStore;
+import io.headgate.failover.DataStoreCheck;
+import io.headgate.failover.DataStoreCheck.Result;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreException.Kind;
 import io.headgate.failover.ExpectedState;
-import io.headgate.failover.Patience;
-import io.headgate.failover.Standing;
-import io.headgate.failover.Standing.Role;
-import io.headgate.failover.StoreCheck;
-import io.headgate.failover.StoreCheck.Result;
+import io.headgate.failover.ReplicationStatus;
+import io.headgate.failover.ReplicationStatus.Role;
+import io.headgate.failover.Waits;
 import io.headgate.failover.WriterCheck;
-import io.headgate.failover.postgres.PostgresSession.Row;
+import io.headgate.failover.postgres.PostgresConnection.Row;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,12 +35,12 @@ public record PostgresAudit(String store, PostgresCluster cluster, ExpectedState
             """;
 
     /** @param isGuarded as {@link DataStore#isGuarded} */
-    public List<StoreCheck> run(boolean isGuarded) {
-        var standings = new LinkedHashMap<String, Standing>();
+    public List<DataStoreCheck> run(boolean isGuarded) {
+        var standings = new LinkedHashMap<String, ReplicationStatus>();
         cluster.nodes().forEach(node -> standings.put(node.name(), cluster.standingAlone(node)));
         var roles = new LinkedHashMap<String, Role>();
         standings.forEach((name, standing) -> roles.put(name, standing.role()));
-        List<StoreCheck> checks = new ArrayList<>();
+        List<DataStoreCheck> checks = new ArrayList<>();
         checks.add(WriterCheck.of(store, roles, name -> cluster.node(name).site(), expected, isGuarded));
         List<PostgresNode> primaries = cluster.nodes().stream()
                 .filter(node -> roles.get(node.name()) == Role.PRIMARY)
@@ -56,17 +56,17 @@ public record PostgresAudit(String store, PostgresCluster cluster, ExpectedState
 
     private record Verdict(Result result, String detail) {}
 
-    private StoreCheck check(String id, Supplier<Verdict> check) {
+    private DataStoreCheck check(String id, Supplier<Verdict> check) {
         try {
             Verdict verdict = check.get();
-            return new StoreCheck(store, id, verdict.result, verdict.detail);
+            return new DataStoreCheck(store, id, verdict.result, verdict.detail);
         } catch (DataStoreException e) {
-            return new StoreCheck(store, id, Result.UNKNOWN, String.valueOf(e.getMessage()));
+            return new DataStoreCheck(store, id, Result.UNKNOWN, String.valueOf(e.getMessage()));
         }
     }
 
     private Verdict commit(PostgresNode primary) {
-        try (PostgresSession session = cluster.open(primary, COMMIT_TIMEOUT)) {
+        try (PostgresConnection session = cluster.open(primary, COMMIT_TIMEOUT)) {
             Row backend = session.row(
                     "SELECT pg_backend_pid() AS pid, current_setting('synchronous_standby_names') AS names");
             try {
@@ -126,16 +126,16 @@ public record PostgresAudit(String store, PostgresCluster cluster, ExpectedState
         }
     }
 
-    private Verdict archive(PostgresNode primary, Collection<Standing> standings) {
+    private Verdict archive(PostgresNode primary, Collection<ReplicationStatus> standings) {
         String segment;
-        try (PostgresSession session = cluster.open(primary)) {
+        try (PostgresConnection session = cluster.open(primary)) {
             if (session.row("SHOW archive_mode").text("archive_mode").equals("off")) {
                 return new Verdict(Result.PASSED, primary.name() + " does not archive WAL.");
             }
             long failures = session.row(ARCHIVER).number("failures");
             segment = session.row("SELECT pg_walfile_name(pg_switch_wal()) AS segment")
                     .text("segment");
-            Patience.until(ARCHIVE_TIMEOUT, () -> {
+            Waits.until(ARCHIVE_TIMEOUT, () -> {
                 Row archiver = session.row(ARCHIVER);
                 return hasArchived(archiver, segment) || archiver.number("failures") > failures + 2;
             });
@@ -149,12 +149,12 @@ public record PostgresAudit(String store, PostgresCluster cluster, ExpectedState
             }
         }
         long timeline = WalFiles.timeline(segment);
-        for (Standing other : standings) {
+        for (ReplicationStatus other : standings) {
             if (other.timeline() > timeline) {
                 return abandoned(primary, timeline, other.site() + " is on timeline " + other.timeline());
             }
         }
-        for (Standing other : standings) {
+        for (ReplicationStatus other : standings) {
             int backlog = other.timeline() == 0 ? 0 : backlog(cluster.node(other.site()), primary);
             if (backlog > 0) {
                 return new Verdict(
@@ -172,7 +172,7 @@ public record PostgresAudit(String store, PostgresCluster cluster, ExpectedState
         String archives = primary.name() + " archives timeline " + timeline;
         List<String> silent = standings.stream()
                 .filter(other -> other.timeline() == 0)
-                .map(Standing::site)
+                .map(ReplicationStatus::site)
                 .toList();
         if (expected.lostSite() != null || !silent.isEmpty()) {
             String doubt = expected.lostSite() != null

@@ -1,14 +1,14 @@
 package io.headgate.failover.postgres;
 
+import io.headgate.failover.ActionResult;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreException.Kind;
-import io.headgate.failover.Done;
-import io.headgate.failover.Patience;
-import io.headgate.failover.Position;
+import io.headgate.failover.DataStoreSpec;
 import io.headgate.failover.PostgresLogin;
-import io.headgate.failover.Standing;
-import io.headgate.failover.Standing.Role;
-import io.headgate.failover.StoreSpec;
+import io.headgate.failover.ReplicationPosition;
+import io.headgate.failover.ReplicationStatus;
+import io.headgate.failover.ReplicationStatus.Role;
+import io.headgate.failover.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,7 +40,7 @@ public record PostgresCluster(List<PostgresNode> nodes, PostgresLogin login) {
         nodes = List.copyOf(nodes);
     }
 
-    static PostgresCluster of(StoreSpec.Postgres spec) {
+    static PostgresCluster of(DataStoreSpec.Postgres spec) {
         List<PostgresNode> nodes = new ArrayList<>();
         spec.servers().forEach((site, server) -> nodes.add(new PostgresNode(site, server)));
         spec.standbys()
@@ -52,7 +52,7 @@ public record PostgresCluster(List<PostgresNode> nodes, PostgresLogin login) {
         return nodes.stream()
                 .filter(node -> node.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> StoreSpec.unknown(
+                .orElseThrow(() -> DataStoreSpec.unknown(
                         name, nodes.stream().map(PostgresNode::name).toList()));
     }
 
@@ -60,16 +60,16 @@ public record PostgresCluster(List<PostgresNode> nodes, PostgresLogin login) {
         return nodes.stream().filter(other -> !other.name().equals(node.name())).toList();
     }
 
-    PostgresSession open(PostgresNode node) {
+    PostgresConnection open(PostgresNode node) {
         return open(node, QUERY_TIMEOUT);
     }
 
-    PostgresSession open(PostgresNode node, Duration timeout) {
-        return PostgresSession.open(node.name(), node.server(), login, login.database(), timeout);
+    PostgresConnection open(PostgresNode node, Duration timeout) {
+        return PostgresConnection.open(node.name(), node.server(), login, login.database(), timeout);
     }
 
-    public <T> T query(PostgresNode node, Function<PostgresSession, T> query) {
-        try (PostgresSession session = open(node)) {
+    public <T> T query(PostgresNode node, Function<PostgresConnection, T> query) {
+        try (PostgresConnection session = open(node)) {
             return query.apply(session);
         }
     }
@@ -79,9 +79,9 @@ public record PostgresCluster(List<PostgresNode> nodes, PostgresLogin login) {
      *
      * @return the results of those that answer, in the order of {@code some}
      */
-    <T> SequencedMap<PostgresNode, T> queryEach(List<PostgresNode> some, Function<PostgresSession, T> query) {
+    <T> SequencedMap<PostgresNode, T> queryEach(List<PostgresNode> some, Function<PostgresConnection, T> query) {
         var results = new ConcurrentHashMap<PostgresNode, T>();
-        Patience.concurrently(QUERY_TIMEOUT, some, node -> results.put(node, query(node, query)));
+        Waits.concurrently(QUERY_TIMEOUT, some, node -> results.put(node, query(node, query)));
         var ordered = new LinkedHashMap<PostgresNode, T>();
         for (PostgresNode node : some) {
             T result = results.get(node);
@@ -117,7 +117,7 @@ public record PostgresCluster(List<PostgresNode> nodes, PostgresLogin login) {
     }
 
     /** Returns a server's role and position, with the lag if it is a standby and the primary answers. */
-    Standing standing(PostgresNode node) {
+    ReplicationStatus standing(PostgresNode node) {
         Optional<PostgresStatus> status = tryStatus(node);
         if (status.isEmpty()) {
             return standingAlone(node);
@@ -129,7 +129,7 @@ public record PostgresCluster(List<PostgresNode> nodes, PostgresLogin login) {
     }
 
     /** As {@link #standing}, without the lag and so without waiting for other servers. */
-    Standing standingAlone(PostgresNode node) {
+    ReplicationStatus standingAlone(PostgresNode node) {
         String reason;
         try {
             return status(node).standing(node.name(), /* primary= */ null);
@@ -140,7 +140,7 @@ public record PostgresCluster(List<PostgresNode> nodes, PostgresLogin login) {
             // Only its machine can tell whether a server has stopped or is cut off.
             PostgresControl control = node.server().hasShell() ? node.look() : null;
             if (control != null && control.isThere() && !control.isRunning()) {
-                return new Standing(
+                return new ReplicationStatus(
                         node.name(),
                         control.hasSignal() ? Role.FENCED : Role.DOWN,
                         control.isClean() ? control.end().position() : null,
@@ -151,17 +151,17 @@ public record PostgresCluster(List<PostgresNode> nodes, PostgresLogin login) {
         } catch (DataStoreException e) {
             reason += "; " + e.getMessage();
         }
-        return Standing.unreachable(node.name(), reason);
+        return ReplicationStatus.unreachable(node.name(), reason);
     }
 
     /** Returns whether a standby is streaming a primary's timeline now. */
     public boolean isStreaming(PostgresNode node, PostgresNode primary) {
-        try (PostgresSession session = open(node)) {
+        try (PostgresConnection session = open(node)) {
             PostgresStatus.Receiver first = PostgresStatus.read(session).receiver();
             if (first == null || !first.streamsFrom(status(primary).position())) {
                 return false;
             }
-            Patience.pause(STABLE);
+            Waits.pause(STABLE);
             PostgresStatus.Receiver second = PostgresStatus.read(session).receiver();
             return second != null && second.pid() == first.pid();
         } catch (DataStoreException _) {
@@ -171,16 +171,16 @@ public record PostgresCluster(List<PostgresNode> nodes, PostgresLogin login) {
 
     /** Gives a standby time to connect, and returns whether it then streams the primary's timeline. */
     boolean awaitStreaming(PostgresNode node, PostgresNode primary) {
-        return Patience.until(CONNECT_TO_UPSTREAM, () -> isStreaming(node, primary));
+        return Waits.until(CONNECT_TO_UPSTREAM, () -> isStreaming(node, primary));
     }
 
     /** Waits until a standby has replayed the WAL up to a position. */
-    public Done awaitReplay(PostgresNode node, Position position, Duration timeout) {
-        PostgresPosition wanted = PostgresPosition.of(position);
-        try (PostgresSession session = open(node, CHECKPOINT_TIMEOUT)) {
+    public ActionResult awaitReplay(PostgresNode node, ReplicationPosition position, Duration timeout) {
+        WalPosition wanted = WalPosition.of(position);
+        try (PostgresConnection session = open(node, CHECKPOINT_TIMEOUT)) {
             boolean wasThere = hasReplayed(session, wanted);
-            boolean isThere = wasThere || Patience.until(timeout, () -> hasReplayed(session, wanted));
-            PostgresPosition now = PostgresStatus.read(session).position();
+            boolean isThere = wasThere || Waits.until(timeout, () -> hasReplayed(session, wanted));
+            WalPosition now = PostgresStatus.read(session).position();
             if (!isThere) {
                 throw new DataStoreException(
                         Kind.TIME,
@@ -188,13 +188,13 @@ public record PostgresCluster(List<PostgresNode> nodes, PostgresLogin login) {
                                 + Math.max(0, wanted.lsn() - now.lsn()) + " bytes behind (expected: " + position + ")");
             }
             var evidence = new LinkedHashMap<String, String>();
-            evidence.put("replayed", PostgresPosition.shown(now.lsn()));
+            evidence.put("replayed", WalPosition.shown(now.lsn()));
             evidence.put("timeline", String.valueOf(now.timeline()));
             evidence.put("wanted", position.text());
-            return new Done(
+            return new ActionResult(
                     wasThere,
                     now.position(),
-                    node.name() + " has replayed the WAL up to " + PostgresPosition.shown(wanted.lsn()),
+                    node.name() + " has replayed the WAL up to " + WalPosition.shown(wanted.lsn()),
                     evidence);
         }
     }
@@ -203,8 +203,8 @@ public record PostgresCluster(List<PostgresNode> nodes, PostgresLogin login) {
      * Positions on different timelines are not comparable. A standby's timeline can be out of date until its next
      * restartpoint, which is worth its cost only when the position fits.
      */
-    private static boolean hasReplayed(PostgresSession session, PostgresPosition wanted) {
-        PostgresPosition now = PostgresStatus.read(session).position();
+    private static boolean hasReplayed(PostgresConnection session, WalPosition wanted) {
+        WalPosition now = PostgresStatus.read(session).position();
         if (now.lsn() < wanted.lsn()) {
             return false;
         }

@@ -1,6 +1,6 @@
 package io.headgate.failover.postgres;
 
-import io.headgate.failover.GuardDecision;
+import io.headgate.failover.FencingPolicy;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -52,7 +52,7 @@ public record PostgresControl(Map<String, String> figures) {
 
     /** Returns the position at which replay of the last checkpoint starts. */
     long redoLsn() {
-        return PostgresPosition.lsn(figures.getOrDefault("Latest checkpoint's REDO location", "0/0"));
+        return WalPosition.lsn(figures.getOrDefault("Latest checkpoint's REDO location", "0/0"));
     }
 
     String state() {
@@ -90,22 +90,22 @@ public record PostgresControl(Map<String, String> figures) {
         return state().equals("shut down");
     }
 
-    public GuardDecision.Server server() {
+    public FencingPolicy.Server server() {
         if (equals(UNKNOWN)) {
-            return GuardDecision.Server.UNKNOWN;
+            return FencingPolicy.Server.UNKNOWN;
         }
         // What recovers alone has no clients, and ends by itself.
         if (!isRunning() || runs("alone")) {
-            return hasSignal() ? GuardDecision.Server.FENCED : GuardDecision.Server.DOWN;
+            return hasSignal() ? FencingPolicy.Server.FENCED : FencingPolicy.Server.DOWN;
         }
-        return isStandby() ? GuardDecision.Server.STANDBY : GuardDecision.Server.PRIMARY;
+        return isStandby() ? FencingPolicy.Server.STANDBY : FencingPolicy.Server.PRIMARY;
     }
 
     /**
      * Where its log ends, if it was stopped cleanly. The last record of a primary says that it was shut down, and
      * begins where this says less one: only who has replayed that record is beyond.
      */
-    PostgresPosition end() {
+    WalPosition end() {
         boolean isStandby = isInRecovery();
         String place = figures.getOrDefault(
                 isStandby ? "Minimum recovery ending location" : "Latest checkpoint location", "0/0");
@@ -114,9 +114,9 @@ public record PostgresControl(Map<String, String> figures) {
         // "epoch:xid", where pg_snapshot_xmax returns both in one 64-bit number.
         String[] transaction =
                 figures.getOrDefault("Latest checkpoint's NextXID", "0:0").split(":", 2);
-        return new PostgresPosition(
+        return new WalPosition(
                 Long.parseLong(timeline),
-                PostgresPosition.lsn(place) + (isStandby ? 0 : 1),
+                WalPosition.lsn(place) + (isStandby ? 0 : 1),
                 Long.parseLong(transaction[0]) << Integer.SIZE | Long.parseLong(transaction[1]));
     }
 }

@@ -1,21 +1,21 @@
 package io.headgate.failover.postgres;
 
+import io.headgate.failover.CommandHost;
+import io.headgate.failover.CommandHost.Script;
+import io.headgate.failover.CopyDirectories;
 import io.headgate.failover.CopyEstimate;
+import io.headgate.failover.CopyPlacement;
 import io.headgate.failover.CopyProgress;
+import io.headgate.failover.DataStoreCopy;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreException.Kind;
-import io.headgate.failover.Epochs;
-import io.headgate.failover.Fork;
-import io.headgate.failover.ForkFolders;
-import io.headgate.failover.ForkPlace;
-import io.headgate.failover.Kept;
-import io.headgate.failover.Machine;
-import io.headgate.failover.Machine.Script;
-import io.headgate.failover.Patience;
-import io.headgate.failover.Position;
-import io.headgate.failover.Program;
-import io.headgate.failover.StoreSpec;
-import io.headgate.failover.postgres.PostgresSession.Row;
+import io.headgate.failover.DataStoreSpec;
+import io.headgate.failover.ExternalProgram;
+import io.headgate.failover.FailoverLedger;
+import io.headgate.failover.ReplicationPosition;
+import io.headgate.failover.TetheredProcess;
+import io.headgate.failover.Waits;
+import io.headgate.failover.postgres.PostgresConnection.Row;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -137,12 +137,12 @@ public final class PostgresCopy {
             """;
 
     private final String name;
-    private final StoreSpec.Postgres spec;
-    private final Epochs epochs;
+    private final DataStoreSpec.Postgres spec;
+    private final FailoverLedger epochs;
     private final String site;
-    private final Machine machine;
+    private final CommandHost machine;
 
-    public PostgresCopy(String name, StoreSpec.Postgres spec, Epochs epochs, String site) {
+    public PostgresCopy(String name, DataStoreSpec.Postgres spec, FailoverLedger epochs, String site) {
         this.name = name;
         this.spec = spec;
         this.epochs = epochs;
@@ -150,19 +150,19 @@ public final class PostgresCopy {
         machine = spec.copies().machine();
     }
 
-    private PostgresSession open() {
-        return PostgresSession.open(
+    private PostgresConnection open() {
+        return PostgresConnection.open(
                 site, spec.server(site), spec.login(), spec.login().database(), ANSWER);
     }
 
     public CopyEstimate estimate(Path folder) {
-        try (PostgresSession session = open()) {
+        try (PostgresConnection session = open()) {
             return estimate(epochs, session.row(SITE).number("bytes") + LOG_BYTES, folder);
         }
     }
 
     /** What so many bytes take, by the last copy of the data store. */
-    public static CopyEstimate estimate(Epochs epochs, long bytes, Path folder) {
+    public static CopyEstimate estimate(FailoverLedger epochs, long bytes, Path folder) {
         var measured = epochs.copySpeed();
         double speed = measured.orElse(GUESSED_BYTES_PER_MILLISECOND);
         return new CopyEstimate(
@@ -181,21 +181,21 @@ public final class PostgresCopy {
         }
     }
 
-    public Fork make(ForkPlace place, Consumer<CopyProgress> progress) {
+    public DataStoreCopy make(CopyPlacement place, Consumer<CopyProgress> progress) {
         Row asked;
         List<Row> settings;
         List<Row> tablespaces;
-        ForkAccess access;
-        try (PostgresSession session = open()) {
+        CopyHbaConf access;
+        try (PostgresConnection session = open()) {
             asked = session.row(SITE);
-            settings = session.rows(ForkSettings.QUESTION);
+            settings = session.rows(CopyPostgresqlConf.QUESTION);
             tablespaces = session.rows(TABLESPACES);
-            access = ForkAccess.read(session, spec, site, place);
+            access = CopyHbaConf.read(session, spec, site, place);
         }
         CopyEstimate estimate = estimate(epochs, asked.number("bytes") + LOG_BYTES, place.folder());
         requireRoom(name, site, estimate, place.folder());
         requireVersion(asked.number("version"));
-        Path folder = new ForkFolders(name, place.folder()).make(machine);
+        Path folder = new CopyDirectories(name, place.folder()).make(machine);
         try {
             if (folder.toString().length() > MOST_SOCKET_FOLDER) {
                 throw new DataStoreException(
@@ -277,12 +277,12 @@ public final class PostgresCopy {
                 site,
                 "HEADGATE_FOLDER",
                 folder.resolve("data").toString());
-        new Program(name + ": " + what, words, environment, "", COPY, _ -> {}).succeed();
+        new ExternalProgram(name + ": " + what, words, environment, "", COPY, _ -> {}).succeed();
     }
 
-    private Fork serve(Path folder, ForkPlace place, List<Row> site, ForkAccess access, Row asked) {
+    private DataStoreCopy serve(Path folder, CopyPlacement place, List<Row> site, CopyHbaConf access, Row asked) {
         int port = port(place);
-        ForkSettings settings = ForkSettings.of(site, place, port, folder.toString());
+        CopyPostgresqlConf settings = CopyPostgresqlConf.of(site, place, port, folder.toString());
         var preparing = new Script(
                 PREPARING,
                 folder.toString(),
@@ -300,7 +300,7 @@ public final class PostgresCopy {
         String programs = spec.copies().programs().toString();
         boolean isDiscarded = !spec.copies().discard().isEmpty();
         var serving = new Script(SERVING, folder.toString(), programs, isDiscarded ? "keep" : "remove");
-        var server = new Kept(machine.within(place.within()).program("the copy of " + name, serving, START));
+        var server = new TetheredProcess(machine.within(place.within()).program("the copy of " + name, serving, START));
         try {
             String[] where = {
                 folder.toString(),
@@ -310,7 +310,7 @@ public final class PostgresCopy {
                 spec.login().database(),
                 place.within().isEmpty() ? "machine" : "namespace"
             };
-            Patience.require(
+            Waits.require(
                     START,
                     () -> isReady(folder, server, new Script(READY, where)),
                     () -> "the copy of " + name + " is not ready after " + START.toMinutes() + " minutes");
@@ -318,14 +318,14 @@ public final class PostgresCopy {
                     .succeed()
                     .output()
                     .strip();
-            return new Served(folder, server, new Position(position), place, port, differences);
+            return new Served(folder, server, new ReplicationPosition(position), place, port, differences);
         } catch (RuntimeException e) {
             server.close();
             throw e;
         }
     }
 
-    private boolean isReady(Path folder, Kept server, Script ready) {
+    private boolean isReady(Path folder, TetheredProcess server, Script ready) {
         if (server.hasSaid("ended")) {
             String log = machine.program(
                             "reading its log", new Script("tail -n 5 \"$1/log\"", folder.toString()), ANSWER)
@@ -336,7 +336,7 @@ public final class PostgresCopy {
         return machine.program("asking the copy", ready, ANSWER).run().exitCode() == 0;
     }
 
-    private static int port(ForkPlace place) {
+    private static int port(CopyPlacement place) {
         if (place.port() != 0) {
             return place.port();
         }
@@ -354,26 +354,32 @@ public final class PostgresCopy {
     void discard(Path folder) {
         var ending =
                 new Script(PostgresNode.KILLING + "[ ! -d \"$1/data\" ] || kill_server \"$1/data\"", folder.toString());
-        Patience.regardless(() -> {
+        Waits.regardless(() -> {
             machine.program("ending the copy", ending, ANSWER).succeed();
             if (!spec.copies().discard().isEmpty()) {
                 own("discarding a snapshot", spec.copies().discard(), folder);
             }
         });
-        ForkFolders.remove(folder, machine);
+        CopyDirectories.remove(folder, machine);
     }
 
     /** A copy that is served. */
-    private final class Served implements Fork {
+    private final class Served implements DataStoreCopy {
         private final Path folder;
-        private final Kept server;
-        private final Position position;
+        private final TetheredProcess server;
+        private final ReplicationPosition position;
         private final String host;
-        private final Machine inSandbox;
+        private final CommandHost inSandbox;
         private final int port;
         private final List<String> differences;
 
-        Served(Path folder, Kept server, Position position, ForkPlace place, int port, List<String> differences) {
+        Served(
+                Path folder,
+                TetheredProcess server,
+                ReplicationPosition position,
+                CopyPlacement place,
+                int port,
+                List<String> differences) {
             this.folder = folder;
             this.server = server;
             this.position = position;
@@ -384,7 +390,7 @@ public final class PostgresCopy {
         }
 
         @Override
-        public Position position() {
+        public ReplicationPosition position() {
             return position;
         }
 
@@ -408,7 +414,7 @@ public final class PostgresCopy {
         }
 
         @Override
-        public Optional<StoreSpec> replicate(
+        public Optional<DataStoreSpec> replicate(
                 String from, String to, int sourcePort, UnaryOperator<InetSocketAddress> entrance) {
             requireRoom(name, site, estimate(folder), folder);
             var pair = new PostgresCopyPair(folder, spec.copies().programs(), inSandbox, host, port, spec.login());

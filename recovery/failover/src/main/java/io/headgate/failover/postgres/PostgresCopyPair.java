@@ -1,14 +1,14 @@
 package io.headgate.failover.postgres;
 
+import io.headgate.failover.CommandHost;
+import io.headgate.failover.CommandHost.Script;
+import io.headgate.failover.DataStoreCopy;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreException.Kind;
-import io.headgate.failover.Fork;
-import io.headgate.failover.Machine;
-import io.headgate.failover.Machine.Script;
-import io.headgate.failover.PostgresCopies;
+import io.headgate.failover.DataStoreSpec;
+import io.headgate.failover.PostgresCopySettings;
 import io.headgate.failover.PostgresLogin;
-import io.headgate.failover.PostgresServer;
-import io.headgate.failover.StoreSpec;
+import io.headgate.failover.PostgresServerSpec;
 import io.headgate.pki.AddressText;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -30,7 +30,8 @@ import java.util.function.UnaryOperator;
  * @param directory has the copy in {@code data}
  * @param machine runs programs in the sandbox, as the copy's user
  */
-record PostgresCopyPair(Path directory, Path programs, Machine machine, String address, int port, PostgresLogin owner) {
+record PostgresCopyPair(
+        Path directory, Path programs, CommandHost machine, String address, int port, PostgresLogin owner) {
     private static final String ROLE = "headgate_rehearsal";
     private static final int PASSWORD_BYTES = 24;
     private static final Duration TIMEOUT = Duration.ofHours(12);
@@ -59,8 +60,8 @@ record PostgresCopyPair(Path directory, Path programs, Machine machine, String a
             : > data/standby.signal
             """;
 
-    /** Builds and starts the pair. Arguments and result are those of {@link Fork#replicate}. */
-    StoreSpec.Postgres build(String from, String to, int sourcePort, UnaryOperator<InetSocketAddress> entrance) {
+    /** Builds and starts the pair. Arguments and result are those of {@link DataStoreCopy#replicate}. */
+    DataStoreSpec.Postgres build(String from, String to, int sourcePort, UnaryOperator<InetSocketAddress> entrance) {
         var secret = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(secret);
         var script = new Script(
@@ -77,12 +78,12 @@ record PostgresCopyPair(Path directory, Path programs, Machine machine, String a
                         script.with(Map.of("NEW_PASSWORD", HexFormat.of().formatHex(secret))),
                         TIMEOUT)
                 .succeed();
-        var servers = new LinkedHashMap<String, PostgresServer>();
+        var servers = new LinkedHashMap<String, PostgresServerSpec>();
         servers.put(from, server("source", sourcePort, entrance));
         servers.put(to, server("data", port, entrance));
         var login = new PostgresLogin(ROLE, owner.database(), directory.resolve("password"), /* authority= */ null);
-        var spec = new StoreSpec.Postgres(
-                servers, login, login, PostgresCopies.of(programs, machine), /* guardLease= */ null);
+        var spec = new DataStoreSpec.Postgres(
+                servers, login, login, PostgresCopySettings.of(programs, machine), /* guardLease= */ null);
         PostgresCluster cluster = PostgresCluster.of(spec);
         cluster.nodes().forEach(PostgresNode::start);
         if (!cluster.awaitStreaming(cluster.node(to), cluster.node(from))) {
@@ -91,10 +92,10 @@ record PostgresCopyPair(Path directory, Path programs, Machine machine, String a
         return spec;
     }
 
-    private PostgresServer server(String name, int itsPort, UnaryOperator<InetSocketAddress> entrance) {
+    private PostgresServerSpec server(String name, int itsPort, UnaryOperator<InetSocketAddress> entrance) {
         InetSocketAddress outside = entrance.apply(new InetSocketAddress(InetAddress.ofLiteral(address), itsPort));
         Path data = directory.resolve(name);
-        return new PostgresServer(
+        return new PostgresServerSpec(
                 AddressText.of(outside.getAddress()),
                 outside.getPort(),
                 directory.toString(),

@@ -1,7 +1,7 @@
 package io.headgate.failover.postgres;
 
-import io.headgate.failover.Machine.Script;
-import io.headgate.failover.PostgresServer;
+import io.headgate.failover.CommandHost.Script;
+import io.headgate.failover.PostgresServerSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -171,7 +171,7 @@ record PostgresDirectory(PostgresNode node, PostgresFiles files) {
     }
 
     void rewind(LibpqConnection source) {
-        PostgresServer server = node.server();
+        PostgresServerSpec server = node.server();
         List<String> arguments = new ArrayList<>(List.of(source.conninfo().argument()));
         if (!files.setting("restore_command").isEmpty()) {
             if (server.configuration().equals(server.data())) {

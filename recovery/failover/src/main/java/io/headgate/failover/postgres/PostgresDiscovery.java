@@ -1,11 +1,11 @@
 package io.headgate.failover.postgres;
 
+import io.headgate.failover.CommandHost;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreException.Kind;
-import io.headgate.failover.Machine;
 import io.headgate.failover.PostgresLogin;
-import io.headgate.failover.PostgresServer;
-import io.headgate.failover.postgres.PostgresSession.Row;
+import io.headgate.failover.PostgresServerSpec;
+import io.headgate.failover.postgres.PostgresConnection.Row;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -205,7 +205,7 @@ public final class PostgresDiscovery {
     }
 
     private Observed observe(String host, int port, PostgresTarget target) {
-        try (PostgresSession session = open(host, port, target)) {
+        try (PostgresConnection session = open(host, port, target)) {
             Row row = session.row(SERVER);
             String system = row.text("system");
             String instance = system + " " + row.text("started") + " " + row.text("data");
@@ -235,13 +235,13 @@ public final class PostgresDiscovery {
         }
     }
 
-    private static Patroni patroni(PostgresSession session) {
+    private static Patroni patroni(PostgresConnection session) {
         Row files = privileged(session, PATRONI_FILES);
         return files == null ? Patroni.UNKNOWN : files.is("value") ? Patroni.YES : Patroni.NO;
     }
 
     /** Runs a query that needs a superuser; returns null if the role lacks the privilege. */
-    private static @Nullable Row privileged(PostgresSession session, String query) {
+    private static @Nullable Row privileged(PostgresConnection session, String query) {
         try {
             return session.row(query);
         } catch (DataStoreException e) {
@@ -252,7 +252,7 @@ public final class PostgresDiscovery {
         }
     }
 
-    private PostgresSession open(String host, int port, PostgresTarget target) {
+    private PostgresConnection open(String host, int port, PostgresTarget target) {
         String secret = target.password() != null || passwordFile != null ? target.password() : password;
         if (secret == null) {
             return open(host, port, target, passwordFile);
@@ -270,11 +270,11 @@ public final class PostgresDiscovery {
         }
     }
 
-    private static PostgresSession open(String host, int port, PostgresTarget target, @Nullable Path file) {
+    private static PostgresConnection open(String host, int port, PostgresTarget target, @Nullable Path file) {
         Path unknown = Path.of("/");
-        return PostgresSession.open(
+        return PostgresConnection.open(
                 "PostgreSQL",
-                PostgresServer.of(host, port, unknown, unknown, Machine.here()),
+                PostgresServerSpec.of(host, port, unknown, unknown, CommandHost.here()),
                 new PostgresLogin(target.user(), target.database(), file, target.authority()),
                 target.database(),
                 QUERY_TIMEOUT);

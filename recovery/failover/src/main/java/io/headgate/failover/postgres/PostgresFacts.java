@@ -1,10 +1,10 @@
 package io.headgate.failover.postgres;
 
 import io.headgate.failover.DataStoreException;
-import io.headgate.failover.PostgresServer;
-import io.headgate.failover.StoreSpec;
+import io.headgate.failover.DataStoreSpec;
+import io.headgate.failover.PostgresServerSpec;
 import io.headgate.failover.postgres.HbaRule.Login;
-import io.headgate.failover.postgres.PostgresSession.Row;
+import io.headgate.failover.postgres.PostgresConnection.Row;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -148,11 +148,11 @@ public record PostgresFacts(
     public record Access(String host, List<Row> rules, List<String> databases, List<Login> logins) {}
 
     /** Queries a site's server. Whatever the role may not read is listed in {@link #unseen}. */
-    public static PostgresFacts read(String site, StoreSpec.Postgres spec) {
+    public static PostgresFacts read(String site, DataStoreSpec.Postgres spec) {
         var unseen = new ArrayList<String>();
-        PostgresServer to = spec.server(site);
-        try (PostgresSession session =
-                PostgresSession.open(site, to, spec.login(), spec.login().database(), TIMEOUT)) {
+        PostgresServerSpec to = spec.server(site);
+        try (PostgresConnection session =
+                PostgresConnection.open(site, to, spec.login(), spec.login().database(), TIMEOUT)) {
             long before = System.currentTimeMillis();
             double clock = Double.parseDouble(session.row("SELECT extract(epoch FROM clock_timestamp()) AS clock")
                     .text("clock"));
@@ -178,7 +178,7 @@ public record PostgresFacts(
                         + " databases at " + site + " (only the first " + MOST_DATABASES + " are checked)");
             }
             for (String database : databases.subList(0, Math.min(databases.size(), MOST_DATABASES))) {
-                try (PostgresSession its = PostgresSession.open(site, to, spec.login(), database, TIMEOUT)) {
+                try (PostgresConnection its = PostgresConnection.open(site, to, spec.login(), database, TIMEOUT)) {
                     names(its, TABLES).forEach(name -> tables.add(database + "." + name));
                     names(its, MISSING).forEach(name -> missing.add(database + "." + name));
                     its.rows(versionsQuery)
@@ -206,11 +206,11 @@ public record PostgresFacts(
         }
     }
 
-    private static List<String> names(PostgresSession session, String query) {
+    private static List<String> names(PostgresConnection session, String query) {
         return session.rows(query).stream().map(row -> row.text("name")).toList();
     }
 
-    private static List<Login> logins(PostgresSession session) {
+    private static List<Login> logins(PostgresConnection session) {
         return session.rows(LOGINS).stream()
                 .map(row -> new Login(
                         row.text("name"),
@@ -220,7 +220,7 @@ public record PostgresFacts(
                 .toList();
     }
 
-    private static Map<String, String> settings(PostgresSession session, String site, List<String> unseen) {
+    private static Map<String, String> settings(PostgresConnection session, String site, List<String> unseen) {
         var settings = new TreeMap<String, String>();
         var overridden = new ArrayList<String>();
         for (Row row : session.rows(SETTINGS)) {
@@ -240,7 +240,7 @@ public record PostgresFacts(
     }
 
     /** Runs a query that by default only superusers may run. */
-    private static List<Row> restricted(PostgresSession session, String query, String what, List<String> unseen) {
+    private static List<Row> restricted(PostgresConnection session, String query, String what, List<String> unseen) {
         try {
             return session.rows(query);
         } catch (DataStoreException e) {
@@ -249,7 +249,7 @@ public record PostgresFacts(
         }
     }
 
-    private static long freeBytes(String site, PostgresServer server, List<String> unseen) {
+    private static long freeBytes(String site, PostgresServerSpec server, List<String> unseen) {
         try {
             return server.hasShell() ? new PostgresNode(site, server).freeBytes() : -1;
         } catch (DataStoreException e) {

@@ -1,7 +1,7 @@
 package io.headgate.failover.postgres;
 
-import io.headgate.telemetry.Finding;
-import io.headgate.telemetry.Finding.Severity;
+import io.headgate.telemetry.ReadinessFinding;
+import io.headgate.telemetry.ReadinessFinding.Severity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -73,7 +73,8 @@ public final class PostgresFindings {
      *
      * @param followers the application names of the other standbys that the promotion repoints to {@code to}
      */
-    public static List<Finding> of(String subject, PostgresFacts from, PostgresFacts to, List<String> followers) {
+    public static List<ReadinessFinding> of(
+            String subject, PostgresFacts from, PostgresFacts to, List<String> followers) {
         var findings = new FindingList(subject);
         var checks = new PostgresFindings(findings, from, to);
         checks.replication();
@@ -191,7 +192,7 @@ public final class PostgresFindings {
 
     private static List<String> libraries(PostgresFacts at) {
         return at.list("shared_preload_libraries").stream()
-                .map(ForkSettings::libraryName)
+                .map(CopyPostgresqlConf::libraryName)
                 .toList();
     }
 

@@ -1,7 +1,7 @@
 package io.headgate.failover.postgres;
 
-import io.headgate.failover.PostgresServer;
-import io.headgate.failover.postgres.PostgresSession.Row;
+import io.headgate.failover.PostgresServerSpec;
+import io.headgate.failover.postgres.PostgresConnection.Row;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -32,7 +32,7 @@ public record PostgresIdentity(String system, String postmaster, String manager)
               END AS manager
             """;
 
-    public static PostgresIdentity read(PostgresSession session) {
+    public static PostgresIdentity read(PostgresConnection session) {
         Row row = session.row(QUERY);
         String pidFile = row.is("reads")
                 ? session.row("SELECT pg_read_file('postmaster.pid') AS file").text("file")
@@ -47,7 +47,7 @@ public record PostgresIdentity(String system, String postmaster, String manager)
      * @param answers the identities of the data store's servers that answer, by name
      */
     static Optional<String> mismatch(PostgresNode node, PostgresFiles files, Map<String, PostgresIdentity> answers) {
-        PostgresServer server = node.server();
+        PostgresServerSpec server = node.server();
         String directory = node.name() + ": " + server.data();
         PostgresIdentity own = answers.get(node.name());
         if (!files.hasCluster()) {
@@ -85,7 +85,7 @@ public record PostgresIdentity(String system, String postmaster, String manager)
 
     /** Without a running server to compare with, the port tells apart copies of one cluster on one machine. */
     private static Optional<String> portMismatch(PostgresNode node, PostgresFiles files) {
-        PostgresServer server = node.server();
+        PostgresServerSpec server = node.server();
         if (!files.configurationError().isEmpty()) {
             return Optional.of(node.name() + ": the configuration in " + server.configuration() + " cannot be read: "
                     + files.configurationError());

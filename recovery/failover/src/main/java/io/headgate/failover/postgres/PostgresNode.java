@@ -1,10 +1,10 @@
 package io.headgate.failover.postgres;
 
+import io.headgate.failover.CommandHost.Script;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreException.Kind;
-import io.headgate.failover.Machine.Script;
-import io.headgate.failover.PostgresServer;
-import io.headgate.failover.Program;
+import io.headgate.failover.ExternalProgram;
+import io.headgate.failover.PostgresServerSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.Map;
  *
  * @param name the site for a site's main server, otherwise the standby's own name
  */
-public record PostgresNode(String name, String site, PostgresServer server) {
+public record PostgresNode(String name, String site, PostgresServerSpec server) {
     /** For commands that read or write a few small files. */
     public static final Duration SHORT = Duration.ofSeconds(20);
 
@@ -144,7 +144,7 @@ public record PostgresNode(String name, String site, PostgresServer server) {
             """;
 
     /** A site's main server. */
-    public PostgresNode(String site, PostgresServer server) {
+    public PostgresNode(String site, PostgresServerSpec server) {
         this(site, site, server);
     }
 
@@ -163,13 +163,13 @@ public record PostgresNode(String name, String site, PostgresServer server) {
     }
 
     /** Runs a script on the server's machine and leaves its exit code to the caller. */
-    Program.Ended attempt(String action, Script script, Duration timeout) {
+    ExternalProgram.Ended attempt(String action, Script script, Duration timeout) {
         return server.machine().program(name + ": " + action, script, timeout).run();
     }
 
     /** Runs a script that must succeed, and returns its output. */
     public String run(String action, Script script, Duration timeout) {
-        Program.Ended ended = attempt(action, script, timeout);
+        ExternalProgram.Ended ended = attempt(action, script, timeout);
         if (ended.exitCode() == SETUP_ERROR) {
             throw new DataStoreException(Kind.SETUP, name + ": " + ended.said());
         }
@@ -218,7 +218,8 @@ public record PostgresNode(String name, String site, PostgresServer server) {
     }
 
     private void runLocally(String action, List<String> command, Duration timeout) {
-        new Program(name + ": " + action, command, Map.of("HEADGATE_SITE", site), "", timeout, _ -> {}).succeed();
+        new ExternalProgram(name + ": " + action, command, Map.of("HEADGATE_SITE", site), "", timeout, _ -> {})
+                .succeed();
     }
 
     /** Kills the server's processes. It will start as a standby. */

@@ -1,10 +1,10 @@
 package io.headgate.failover.postgres;
 
 import io.headgate.failover.DataStoreException;
-import io.headgate.failover.Epochs;
-import io.headgate.failover.StoreSpec;
-import io.headgate.telemetry.Finding;
-import io.headgate.telemetry.Finding.Severity;
+import io.headgate.failover.DataStoreSpec;
+import io.headgate.failover.FailoverLedger;
+import io.headgate.telemetry.ReadinessFinding;
+import io.headgate.telemetry.ReadinessFinding.Severity;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 /** The readiness checks of PostgreSQL with plain streaming replication. Confined to one thread. */
 final class PostgresReadiness {
     private final String subject;
-    private final StoreSpec.Postgres spec;
-    private final Epochs epochs;
+    private final DataStoreSpec.Postgres spec;
+    private final FailoverLedger epochs;
     private final PostgresCluster cluster;
     private final PostgresSafety safety;
     private final FindingList findings;
 
-    PostgresReadiness(String name, StoreSpec.Postgres spec, Epochs epochs) {
+    PostgresReadiness(String name, DataStoreSpec.Postgres spec, FailoverLedger epochs) {
         subject = "stores." + name;
         this.spec = spec;
         this.epochs = epochs;
@@ -30,8 +30,8 @@ final class PostgresReadiness {
         findings = new FindingList(subject);
     }
 
-    List<Finding> findings(String from, String to) {
-        List<Finding> all = new ArrayList<>();
+    List<ReadinessFinding> findings(String from, String to) {
+        List<ReadinessFinding> all = new ArrayList<>();
         PostgresFacts standby = facts(to);
         PostgresFacts primary = facts(from);
         if (standby != null
@@ -61,7 +61,7 @@ final class PostgresReadiness {
         all.addAll(findings.toList());
         return all.stream()
                 .distinct()
-                .sorted(Comparator.comparing(Finding::severity).reversed())
+                .sorted(Comparator.comparing(ReadinessFinding::severity).reversed())
                 .toList();
     }
 

@@ -1,8 +1,8 @@
 package io.headgate.failover.postgres;
 
+import io.headgate.failover.ActionResult;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreException.Kind;
-import io.headgate.failover.Done;
 import io.headgate.failover.PostgresLogin;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -52,7 +52,7 @@ final class PostgresRejoin {
         upstream = new PostgresUpstream(cluster, replication, node, files, primary);
     }
 
-    Done run() {
+    ActionResult run() {
         PostgresControl control = node.look();
         if (control.isRunning() && !control.isStandby()) {
             throw new DataStoreException(
@@ -80,7 +80,7 @@ final class PostgresRejoin {
                 .isPresent();
     }
 
-    private Done rebuild(TimelineHistory history, LibpqConnection connection) {
+    private ActionResult rebuild(TimelineHistory history, LibpqConnection connection) {
         PostgresControl control = node.stopIfRunning();
         if (!control.isThere()) {
             return copy(connection, "it had no data");
@@ -89,7 +89,7 @@ final class PostgresRejoin {
             node.recover();
             control = node.look();
         }
-        PostgresPosition end = control.end();
+        WalPosition end = control.end();
         if (!control.isStandby() && end.timeline() == upstream.timeline()) {
             // Neither streaming nor pg_rewind can tell two histories with one number apart.
             return copy(connection, "both servers have written timeline " + end.timeline());
@@ -107,18 +107,18 @@ final class PostgresRejoin {
         return rewind(connection, divergence);
     }
 
-    private Done rewind(LibpqConnection connection, long divergence) {
+    private ActionResult rewind(LibpqConnection connection, long divergence) {
         var directory = new PostgresDirectory(node, files);
         Optional<String> obstacle = directory.rewindObstacle();
         if (obstacle.isPresent()) {
             return copy(connection, obstacle.get());
         }
         // pg_rewind reads the timeline from the control file, which shows a promotion only after a checkpoint.
-        try (PostgresSession session = cluster.open(primary, PostgresCluster.CHECKPOINT_TIMEOUT)) {
+        try (PostgresConnection session = cluster.open(primary, PostgresCluster.CHECKPOINT_TIMEOUT)) {
             session.run("CHECKPOINT");
         }
         try {
-            remarks.add("its WAL from " + PostgresPosition.shown(divergence) + " on is saved in "
+            remarks.add("its WAL from " + WalPosition.shown(divergence) + " on is saved in "
                     + directory.saveWal(divergence));
             directory.rewind(upstream.forRewind(connection));
         } catch (DataStoreException e) {
@@ -132,9 +132,9 @@ final class PostgresRejoin {
                 : copy(connection, "it did not stream after pg_rewind");
     }
 
-    private Done copy(LibpqConnection connection, String reason) {
+    private ActionResult copy(LibpqConnection connection, String reason) {
         String needs = node.name() + " needs a new base backup (" + reason + ")";
-        try (PostgresSession session = cluster.open(primary)) {
+        try (PostgresConnection session = cluster.open(primary)) {
             long size = session.row("SELECT sum(pg_database_size(oid)) AS bytes FROM pg_database")
                     .number("bytes");
             long needed = (long) (size * HEADROOM);
@@ -223,10 +223,10 @@ final class PostgresRejoin {
         return remarks.stream().map(remark -> "; " + remark).collect(Collectors.joining());
     }
 
-    private Done done(boolean wasDone, String how) {
+    private ActionResult done(boolean wasDone, String how) {
         var evidence = new LinkedHashMap<String, String>();
         evidence.put("primary", primary.name());
-        return new Done(
+        return new ActionResult(
                 wasDone,
                 /* position= */ null,
                 node.name() + " streams from " + primary.name() + how + remarks(),

@@ -1,10 +1,10 @@
 package io.headgate.failover.postgres;
 
+import io.headgate.failover.CommandHost;
+import io.headgate.failover.CommandHost.Script;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreException.Kind;
-import io.headgate.failover.Machine;
-import io.headgate.failover.Machine.Script;
-import io.headgate.failover.postgres.PostgresSession.Row;
+import io.headgate.failover.postgres.PostgresConnection.Row;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -127,7 +127,7 @@ record PostgresSafety(PostgresCluster cluster) {
             problems.add("its configuration is invalid: " + files.configurationError());
         }
         List<String> start = node.server().start();
-        if (!start.isEmpty() && !Machine.canRun(start.getFirst())) {
+        if (!start.isEmpty() && !CommandHost.canRun(start.getFirst())) {
             problems.add("the start command " + start.getFirst() + " is not an executable file");
         }
         try {

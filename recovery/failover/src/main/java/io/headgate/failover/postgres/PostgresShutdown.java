@@ -1,7 +1,7 @@
 package io.headgate.failover.postgres;
 
 import io.headgate.failover.DataStoreException;
-import io.headgate.failover.Patience;
+import io.headgate.failover.Waits;
 import java.time.Duration;
 import java.util.List;
 
@@ -34,9 +34,9 @@ record PostgresShutdown(PostgresCluster cluster, PostgresNode node) {
 
     private void watch() {
         try {
-            Patience.pause(GRACE);
+            Waits.pause(GRACE);
             while (!isOnlyWaiting(node.look())) {
-                Patience.pause(POLL);
+                Waits.pause(POLL);
             }
             abort();
         } catch (DataStoreException _) {
@@ -60,7 +60,7 @@ record PostgresShutdown(PostgresCluster cluster, PostgresNode node) {
 
     /** Waits until a server that an interrupted fence may have left shutting down has exited, or serves clients. */
     PostgresControl awaitEnd() {
-        Patience.require(
+        Waits.require(
                 PostgresNode.STOP,
                 () -> {
                     PostgresControl control = node.look();

@@ -1,7 +1,7 @@
 package io.headgate.failover.postgres;
 
-import io.headgate.failover.postgres.PostgresSession.Row;
-import io.headgate.telemetry.Finding.Severity;
+import io.headgate.failover.postgres.PostgresConnection.Row;
+import io.headgate.telemetry.ReadinessFinding.Severity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

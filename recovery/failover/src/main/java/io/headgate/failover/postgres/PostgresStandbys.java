@@ -1,9 +1,9 @@
 package io.headgate.failover.postgres;
 
+import io.headgate.failover.ActionResult;
 import io.headgate.failover.DataStoreException;
-import io.headgate.failover.Done;
-import io.headgate.failover.Patience;
 import io.headgate.failover.PostgresLogin;
+import io.headgate.failover.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,11 +41,11 @@ record PostgresStandbys(PostgresCluster cluster, PostgresLogin replication) {
     }
 
     private String catchUp(PostgresNode target, PostgresNode ahead, long lsn) {
-        String position = PostgresPosition.shown(lsn);
+        String position = WalPosition.shown(lsn);
         try {
             PostgresUpstream upstream = upstream(target, ahead);
             upstream.configure(upstream.chooseDirect());
-            Patience.require(TIMEOUT, () -> cluster.status(target).receivedLsn() >= lsn, () -> "it took too long");
+            Waits.require(TIMEOUT, () -> cluster.status(target).receivedLsn() >= lsn, () -> "it took too long");
             return "it first fetched the WAL up to " + position + " from " + ahead.name();
         } catch (DataStoreException e) {
             return ahead.name() + " has WAL up to " + position + " that could not be fetched: " + e.getMessage();
@@ -64,7 +64,7 @@ record PostgresStandbys(PostgresCluster cluster, PostgresLogin replication) {
      */
     List<String> repoint(PostgresNode primary) {
         var remarks = new ConcurrentHashMap<PostgresNode, String>();
-        Patience.concurrently(TIMEOUT, additional(), node -> remarks.put(node, repoint(node, primary)));
+        Waits.concurrently(TIMEOUT, additional(), node -> remarks.put(node, repoint(node, primary)));
         return additional().stream()
                 .map(node -> remarks.getOrDefault(node, node.name() + " did not respond in time"))
                 .toList();
@@ -88,19 +88,19 @@ record PostgresStandbys(PostgresCluster cluster, PostgresLogin replication) {
      *
      * @throws DataStoreException if the site's server fails; the checks after the run report the additional standbys
      */
-    Done rejoin(PostgresNode main, PostgresNode primary) {
+    ActionResult rejoin(PostgresNode main, PostgresNode primary) {
         List<String> remarks = new ArrayList<>();
         boolean wasDone = true;
         for (PostgresNode node : additional()) {
             try {
-                Done done = new PostgresRejoin(cluster, replication, node, primary).run();
+                ActionResult done = new PostgresRejoin(cluster, replication, node, primary).run();
                 wasDone &= done.wasDone();
                 remarks.add(done.said());
             } catch (DataStoreException e) {
                 remarks.add(node.name() + " did not rejoin: " + e.getMessage());
             }
         }
-        Done done = new PostgresRejoin(cluster, replication, main, primary).run();
+        ActionResult done = new PostgresRejoin(cluster, replication, main, primary).run();
         dropUnusedSlots(primary);
         if (cluster.queryEach(cluster.nodes(), SynchronousSuspension::suspended).values().stream()
                 .anyMatch(names -> !names.isEmpty())) {
@@ -109,7 +109,7 @@ record PostgresStandbys(PostgresCluster cluster, PostgresLogin replication) {
                 remarks.add("synchronous replication is restored on " + primary.name());
             }
         }
-        return new Done(wasDone && done.wasDone(), done.position(), done.said(), done.evidence()).and(remarks);
+        return new ActionResult(wasDone && done.wasDone(), done.position(), done.said(), done.evidence()).and(remarks);
     }
 
     /** A slot on a former upstream server would retain WAL for ever. Only slots of the plan's servers are dropped. */
@@ -118,7 +118,7 @@ record PostgresStandbys(PostgresCluster cluster, PostgresLogin replication) {
                 + " EXISTS (SELECT FROM pg_stat_wal_receiver) AS receives";
         String slots = cluster.queryEach(cluster.nodes(), session -> session.row(query)).values().stream()
                 .filter(row -> !row.text("slot").isEmpty() && (!row.is("standby") || row.is("receives")))
-                .map(row -> PostgresSession.literal(row.text("slot")))
+                .map(row -> PostgresConnection.literal(row.text("slot")))
                 .collect(Collectors.joining(", "));
         if (!slots.isEmpty()) {
             cluster.queryEach(

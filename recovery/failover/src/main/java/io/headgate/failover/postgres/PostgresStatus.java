@@ -1,8 +1,8 @@
 package io.headgate.failover.postgres;
 
-import io.headgate.failover.Standing;
-import io.headgate.failover.Standing.Role;
-import io.headgate.failover.postgres.PostgresSession.Row;
+import io.headgate.failover.ReplicationStatus;
+import io.headgate.failover.ReplicationStatus.Role;
+import io.headgate.failover.postgres.PostgresConnection.Row;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record PostgresStatus(
         boolean isStandby,
-        PostgresPosition position,
+        WalPosition position,
         long receivedLsn,
         long replayAgeSeconds,
         @Nullable Receiver receiver) {
@@ -27,7 +27,7 @@ public record PostgresStatus(
      */
     public record Receiver(long pid, long timeline, long startLsn, boolean hasReceived) {
         /** A primary whose WAL ends at the start position has nothing to send until it writes again. */
-        boolean streamsFrom(PostgresPosition primary) {
+        boolean streamsFrom(WalPosition primary) {
             return timeline == primary.timeline() && (hasReceived || startLsn == primary.lsn());
         }
     }
@@ -46,16 +46,16 @@ public record PostgresStatus(
             FROM (SELECT) AS one_row LEFT JOIN pg_stat_wal_receiver AS r ON r.status = 'streaming'
             """;
 
-    static PostgresStatus read(PostgresSession session) {
+    static PostgresStatus read(PostgresConnection session) {
         Row row = session.row(QUERY);
         String file = row.text("file");
         long timeline = file.isEmpty() ? row.number("timeline") : WalFiles.timeline(file);
-        long lsn = PostgresPosition.lsn(row.text("lsn"));
+        long lsn = WalPosition.lsn(row.text("lsn"));
         String received = row.text("received");
         return new PostgresStatus(
                 row.is("standby"),
-                new PostgresPosition(timeline, lsn, row.number("next")),
-                received.isEmpty() ? lsn : Math.max(lsn, PostgresPosition.lsn(received)),
+                new WalPosition(timeline, lsn, row.number("next")),
+                received.isEmpty() ? lsn : Math.max(lsn, WalPosition.lsn(received)),
                 row.number("age"),
                 receiver(row));
     }
@@ -65,10 +65,7 @@ public record PostgresStatus(
         return start.isEmpty()
                 ? null
                 : new Receiver(
-                        row.number("pid"),
-                        row.number("received_tli"),
-                        PostgresPosition.lsn(start),
-                        row.is("has_received"));
+                        row.number("pid"), row.number("received_tli"), WalPosition.lsn(start), row.is("has_received"));
     }
 
     public long timeline() {
@@ -76,13 +73,13 @@ public record PostgresStatus(
     }
 
     /** @param primary null if no primary answers, so that the lag is unknown */
-    public Standing standing(String site, @Nullable PostgresStatus primary) {
-        Standing.Lag lag = null;
+    public ReplicationStatus standing(String site, @Nullable PostgresStatus primary) {
+        ReplicationStatus.Lag lag = null;
         if (isStandby && primary != null) {
             long bytes = Math.max(0, primary.position.lsn() - position.lsn());
-            lag = new Standing.Lag(bytes, Duration.ofSeconds(bytes == 0 ? 0 : Math.max(0, replayAgeSeconds)));
+            lag = new ReplicationStatus.Lag(bytes, Duration.ofSeconds(bytes == 0 ? 0 : Math.max(0, replayAgeSeconds)));
         }
-        return new Standing(
+        return new ReplicationStatus(
                 site,
                 isStandby ? Role.STANDBY : Role.PRIMARY,
                 position.position(),
@@ -90,7 +87,7 @@ public record PostgresStatus(
                 timeline(),
                 site
                         + (isStandby ? " is a standby at " : " is the primary at ")
-                        + PostgresPosition.shown(position.lsn())
+                        + WalPosition.shown(position.lsn())
                         + (lag == null || lag.bytes() == 0 ? "" : ", " + lag.bytes() + " bytes behind"));
     }
 }

@@ -1,7 +1,7 @@
 package io.headgate.failover.postgres;
 
 import io.headgate.failover.DataStoreException;
-import io.headgate.failover.Patience;
+import io.headgate.failover.Waits;
 import java.time.Duration;
 
 /**
@@ -99,13 +99,13 @@ record PostgresTimeline(PostgresCluster cluster, PostgresNode node, PostgresFile
             node.run("configuring the rollback", node.script(STAY_ON_TIMELINE), PostgresNode.SHORT);
             node.start();
         }
-        Patience.require(
+        Waits.require(
                 START_TIMEOUT,
                 () -> cluster.tryStatus(node).isPresent(),
                 () -> node.name() + " does not accept connections after its start. See its log.");
         // A promotion archives the last segment as .partial. The other site has archived a file of that name already,
         // and the first segment of the new timeline has the same WAL.
-        PostgresPosition end = cluster.status(node).position();
+        WalPosition end = cluster.status(node).position();
         setArchiveStatus(WalFiles.segment(end.timeline(), end.lsn(), files.segmentBytes()), "done");
     }
 

@@ -1,9 +1,9 @@
 package io.headgate.failover.postgres;
 
-import io.headgate.failover.Machine.Script;
+import io.headgate.failover.CommandHost.Script;
+import io.headgate.failover.ExternalProgram;
 import io.headgate.failover.PostgresLogin;
-import io.headgate.failover.Program;
-import io.headgate.failover.postgres.PostgresSession.Row;
+import io.headgate.failover.postgres.PostgresConnection.Row;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +55,7 @@ final class PostgresUpstream {
     private final PostgresFiles files;
     private final PostgresNode upstream;
     private final Row settings;
-    private final PostgresPosition position;
+    private final WalPosition position;
 
     /** Queries the upstream server. */
     PostgresUpstream(
@@ -69,7 +69,7 @@ final class PostgresUpstream {
         this.node = node;
         this.files = files;
         this.upstream = upstream;
-        try (PostgresSession session = cluster.open(upstream)) {
+        try (PostgresConnection session = cluster.open(upstream)) {
             settings = session.row(SETTINGS);
             position = PostgresStatus.read(session).position();
         }
@@ -153,19 +153,19 @@ final class PostgresUpstream {
     /** Returns why a replication connection does not reach the upstream server's WAL; empty if it does. */
     private String failure(LibpqConnection connection) {
         Conninfo physical = connection.conninfo().with("replication", "true").with("dbname", "replication");
-        Program.Ended probe = probe(connection.with(physical), "IDENTIFY_SYSTEM");
+        ExternalProgram.Ended probe = probe(connection.with(physical), "IDENTIFY_SYSTEM");
         if (probe.exitCode() != 0) {
-            return "exit code " + probe.exitCode() + Program.after(probe.errors());
+            return "exit code " + probe.exitCode() + ExternalProgram.after(probe.errors());
         }
         String[] identified = probe.output().strip().split("\\|", -1);
         boolean isUpstream = identified.length > 2
                 && identified[0].equals(settings.text("system"))
                 && Long.parseLong(identified[1]) >= position.timeline()
-                && PostgresPosition.lsn(identified[2]) >= position.lsn();
+                && WalPosition.lsn(identified[2]) >= position.lsn();
         return isUpstream ? "" : connection.conninfo() + " leads to another server than " + upstream.name();
     }
 
-    private Program.Ended probe(LibpqConnection connection, String command) {
+    private ExternalProgram.Ended probe(LibpqConnection connection, String command) {
         Script script =
                 connection.supply(node.script(PROBE, connection.conninfo().argument(), command));
         return node.attempt("connecting to " + upstream.name(), script, PostgresNode.SHORT);
@@ -194,10 +194,10 @@ final class PostgresUpstream {
                     ? connection.conninfo()
                     : connection.conninfo().verifiedBy(node.server().data().resolve(CA_FILE));
             dropped += "|^[[:space:]]*primary_conninfo[[:space:]=]";
-            lines += PostgresSession.configurationLine("primary_conninfo", conninfo.text());
+            lines += PostgresConnection.configurationLine("primary_conninfo", conninfo.text());
         }
         if (!List.of("", "latest").contains(files.setting("recovery_target_timeline"))) {
-            lines += PostgresSession.configurationLine("recovery_target_timeline", "latest");
+            lines += PostgresConnection.configurationLine("recovery_target_timeline", "latest");
         }
         Script script =
                 node.script(CONFIGURE, dropped, connection.ca(), CA_FILE).reading(lines);
@@ -208,7 +208,7 @@ final class PostgresUpstream {
     private void createSlot() {
         String slot = files.setting("primary_slot_name");
         if (!slot.isEmpty()) {
-            String name = PostgresSession.literal(slot);
+            String name = PostgresConnection.literal(slot);
             String create = "SELECT pg_create_physical_replication_slot(" + name + ", true)"
                     + " WHERE NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = " + name + ")";
             cluster.query(upstream, session -> session.rows(create));

@@ -1,7 +1,7 @@
 package io.headgate.failover.postgres;
 
-import io.headgate.failover.Patience;
-import io.headgate.failover.postgres.PostgresSession.Row;
+import io.headgate.failover.Waits;
+import io.headgate.failover.postgres.PostgresConnection.Row;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -18,12 +18,12 @@ final class SynchronousSuspension {
     private SynchronousSuspension() {}
 
     /** Suspends the setting if commits would block, and returns whether it is suspended now. */
-    static boolean suspendIfBlocked(PostgresSession session) {
+    static boolean suspendIfBlocked(PostgresConnection session) {
         String names = session.row("SHOW " + NAME).text(NAME);
         if (!SynchronousStandbys.parse(names).isSatisfiedBy(standbys(session, /* streamingOnly= */ true))) {
             // Before version 17, ALTER SYSTEM accepts a custom setting only if the session knows it.
             session.run("SET " + SAVED + " = ''");
-            session.run("ALTER SYSTEM SET " + SAVED + " = " + PostgresSession.literal(names));
+            session.run("ALTER SYSTEM SET " + SAVED + " = " + PostgresConnection.literal(names));
             session.run("ALTER SYSTEM SET " + NAME + " = ''");
             session.run("SELECT pg_reload_conf()");
         }
@@ -31,7 +31,7 @@ final class SynchronousSuspension {
     }
 
     /** Returns the suspended value; empty if nothing is suspended. */
-    static String suspended(PostgresSession session) {
+    static String suspended(PostgresConnection session) {
         return fileSetting(session, SAVED);
     }
 
@@ -40,14 +40,14 @@ final class SynchronousSuspension {
      *
      * @return whether it was restored by this call
      */
-    static boolean restore(PostgresSession session) {
+    static boolean restore(PostgresConnection session) {
         String names = suspended(session);
         if (names.isEmpty() || !(PostgresStatus.read(session).isStandby() || awaitStandbys(session, names))) {
             return false;
         }
         session.run("ALTER SYSTEM RESET " + NAME);
         if (!fileSetting(session, NAME).equals(names)) {
-            session.run("ALTER SYSTEM SET " + NAME + " = " + PostgresSession.literal(names));
+            session.run("ALTER SYSTEM SET " + NAME + " = " + PostgresConnection.literal(names));
         }
         session.run("SET " + SAVED + " = ''");
         session.run("ALTER SYSTEM RESET " + SAVED);
@@ -55,15 +55,15 @@ final class SynchronousSuspension {
         return true;
     }
 
-    private static boolean awaitStandbys(PostgresSession session, String names) {
+    private static boolean awaitStandbys(PostgresConnection session, String names) {
         SynchronousStandbys wanted = SynchronousStandbys.parse(names);
         BooleanSupplier haveCaughtUp = () -> wanted.isSatisfiedBy(standbys(session, /* streamingOnly= */ true));
         BooleanSupplier areConnected = () -> wanted.isSatisfiedBy(standbys(session, /* streamingOnly= */ false));
-        Patience.until(CATCH_UP_TIMEOUT, () -> haveCaughtUp.getAsBoolean() || !areConnected.getAsBoolean());
+        Waits.until(CATCH_UP_TIMEOUT, () -> haveCaughtUp.getAsBoolean() || !areConnected.getAsBoolean());
         return haveCaughtUp.getAsBoolean();
     }
 
-    private static List<String> standbys(PostgresSession session, boolean streamingOnly) {
+    private static List<String> standbys(PostgresConnection session, boolean streamingOnly) {
         String states = streamingOnly ? "'streaming'" : "'streaming', 'catchup'";
         return session.rows("SELECT application_name FROM pg_stat_replication WHERE state IN (" + states + ")").stream()
                 .map(row -> row.text("application_name"))
@@ -71,7 +71,7 @@ final class SynchronousSuspension {
     }
 
     /** The settings in the files are current as soon as {@code ALTER SYSTEM} returns; those of a session are not. */
-    private static String fileSetting(PostgresSession session, String name) {
+    private static String fileSetting(PostgresConnection session, String name) {
         List<Row> rows = session.rows(
                 "SELECT setting FROM pg_file_settings WHERE name = '" + name + "' ORDER BY seqno DESC LIMIT 1");
         return rows.isEmpty() ? "" : rows.getFirst().text("setting");

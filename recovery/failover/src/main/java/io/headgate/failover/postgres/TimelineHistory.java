@@ -12,9 +12,9 @@ import java.util.TreeMap;
  * @param ends the end of each ancestor, and the current position for the current timeline
  */
 record TimelineHistory(Map<Long, Long> ends) {
-    static TimelineHistory read(PostgresSession primary) {
-        PostgresPosition now = PostgresStatus.read(primary).position();
-        String path = PostgresSession.literal("pg_wal/" + WalFiles.history(now.timeline()));
+    static TimelineHistory read(PostgresConnection primary) {
+        WalPosition now = PostgresStatus.read(primary).position();
+        String path = PostgresConnection.literal("pg_wal/" + WalFiles.history(now.timeline()));
         return parse(
                 now,
                 primary.row("SELECT pg_read_file(" + path + ", 0, 1000000, true) AS file")
@@ -22,12 +22,12 @@ record TimelineHistory(Map<Long, Long> ends) {
     }
 
     /** @param file empty for timeline 1, which has no history file */
-    static TimelineHistory parse(PostgresPosition now, String file) {
+    static TimelineHistory parse(WalPosition now, String file) {
         var ends = new TreeMap<Long, Long>();
         file.lines().map(String::strip).filter(line -> !line.isEmpty()).forEach(line -> {
             String[] parts = line.split("\\s+", 3);
             if (parts.length > 1 && !parts[0].startsWith("#")) {
-                ends.put(Long.parseLong(parts[0]), PostgresPosition.lsn(parts[1]));
+                ends.put(Long.parseLong(parts[0]), WalPosition.lsn(parts[1]));
             }
         });
         ends.put(now.timeline(), now.lsn());

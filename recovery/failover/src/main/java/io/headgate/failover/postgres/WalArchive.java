@@ -1,7 +1,7 @@
 package io.headgate.failover.postgres;
 
+import io.headgate.failover.CommandHost.Script;
 import io.headgate.failover.DataStoreException;
-import io.headgate.failover.Machine.Script;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,15 +1,15 @@
 package io.headgate.failover.stores;
 
 import io.headgate.failover.DataStore;
-import io.headgate.failover.Epochs;
-import io.headgate.failover.StoreSpec;
-import io.headgate.failover.patroni.PatroniStore;
-import io.headgate.failover.pgbouncer.PooledStore;
-import io.headgate.failover.postgres.PostgresStore;
+import io.headgate.failover.DataStoreSpec;
+import io.headgate.failover.FailoverLedger;
+import io.headgate.failover.patroni.PatroniDataStore;
+import io.headgate.failover.pgbouncer.PgBouncerDataStore;
+import io.headgate.failover.postgres.PostgresDataStore;
 import io.headgate.store.Store;
 import java.util.regex.Pattern;
 
-/** Creates the {@link DataStore} implementation for a {@link StoreSpec}. Stateless. */
+/** Creates the {@link DataStore} implementation for a {@link DataStoreSpec}. Stateless. */
 public final class DataStores {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
@@ -21,17 +21,17 @@ public final class DataStores {
      * @param name the data store's name, such as {@code orders}; becomes part of keys and file names
      * @param store records which site accepts writes, and since which epoch; not closed with the result
      */
-    public static DataStore open(String name, StoreSpec spec, Store store) {
+    public static DataStore open(String name, DataStoreSpec spec, Store store) {
         checkName(name);
         spec.sites().forEach(DataStores::checkName);
-        var epochs = new Epochs(store, name);
+        var epochs = new FailoverLedger(store, name);
         return switch (spec) {
-            case StoreSpec.Postgres postgres ->
-                PooledStore.of(new PostgresStore(name, postgres, epochs), postgres.poolers());
-            case StoreSpec.Patroni patroni ->
-                PooledStore.of(new PatroniStore(name, patroni, epochs), patroni.poolers());
-            case StoreSpec.Headgate headgate -> new HeadgateStore(name, headgate, epochs);
-            case StoreSpec.Commands commands -> new CommandStore(name, commands, epochs);
+            case DataStoreSpec.Postgres postgres ->
+                PgBouncerDataStore.of(new PostgresDataStore(name, postgres, epochs), postgres.poolers());
+            case DataStoreSpec.Patroni patroni ->
+                PgBouncerDataStore.of(new PatroniDataStore(name, patroni, epochs), patroni.poolers());
+            case DataStoreSpec.Headgate headgate -> new QuorumDataStore(name, headgate, epochs);
+            case DataStoreSpec.Commands commands -> new CommandDataStore(name, commands, epochs);
         };
     }
 

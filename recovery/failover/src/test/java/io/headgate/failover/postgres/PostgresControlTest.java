@@ -2,11 +2,11 @@ package io.headgate.failover.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.failover.GuardDecision.Server;
-import io.headgate.failover.Kept;
-import io.headgate.failover.Machine.Script;
-import io.headgate.failover.Patience;
-import io.headgate.failover.PostgresServer;
+import io.headgate.failover.CommandHost.Script;
+import io.headgate.failover.FencingPolicy.Server;
+import io.headgate.failover.PostgresServerSpec;
+import io.headgate.failover.TetheredProcess;
+import io.headgate.failover.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,15 +27,15 @@ class PostgresControlTest {
             exec "$2/postgres" --single -D "$1" -c archive_mode=off template1
             """;
 
-    private static Kept start(PostgresServer server, String script, Path gate) {
+    private static TetheredProcess start(PostgresServerSpec server, String script, Path gate) {
         var its = new Script(script, server.data().toString(), server.programs().toString(), gate.toString());
-        return new Kept(server.machine().program("a server", its, PATIENCE));
+        return new TetheredProcess(server.machine().program("a server", its, PATIENCE));
     }
 
     @Test
     void onlyWhatMayServeClientsWritesIsAPrimary() throws Exception {
         try (PostgresPair pair = PostgresPair.start()) {
-            PostgresServer server = pair.server("east");
+            PostgresServerSpec server = pair.server("east");
             var node = new PostgresNode("east", server);
             Path gate = pair.archive().resolve("gate");
 
@@ -45,17 +45,17 @@ class PostgresControlTest {
                     .isEqualTo(Server.PRIMARY);
 
             pair.crash("east");
-            try (Kept _ = start(server, ALONE, gate)) {
-                Patience.require(PATIENCE, () -> node.look().isRunning(), () -> "it does not recover: " + node.look());
+            try (TetheredProcess _ = start(server, ALONE, gate)) {
+                Waits.require(PATIENCE, () -> node.look().isRunning(), () -> "it does not recover: " + node.look());
                 assertThat(node.look().server())
                         .as("it recovers without clients")
                         .isEqualTo(Server.DOWN);
             }
 
             node.setSignal(/* isStandby= */ true);
-            try (Kept _ = start(server, HELD, gate)) {
+            try (TetheredProcess _ = start(server, HELD, gate)) {
                 try {
-                    Patience.require(PATIENCE, () -> Files.exists(Path.of(gate + ".asked")), () -> "it does not start");
+                    Waits.require(PATIENCE, () -> Files.exists(Path.of(gate + ".asked")), () -> "it does not start");
                     PostgresControl starting = node.look();
                     assertThat(starting.state()).isEqualTo("shut down");
                     assertThat(starting.server())

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.failover.CopyEstimate;
+import io.headgate.failover.CopyPlacement;
 import io.headgate.failover.DataStore;
-import io.headgate.failover.Fork;
-import io.headgate.failover.ForkPlace;
-import io.headgate.failover.PostgresCopies;
+import io.headgate.failover.DataStoreCopy;
+import io.headgate.failover.DataStoreSpec;
+import io.headgate.failover.PostgresCopySettings;
 import io.headgate.failover.PostgresLogin;
-import io.headgate.failover.PostgresServer;
-import io.headgate.failover.Standing.Role;
-import io.headgate.failover.StoreSpec;
+import io.headgate.failover.PostgresServerSpec;
+import io.headgate.failover.ReplicationStatus.Role;
 import io.headgate.failover.WritingClient;
 import io.headgate.failover.stores.DataStores;
 import io.headgate.store.EphemeralMember;
@@ -65,8 +65,8 @@ class PostgresCopyTest {
                     .matches(estimate -> !estimate.isMeasured());
             var copied = new AtomicLong();
             Path folder;
-            try (Fork fork =
-                    store.fork("west", ForkPlace.onLoopback(pair.copies()), progress -> copied.set(progress.bytes()))) {
+            try (DataStoreCopy fork = store.fork(
+                    "west", CopyPlacement.onLoopback(pair.copies()), progress -> copied.set(progress.bytes()))) {
                 folder = pair.copies().resolve(names(pair.copies()).getFirst());
                 try (Connection connection = PostgresPair.connectTo(fork.address());
                         Statement statement = connection.createStatement()) {
@@ -120,8 +120,8 @@ class PostgresCopyTest {
                 """);
         pair.run("west", "SELECT pg_reload_conf()");
         // env stands in for the command that enters a network namespace.
-        var sandbox = new ForkPlace(pair.copies(), List.of("env"), "127.0.0.1", FreePorts.next());
-        try (Fork fork = store.fork("west", sandbox, _ -> {});
+        var sandbox = new CopyPlacement(pair.copies(), List.of("env"), "127.0.0.1", FreePorts.next());
+        try (DataStoreCopy fork = store.fork("west", sandbox, _ -> {});
                 Connection connection = PostgresPair.connectTo(fork.address())) {
             assertThat(PostgresPair.column(connection, "SHOW app.region")).containsExactly("west");
             assertThatThrownBy(() -> DriverManager.getConnection(
@@ -144,12 +144,12 @@ class PostgresCopyTest {
     }
 
     private static void badInputIsNamed(PostgresPair pair, MemberStore epochs) throws IOException {
-        StoreSpec.Postgres spec = pair.spec();
+        DataStoreSpec.Postgres spec = pair.spec();
         Path wrong = Files.writeString(pair.archive().resolve("wrong"), "guess");
         var login = new PostgresLogin(PostgresPair.USER, "postgres", wrong, null);
-        var stranger = new StoreSpec.Postgres(spec.servers(), login, login, spec.copies(), null);
+        var stranger = new DataStoreSpec.Postgres(spec.servers(), login, login, spec.copies(), null);
         assertThatThrownBy(() -> DataStores.open("orders", stranger, epochs)
-                        .fork("west", ForkPlace.onLoopback(pair.copies()), _ -> {}))
+                        .fork("west", CopyPlacement.onLoopback(pair.copies()), _ -> {}))
                 .hasMessageContaining("password authentication failed for user \"keeper\"");
 
         Path old = Files.createDirectories(pair.archive().resolve("bin"));
@@ -157,18 +157,19 @@ class PostgresCopyTest {
             Path file = Files.writeString(old.resolve(program), "#!/bin/sh\necho 'postgres (PostgreSQL) 9.6.24'\n");
             assertThat(file.toFile().setExecutable(true, false)).isTrue();
         }
-        var servers = new LinkedHashMap<String, PostgresServer>();
+        var servers = new LinkedHashMap<String, PostgresServerSpec>();
         spec.servers()
                 .forEach((site, server) -> servers.put(
-                        site, PostgresServer.of(server.host(), server.port(), server.data(), old, server.machine())));
-        var outdated = new StoreSpec.Postgres(
+                        site,
+                        PostgresServerSpec.of(server.host(), server.port(), server.data(), old, server.machine())));
+        var outdated = new DataStoreSpec.Postgres(
                 servers,
                 spec.login(),
                 spec.replication(),
-                PostgresCopies.of(old, spec.copies().machine()),
+                PostgresCopySettings.of(old, spec.copies().machine()),
                 null);
         DataStore store = DataStores.open("orders", outdated, epochs);
-        assertThatThrownBy(() -> store.fork("west", ForkPlace.onLoopback(pair.copies()), _ -> {}))
+        assertThatThrownBy(() -> store.fork("west", CopyPlacement.onLoopback(pair.copies()), _ -> {}))
                 .hasMessageContaining("has PostgreSQL 9 (expected: ");
         assertThatThrownBy(() -> store.fence("east", 1)).hasMessageContaining("of 9.6.24 (expected: the same version)");
         assertThat(store.standing("east").role()).isEqualTo(Role.PRIMARY);
@@ -180,7 +181,7 @@ class PostgresCopyTest {
         var large = new CopyEstimate(100L << 20, 110L << 20, Duration.ZERO, false);
         assertThatThrownBy(() -> PostgresCopy.requireRoom("orders", "west", large, Path.of("/srv")))
                 .hasMessageContaining("orders at west has 100 MiB, and /srv has room for 110 MiB");
-        assertThatThrownBy(() -> new ForkPlace(Path.of("/srv"), List.of(), "0.0.0.0", 0))
+        assertThatThrownBy(() -> new CopyPlacement(Path.of("/srv"), List.of(), "0.0.0.0", 0))
                 .hasMessageContaining("expected: one of loopback");
     }
 }

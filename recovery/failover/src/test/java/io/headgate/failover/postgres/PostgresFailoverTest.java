@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.headgate.failover.ActionResult;
 import io.headgate.failover.DataStore;
-import io.headgate.failover.Done;
-import io.headgate.failover.Patience;
-import io.headgate.failover.Position;
-import io.headgate.failover.PostgresServer;
-import io.headgate.failover.Standing.Role;
+import io.headgate.failover.PostgresServerSpec;
+import io.headgate.failover.ReplicationPosition;
+import io.headgate.failover.ReplicationStatus.Role;
+import io.headgate.failover.Waits;
 import io.headgate.failover.WritingClient;
 import io.headgate.failover.stores.DataStores;
 import io.headgate.store.EphemeralMember;
@@ -37,10 +37,11 @@ class PostgresFailoverTest {
             }
         }
 
-        Position failOver(String from, String to, long epoch) throws Exception {
+        ReplicationPosition failOver(String from, String to, long epoch) throws Exception {
             try (var client = new WritingClient(pair.connect(from), (int) epoch * 1_000_000).writesMany()) {
                 store.await(to, requireNonNull(store.fence(from, epoch).position()), PATIENCE);
-                Position since = requireNonNull(store.promote(to, epoch).position());
+                ReplicationPosition since =
+                        requireNonNull(store.promote(to, epoch).position());
                 expected.addAll(client.acknowledged());
                 assertThat(orders(to)).isEqualTo(expected);
                 assertThat(store.hasTakenWrites(to, since)).isFalse();
@@ -56,15 +57,15 @@ class PostgresFailoverTest {
             store.await("west", requireNonNull(store.standing("east").position()), PATIENCE);
             pair.run("west", "ALTER SYSTEM SET primary_conninfo = ''", "SELECT pg_reload_conf()");
             try (Connection west = pair.connect("west")) {
-                Patience.until(PATIENCE, () -> isEmpty(west, "SELECT 1 FROM pg_stat_wal_receiver"));
+                Waits.until(PATIENCE, () -> isEmpty(west, "SELECT 1 FROM pg_stat_wal_receiver"));
             }
             try (var client = new WritingClient(pair.connect("east"), last + 1).writesMany()) {
                 pair.crash("east");
                 assertThat(client.acknowledged()).isNotEmpty();
             }
             assertThat(store.standing("east").role()).isEqualTo(Role.DOWN);
-            Done promoted = store.promote("west", epoch);
-            String newest = requireNonNull(promoted.evidence().get(Promotion.LAST_WRITE));
+            ActionResult promoted = store.promote("west", epoch);
+            String newest = requireNonNull(promoted.evidence().get(PromotionEvidence.LAST_WRITE));
             try (Connection west = pair.connect("west")) {
                 assertThat(orders("west")).isEqualTo(expected);
                 assertThat(isEmpty(west, "SELECT 1 FROM orders WHERE at > '" + newest + "'"))
@@ -95,10 +96,12 @@ class PostgresFailoverTest {
             assertThat(store.standing("west").role()).isEqualTo(Role.STANDBY);
             assertThatThrownBy(() -> store.promote("west", 1)).hasMessageContaining("east takes writes");
 
-            Position since = service.failOver("east", "west", 1);
+            ReplicationPosition since = service.failOver("east", "west", 1);
             assertThat(store.standing("east").role()).isEqualTo(Role.FENCED);
-            assertThat(store.promote("west", 1)).matches(Done::wasDone).matches(done -> since.equals(done.position()));
-            assertThat(store.fence("east", 1)).matches(Done::wasDone);
+            assertThat(store.promote("west", 1))
+                    .matches(ActionResult::wasDone)
+                    .matches(done -> since.equals(done.position()));
+            assertThat(store.fence("east", 1)).matches(ActionResult::wasDone);
             assertThatThrownBy(() -> store.promote("east", 1)).hasMessageContaining("east has stopped");
 
             // It was a mistake, and nobody has written yet: everything is put back.
@@ -107,9 +110,9 @@ class PostgresFailoverTest {
             assertThat(store.hasTakenWrites("west", since)).isFalse();
             store.unfence("east", 3);
             assertThat(store.rejoin("west", "east").said()).contains("after pg_rewind");
-            assertThat(store.rejoin("west", "east")).matches(Done::wasDone);
+            assertThat(store.rejoin("west", "east")).matches(ActionResult::wasDone);
 
-            Position again = service.failOver("east", "west", 4);
+            ReplicationPosition again = service.failOver("east", "west", 4);
             pair.run("west", "INSERT INTO orders VALUES (4999999)");
             service.expected().add("4999999");
             assertThat(store.hasTakenWrites("west", again)).isTrue();
@@ -138,10 +141,10 @@ class PostgresFailoverTest {
                 var member = new EphemeralMember();
                 var epochs = new MemberStore(member, PATIENCE);
                 DataStore store = DataStores.open("orders", pair.spec(), epochs)) {
-            PostgresServer west = pair.server("west");
+            PostgresServerSpec west = pair.server("west");
             pair.crash("west");
             Files.delete(west.data().resolve("PG_VERSION"));
-            var unwilling = new PostgresServer(
+            var unwilling = new PostgresServerSpec(
                     west.host(),
                     west.port(),
                     west.data(),

@@ -2,8 +2,8 @@ package io.headgate.failover.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.failover.Machine;
-import io.headgate.failover.PostgresServer;
+import io.headgate.failover.CommandHost;
+import io.headgate.failover.PostgresServerSpec;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class PostgresIdentityTest {
     private static final PostgresNode EAST = new PostgresNode(
-            "east", PostgresServer.of("db-east", 5432, Path.of("/data"), Path.of("/bin"), Machine.here()));
+            "east", PostgresServerSpec.of("db-east", 5432, Path.of("/data"), Path.of("/bin"), CommandHost.here()));
     private static final PostgresIdentity EAST_SERVER = new PostgresIdentity("7", "100 /data 1 5432", "");
     private static final PostgresIdentity WEST_SERVER = new PostgresIdentity("7", "200 /data 2 5432", "");
 

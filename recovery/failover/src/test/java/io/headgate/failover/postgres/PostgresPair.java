@@ -1,11 +1,11 @@
 package io.headgate.failover.postgres;
 
-import io.headgate.failover.Machine;
-import io.headgate.failover.Patience;
-import io.headgate.failover.PostgresCopies;
+import io.headgate.failover.CommandHost;
+import io.headgate.failover.DataStoreSpec;
+import io.headgate.failover.PostgresCopySettings;
 import io.headgate.failover.PostgresLogin;
-import io.headgate.failover.PostgresServer;
-import io.headgate.failover.StoreSpec;
+import io.headgate.failover.PostgresServerSpec;
+import io.headgate.failover.Waits;
 import io.headgate.testkit.Counterparts;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
@@ -84,11 +84,11 @@ public final class PostgresPair implements AutoCloseable {
 
     private final Path folder;
     private final Path programs;
-    private final Machine machine;
+    private final CommandHost machine;
     private final Setup setup;
-    private final LinkedHashMap<String, PostgresServer> servers = new LinkedHashMap<>();
+    private final LinkedHashMap<String, PostgresServerSpec> servers = new LinkedHashMap<>();
 
-    private PostgresPair(Path folder, Machine machine, Setup setup) throws IOException {
+    private PostgresPair(Path folder, CommandHost machine, Setup setup) throws IOException {
         this.folder = folder;
         this.programs = setup.programs() == null ? newest() : setup.programs();
         this.machine = machine;
@@ -125,7 +125,7 @@ public final class PostgresPair implements AutoCloseable {
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxrwxrwx"));
         Files.writeString(folder.resolve("password"), PASSWORD + "\n");
         boolean isRoot = "root".equals(System.getProperty("user.name"));
-        return new PostgresPair(folder, isRoot ? Machine.as("nobody") : Machine.here(), setup);
+        return new PostgresPair(folder, isRoot ? CommandHost.as("nobody") : CommandHost.here(), setup);
     }
 
     private static Path newest() throws IOException {
@@ -140,7 +140,7 @@ public final class PostgresPair implements AutoCloseable {
 
     private void makePrimary() throws IOException {
         Files.setPosixFilePermissions(Files.createDirectory(archive()), PosixFilePermissions.fromString("rwxrwxrwx"));
-        PostgresServer east = server("east");
+        PostgresServerSpec east = server("east");
         String settings = SETTINGS + "port = " + east.port() + "\n";
         if (setup.hasArchive()) {
             // As in PostgreSQL's manual, a file that is already in the archive is an error.
@@ -179,8 +179,8 @@ public final class PostgresPair implements AutoCloseable {
     }
 
     /** Adds a standby of east, which has its name as {@code application_name}. */
-    public PostgresServer makeStandby(String name) throws IOException {
-        PostgresServer standby = server(name);
+    public PostgresServerSpec makeStandby(String name) throws IOException {
+        PostgresServerSpec standby = server(name);
         backUp(standby.data());
         make(
                 """
@@ -193,7 +193,7 @@ public final class PostgresPair implements AutoCloseable {
                 : > "$1/standby.signal"
                 """,
                 "port = " + standby.port() + "\n"
-                        + PostgresSession.configurationLine(
+                        + PostgresConnection.configurationLine(
                                 "primary_conninfo",
                                 toEast().with("application_name", name).text()),
                 standby.data().toString(),
@@ -202,7 +202,7 @@ public final class PostgresPair implements AutoCloseable {
         node.start();
         var cluster = new PostgresCluster(List.of(node), login());
         var east = new PostgresNode("east", server("east"));
-        Patience.require(LIMIT, () -> cluster.isStreaming(node, east), () -> name + " does not stream");
+        Waits.require(LIMIT, () -> cluster.isStreaming(node, east), () -> name + " does not stream");
         return standby;
     }
 
@@ -222,7 +222,7 @@ public final class PostgresPair implements AutoCloseable {
      * when it is a primary. The caller has had the last WAL archived.
      */
     public void restore(String name) throws IOException {
-        PostgresServer restored = server(name);
+        PostgresServerSpec restored = server(name);
         make(
                 "cat >> \"$1/postgresql.conf\" && : > \"$1/recovery.signal\"",
                 "port = " + restored.port()
@@ -232,7 +232,7 @@ public final class PostgresPair implements AutoCloseable {
         var node = new PostgresNode(name, restored);
         node.start();
         var cluster = new PostgresCluster(List.of(node), login());
-        Patience.require(LIMIT, () -> cluster.isPrimary(node), () -> "the restore does not end");
+        Waits.require(LIMIT, () -> cluster.isPrimary(node), () -> "the restore does not end");
     }
 
     /** Has a primary archive all its WAL. */
@@ -240,13 +240,13 @@ public final class PostgresPair implements AutoCloseable {
         try (Connection connection = connect(site)) {
             String segment = column(connection, "SELECT pg_walfile_name(pg_switch_wal())")
                     .getFirst();
-            Patience.require(LIMIT, () -> Files.exists(archive().resolve(segment)), () -> segment + " is not archived");
+            Waits.require(LIMIT, () -> Files.exists(archive().resolve(segment)), () -> segment + " is not archived");
         }
     }
 
     /** Appends a line to a server's {@code postgresql.conf}, and reloads it. */
     public void configure(String name, String line) throws IOException {
-        PostgresServer server = server(name);
+        PostgresServerSpec server = server(name);
         make(
                 "cat >> \"$1/postgresql.conf\" && \"$2/pg_ctl\" reload -D \"$3\"",
                 line + "\n",
@@ -276,24 +276,24 @@ public final class PostgresPair implements AutoCloseable {
     }
 
     /** Runs programs as the servers' user. */
-    public Machine machine() {
+    public CommandHost machine() {
         return machine;
     }
 
     private void make(String script, String input, String... arguments) {
-        machine.program("making a server", new Machine.Script(script, arguments).reading(input), LIMIT)
+        machine.program("making a server", new CommandHost.Script(script, arguments).reading(input), LIMIT)
                 .succeed();
     }
 
     /** A site's server. */
-    public PostgresServer server(String site) throws IOException {
-        PostgresServer known = servers.get(site);
+    public PostgresServerSpec server(String site) throws IOException {
+        PostgresServerSpec known = servers.get(site);
         if (known != null) {
             return known;
         }
         Path data = folder.resolve(site);
-        PostgresServer server = site.equals("west")
-                ? new PostgresServer(
+        PostgresServerSpec server = site.equals("west")
+                ? new PostgresServerSpec(
                         "127.0.0.1",
                         FreePorts.next(),
                         data,
@@ -302,7 +302,7 @@ public final class PostgresPair implements AutoCloseable {
                         machine,
                         control("start", "-D", folder.resolve("west-etc").toString(), "-l", data + ".log"),
                         control("stop", "-D", data.toString(), "-m", "fast"))
-                : PostgresServer.of("127.0.0.1", FreePorts.next(), data, programs, machine);
+                : PostgresServerSpec.of("127.0.0.1", FreePorts.next(), data, programs, machine);
         servers.put(site, server);
         return server;
     }
@@ -331,15 +331,16 @@ public final class PostgresPair implements AutoCloseable {
     }
 
     /** Both sites, without guards. */
-    public StoreSpec.Postgres spec() {
+    public DataStoreSpec.Postgres spec() {
         return spec(/* guardLease= */ null);
     }
 
     /** Both sites, with guards that the test starts. */
-    public StoreSpec.Postgres spec(@Nullable Duration guardLease) {
+    public DataStoreSpec.Postgres spec(@Nullable Duration guardLease) {
         var sites = new LinkedHashMap<>(servers);
         sites.keySet().retainAll(Set.of("east", "west"));
-        return new StoreSpec.Postgres(sites, login(), login(), PostgresCopies.of(programs, machine), guardLease);
+        return new DataStoreSpec.Postgres(
+                sites, login(), login(), PostgresCopySettings.of(programs, machine), guardLease);
     }
 
     /** Connects to a site. */
@@ -395,7 +396,10 @@ public final class PostgresPair implements AutoCloseable {
                 crash(site);
             }
         }
-        machine.program("removing it", new Machine.Script("find \"$1\" -mindepth 1 -delete", folder.toString()), LIMIT)
+        machine.program(
+                        "removing it",
+                        new CommandHost.Script("find \"$1\" -mindepth 1 -delete", folder.toString()),
+                        LIMIT)
                 .run();
         try (Stream<Path> left = Files.walk(folder)) {
             for (Path path : left.sorted(Comparator.reverseOrder()).toList()) {

@@ -4,14 +4,14 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.failover.DataStore;
-import io.headgate.failover.Patience;
+import io.headgate.failover.DataStoreSpec;
 import io.headgate.failover.PostgresLogin;
-import io.headgate.failover.StoreSpec;
-import io.headgate.failover.postgres.PostgresSession.Row;
+import io.headgate.failover.Waits;
+import io.headgate.failover.postgres.PostgresConnection.Row;
 import io.headgate.failover.stores.DataStores;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
-import io.headgate.telemetry.Finding;
+import io.headgate.telemetry.ReadinessFinding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,11 +52,11 @@ class PostgresReadinessTest {
     }
 
     private static List<String> found() {
-        return store.findings("east", "west").stream().map(Finding::id).toList();
+        return store.findings("east", "west").stream().map(ReadinessFinding::id).toList();
     }
 
     private static void isFound(Fault fault) {
-        Patience.require(PATIENCE, () -> shows(fault), () -> fault.id() + " is not among " + found());
+        Waits.require(PATIENCE, () -> shows(fault), () -> fault.id() + " is not among " + found());
     }
 
     private static boolean shows(Fault fault) {
@@ -127,7 +127,7 @@ class PostgresReadinessTest {
     @Test
     void whatIsWrongWithRealServersIsFoundAndNothingElse() throws SQLException, IOException {
         assertThat(store.findings("east", "west"))
-                .extracting(Finding::id)
+                .extracting(ReadinessFinding::id)
                 .as("of two healthy servers")
                 .containsExactly("no-guard");
         for (Fault fault : FAULTS) {
@@ -226,7 +226,7 @@ class PostgresReadinessTest {
                     .filteredOn(finding -> finding.id().equals("access-differs"))
                     .singleElement()
                     .satisfies(finding -> {
-                        assertThat(finding.severity()).isEqualTo(Finding.Severity.CRITICAL);
+                        assertThat(finding.severity()).isEqualTo(ReadinessFinding.Severity.CRITICAL);
                         assertThat(finding.message())
                                 .contains("west rejects role shop", "'host postgres +apps 127.0.0.0/8 reject' (line 1");
                     });
@@ -246,7 +246,7 @@ class PostgresReadinessTest {
                 "ALTER ROLE watcher SET default_transaction_read_only = on");
         store.await("west", requireNonNull(store.standing("east").position()), PATIENCE);
         var login = new PostgresLogin("watcher", "postgres", pair.login().password(), null);
-        var spec = new StoreSpec.Postgres(
+        var spec = new DataStoreSpec.Postgres(
                 pair.spec().servers(), login, login, pair.spec().copies(), null);
         PostgresFacts east = PostgresFacts.read("east", spec);
         PostgresFacts west = PostgresFacts.read("west", spec);
@@ -259,7 +259,7 @@ class PostgresReadinessTest {
 
     private static List<String> ids(PostgresFacts from, PostgresFacts to, List<String> followers) {
         return PostgresFindings.of("stores.orders", from, to, followers).stream()
-                .map(Finding::id)
+                .map(ReadinessFinding::id)
                 .toList();
     }
 

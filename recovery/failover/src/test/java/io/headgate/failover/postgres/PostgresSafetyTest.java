@@ -4,22 +4,22 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.headgate.failover.ActionResult;
+import io.headgate.failover.CommandHost;
 import io.headgate.failover.DataStore;
-import io.headgate.failover.Done;
-import io.headgate.failover.Epochs;
+import io.headgate.failover.DataStoreCheck;
+import io.headgate.failover.DataStoreSpec;
 import io.headgate.failover.ExpectedState;
-import io.headgate.failover.Machine;
-import io.headgate.failover.Patience;
-import io.headgate.failover.Position;
-import io.headgate.failover.PostgresServer;
-import io.headgate.failover.Standing.Role;
-import io.headgate.failover.StoreCheck;
-import io.headgate.failover.StoreSpec;
+import io.headgate.failover.FailoverLedger;
+import io.headgate.failover.PostgresServerSpec;
+import io.headgate.failover.ReplicationPosition;
+import io.headgate.failover.ReplicationStatus.Role;
+import io.headgate.failover.Waits;
 import io.headgate.failover.WritingClient;
 import io.headgate.failover.stores.DataStores;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
-import io.headgate.telemetry.Finding;
+import io.headgate.telemetry.ReadinessFinding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,11 +50,11 @@ class PostgresSafetyTest {
         member.close();
     }
 
-    private DataStore open(StoreSpec spec) {
+    private DataStore open(DataStoreSpec spec) {
         return DataStores.open("orders", spec, epochs);
     }
 
-    private static Position failOver(DataStore store, long epoch) {
+    private static ReplicationPosition failOver(DataStore store, long epoch) {
         store.await("west", requireNonNull(store.fence("east", epoch).position()), TIMEOUT);
         return requireNonNull(store.promote("west", epoch).position());
     }
@@ -65,11 +65,11 @@ class PostgresSafetyTest {
         }
     }
 
-    private static StoreSpec.Postgres withEast(PostgresPair pair, Path data) throws IOException {
-        PostgresServer east = pair.server("east");
+    private static DataStoreSpec.Postgres withEast(PostgresPair pair, Path data) throws IOException {
+        PostgresServerSpec east = pair.server("east");
         var servers = new LinkedHashMap<>(pair.spec().servers());
-        servers.put("east", PostgresServer.of(east.host(), east.port(), data, east.programs(), east.machine()));
-        return new StoreSpec.Postgres(
+        servers.put("east", PostgresServerSpec.of(east.host(), east.port(), data, east.programs(), east.machine()));
+        return new DataStoreSpec.Postgres(
                 servers, pair.login(), pair.login(), pair.spec().copies(), /* guardLease= */ null);
     }
 
@@ -84,10 +84,10 @@ class PostgresSafetyTest {
     void aSilentReceiverStreamsOnlyIfThePrimaryHasNothingToSend() {
         var silent = new PostgresStatus.Receiver(4711, 2, 0x3000000, /* hasReceived= */ false);
 
-        assertThat(silent.streamsFrom(new PostgresPosition(2, 0x3000000, 733))).isTrue();
-        assertThat(silent.streamsFrom(new PostgresPosition(2, 0x2FFFF00, 733))).isFalse();
-        assertThat(silent.streamsFrom(new PostgresPosition(2, 0x3000060, 733))).isFalse();
-        assertThat(silent.streamsFrom(new PostgresPosition(3, 0x3000000, 733))).isFalse();
+        assertThat(silent.streamsFrom(new WalPosition(2, 0x3000000, 733))).isTrue();
+        assertThat(silent.streamsFrom(new WalPosition(2, 0x2FFFF00, 733))).isFalse();
+        assertThat(silent.streamsFrom(new WalPosition(2, 0x3000060, 733))).isFalse();
+        assertThat(silent.streamsFrom(new WalPosition(3, 0x3000000, 733))).isFalse();
     }
 
     @Test
@@ -99,7 +99,7 @@ class PostgresSafetyTest {
             pair.backUp(pair.directory().resolve("backup"));
             List<String> conninfo = query(pair, "west", "SHOW primary_conninfo");
 
-            Position since = failOver(store, 1);
+            ReplicationPosition since = failOver(store, 1);
             store.fence("west", 2);
             assertThat(store.hasTakenWrites("west", since)).isFalse();
             assertThat(store.unfence("east", 2).said()).endsWith("on timeline 3");
@@ -113,7 +113,7 @@ class PostgresSafetyTest {
                     .doesNotContain("Headgate");
             assertThat(store.audit(ROLLED_BACK))
                     .hasSize(4)
-                    .allMatch(check -> check.result() == StoreCheck.Result.PASSED);
+                    .allMatch(check -> check.result() == DataStoreCheck.Result.PASSED);
             pair.run("east", "INSERT INTO orders VALUES (1)");
             pair.archiveAll("east");
             pair.restore("backup");
@@ -136,7 +136,7 @@ class PostgresSafetyTest {
             new PostgresNode("east", pair.server("east"))
                     .run(
                             "initdb",
-                            new Machine.Script(
+                            new CommandHost.Script(
                                     "\"$1/initdb\" -N -D \"$2\"",
                                     pair.programs().toString(),
                                     other.toString()),
@@ -144,16 +144,16 @@ class PostgresSafetyTest {
             DataStore mistaken = open(withEast(pair, other));
             DataStore swapped = open(withEast(pair, pair.server("west").data()));
             assertThat(mistaken.findings("east", "west"))
-                    .extracting(Finding::id)
+                    .extracting(ReadinessFinding::id)
                     .contains("wrong-server");
             assertThatThrownBy(() -> mistaken.fence("east", 1)).hasMessageContaining("another cluster");
             assertThatThrownBy(() -> swapped.fence("east", 1)).hasMessageContaining("Check data");
-            assertThat(mistaken.unfence("east", 1)).matches(Done::wasDone);
+            assertThat(mistaken.unfence("east", 1)).matches(ActionResult::wasDone);
 
             try (Connection manager = pair.connect("west")) {
                 PostgresPair.column(manager, "SELECT set_config('application_name', 'Patroni heartbeat', false)");
                 assertThat(store.findings("east", "west"))
-                        .extracting(Finding::id)
+                        .extracting(ReadinessFinding::id)
                         .contains("managed-server");
                 assertThatThrownBy(() -> store.fence("east", 2)).hasMessageContaining("controlled by Patroni");
                 PostgresPair.column(manager, "SELECT set_config('application_name', '', false)");
@@ -191,10 +191,10 @@ class PostgresSafetyTest {
     @Test
     void everyStandbyFollowsAndTheFurthestOneIsNotLost() throws Exception {
         try (PostgresPair pair = PostgresPair.start()) {
-            var second = new StoreSpec.Postgres.Standby("east-2", "east", pair.makeStandby("east-2"));
+            var second = new DataStoreSpec.Postgres.Standby("east-2", "east", pair.makeStandby("east-2"));
             pair.configure("east", "synchronous_standby_names = 'ANY 1 (west, \"east-2\")'");
-            StoreSpec.Postgres two = pair.spec();
-            DataStore store = open(new StoreSpec.Postgres(
+            DataStoreSpec.Postgres two = pair.spec();
+            DataStore store = open(new DataStoreSpec.Postgres(
                     two.servers(),
                     two.login(),
                     two.replication(),
@@ -214,7 +214,7 @@ class PostgresSafetyTest {
 
             assertThat(query(pair, "west", "SELECT id FROM orders")).containsExactly("1");
             assertThat(store.audit(new ExpectedState("west", Set.of(), null)))
-                    .extracting(StoreCheck::detail)
+                    .extracting(DataStoreCheck::detail)
                     .contains(
                             "Streaming from west: east-2. Not rejoined by this run: east. Run headgate drill rejoin.");
         }
@@ -232,7 +232,7 @@ class PostgresSafetyTest {
                     WritingClient.TABLE);
             String segment = query(pair, "east", "SELECT pg_walfile_name(pg_switch_wal())")
                     .getFirst();
-            Patience.require(
+            Waits.require(
                     TIMEOUT,
                     () -> store.findings("east", "west").stream()
                             .anyMatch(finding -> finding.id().equals("archive-behind")),
@@ -245,7 +245,7 @@ class PostgresSafetyTest {
             Files.writeString(pair.server("east").data().resolve("postgresql.auto.conf"), "");
             store.rejoin("east", "west");
             assertThat(pair.archive().resolve(segment)).exists();
-            assertThat(store.audit(promoted)).allMatch(check -> check.result() == StoreCheck.Result.PASSED);
+            assertThat(store.audit(promoted)).allMatch(check -> check.result() == DataStoreCheck.Result.PASSED);
             Path wal = pair.server("east").data().resolve("pg_wal");
             try (Stream<Path> files = Files.list(wal)) {
                 assertThat(files.map(file -> file.getFileName().toString())
@@ -260,7 +260,7 @@ class PostgresSafetyTest {
         try (PostgresPair pair = PostgresPair.start();
                 DataStore store = open(pair.spec())) {
             store.await("west", requireNonNull(store.fence("east", 1).position()), TIMEOUT);
-            new Epochs(epochs, "orders").decide(writer -> writer.promoted("west", 1, /* from= */ null));
+            new FailoverLedger(epochs, "orders").decide(writer -> writer.promoted("west", 1, /* from= */ null));
 
             assertThat(store.settlePromotion("west", 2)).isEqualTo(Role.STANDBY);
 

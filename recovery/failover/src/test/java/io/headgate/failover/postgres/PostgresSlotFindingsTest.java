@@ -2,9 +2,9 @@ package io.headgate.failover.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.failover.postgres.PostgresSession.Row;
-import io.headgate.telemetry.Finding;
-import io.headgate.telemetry.Finding.Severity;
+import io.headgate.failover.postgres.PostgresConnection.Row;
+import io.headgate.telemetry.ReadinessFinding;
+import io.headgate.telemetry.ReadinessFinding.Severity;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +44,7 @@ class PostgresSlotFindingsTest {
                 List.of());
     }
 
-    private List<Finding> findings() {
+    private List<ReadinessFinding> findings() {
         var findings = new FindingList("stores.orders");
         new PostgresSlotFindings(findings, facts("east", east, slot), facts("west", west, copy)).check();
         return findings.toList();

@@ -3,7 +3,7 @@ package io.headgate.sandbox.egress;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.headgate.sandbox.model.SinkAnswer;
+import io.headgate.sandbox.model.StubResponse;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -33,7 +33,7 @@ final class Http1StubServer extends SimpleChannelInboundHandler<HttpObject> {
     /** A method and the start of a target. HTTP/2 begins with {@code PRI *}. */
     private static final Pattern BEGINNING = Pattern.compile("(?!PRI)[A-Z]{3," + MAX_METHOD + "} [!-~]");
 
-    private final Function<StubRequest, SinkAnswer> responder;
+    private final Function<StubRequest, StubResponse> responder;
     /** The request whose body is being read. */
     private @Nullable StubRequest request;
 
@@ -47,7 +47,7 @@ final class Http1StubServer extends SimpleChannelInboundHandler<HttpObject> {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Tunnel(StubRequest request, byte[] rest) {}
 
-    private Http1StubServer(Function<StubRequest, SinkAnswer> responder) {
+    private Http1StubServer(Function<StubRequest, StubResponse> responder) {
         this.responder = responder;
     }
 
@@ -66,7 +66,7 @@ final class Http1StubServer extends SimpleChannelInboundHandler<HttpObject> {
      * @return null unless the client opens a tunnel
      */
     static @Nullable Tunnel serve(
-            InputStream in, OutputStream out, byte[] first, Function<StubRequest, SinkAnswer> responder)
+            InputStream in, OutputStream out, byte[] first, Function<StubRequest, StubResponse> responder)
             throws IOException {
         var server = new Http1StubServer(responder);
         var decoder = new HttpRequestDecoder(new HttpDecoderConfig()
@@ -107,7 +107,7 @@ final class Http1StubServer extends SimpleChannelInboundHandler<HttpObject> {
             context.close();
             return;
         }
-        SinkAnswer answer = responder.apply(complete);
+        StubResponse answer = responder.apply(complete);
         byte[] body = answer.body().getBytes(UTF_8);
         var response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1,

@@ -3,7 +3,7 @@ package io.headgate.sandbox.egress;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.headgate.sandbox.model.SinkAnswer;
+import io.headgate.sandbox.model.StubResponse;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -30,7 +30,7 @@ final class Http2StubServer extends Http2FrameAdapter {
     /** Bounds the memory of one connection. */
     private static final int MAX_STREAMS = 1_000;
 
-    private final Function<StubRequest, SinkAnswer> responder;
+    private final Function<StubRequest, StubResponse> responder;
     private final Http2ConnectionHandler codec = new Http2ConnectionHandlerBuilder()
             .server(true)
             .initialSettings(
@@ -41,7 +41,7 @@ final class Http2StubServer extends Http2FrameAdapter {
     /** Attaches its {@link StubRequest} to a stream. */
     private final Http2Connection.PropertyKey requestKey = codec.connection().newKey();
 
-    private Http2StubServer(Function<StubRequest, SinkAnswer> responder) {
+    private Http2StubServer(Function<StubRequest, StubResponse> responder) {
         this.responder = responder;
     }
 
@@ -56,7 +56,7 @@ final class Http2StubServer extends Http2FrameAdapter {
      *
      * @param first the bytes that have already been read from {@code in}
      */
-    static void serve(InputStream in, OutputStream out, byte[] first, Function<StubRequest, SinkAnswer> responder)
+    static void serve(InputStream in, OutputStream out, byte[] first, Function<StubRequest, StubResponse> responder)
             throws IOException {
         BlockingPipeline.run(in, out, first, new Http2StubServer(responder).codec);
     }
@@ -98,7 +98,7 @@ final class Http2StubServer extends Http2FrameAdapter {
     }
 
     private void respond(ChannelHandlerContext context, int streamId, StubRequest request) {
-        SinkAnswer answer = responder.apply(request);
+        StubResponse answer = responder.apply(request);
         byte[] body = answer.body().getBytes(UTF_8);
         boolean hasBody = body.length > 0 && request.allowsResponseBody(answer.status());
         Http2Headers headers = new DefaultHttp2Headers()

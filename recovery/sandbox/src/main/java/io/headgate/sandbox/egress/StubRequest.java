@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An HTTP request to the egress stub, with the first {@link Said#MAX_OCTETS} bytes of its body. All of its text is safe
- * to print. Confined to one thread.
+ * An HTTP request to the egress stub, with the first {@link PayloadText#MAX_OCTETS} bytes of its body. All of its text
+ * is safe to print. Confined to one thread.
  */
 final class StubRequest {
     /** Limits the request line, and the headers together, as the proxy does by default. */
@@ -25,7 +25,7 @@ final class StubRequest {
     private final String host;
     private final int proxiedPort;
     private final String target;
-    private final byte[] body = new byte[Said.MAX_OCTETS];
+    private final byte[] body = new byte[PayloadText.MAX_OCTETS];
     private int bodyBytes;
 
     /**
@@ -46,7 +46,7 @@ final class StubRequest {
             defaultPort = 80;
         }
         Matcher parts = AUTHORITY.matcher(authority);
-        boolean isValid = authority.length() <= Said.MAX_OCTETS && parts.matches();
+        boolean isValid = authority.length() <= PayloadText.MAX_OCTETS && parts.matches();
         String port = isValid && defaultPort != 0 ? parts.group("port") : null;
         this.method = printable(method);
         this.host = isValid ? parts.group("host") : "";
@@ -56,7 +56,7 @@ final class StubRequest {
 
     /** Netty passes on control characters in a request's target. */
     private static String printable(String text) {
-        return Said.text(text.getBytes(ISO_8859_1), text.length());
+        return PayloadText.text(text.getBytes(ISO_8859_1), text.length());
     }
 
     /** Keeps as much of {@code data} as fits. */
@@ -87,7 +87,7 @@ final class StubRequest {
 
     /** Returns the beginning of the body. */
     String content() {
-        return Said.text(body, bodyBytes);
+        return PayloadText.text(body, bodyBytes);
     }
 
     /** Whether a response with this status may have a body (RFC 9110, section 6.4.1). */

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
-import io.headgate.sandbox.model.SinkAnswer;
+import io.headgate.sandbox.model.StubResponse;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -50,7 +50,7 @@ class Http1StubServerTest {
         sent.reset();
         return Http1StubServer.serve(rest, sent, first, request -> {
             requests.add(describe(request));
-            return SinkAnswer.EMPTY;
+            return StubResponse.EMPTY;
         });
     }
 
@@ -73,7 +73,7 @@ class Http1StubServerTest {
         List<String> expected = new ArrayList<>();
         for (int length : tc.draw(lists(integers(0, 1_500)).minSize(1).maxSize(5), "lengths")) {
             all.append(post("x".repeat(length), tc.draw(sampledFrom(true, false), "chunked")));
-            expected.add("POST a.example 0 /b?c=1 " + "x".repeat(Math.min(length, Said.MAX_OCTETS)));
+            expected.add("POST a.example 0 /b?c=1 " + "x".repeat(Math.min(length, PayloadText.MAX_OCTETS)));
         }
         byte[] bytes = all.toString().getBytes(US_ASCII);
         byte[] first = Arrays.copyOf(bytes, tc.draw(integers(0, Math.min(bytes.length, 2_000)), "first"));

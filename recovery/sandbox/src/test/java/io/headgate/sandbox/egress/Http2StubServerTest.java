@@ -2,7 +2,7 @@ package io.headgate.sandbox.egress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.sandbox.model.SinkAnswer;
+import io.headgate.sandbox.model.StubResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -33,7 +33,7 @@ class Http2StubServerTest {
         try (Socket client = server.accept()) {
             Http2StubServer.serve(client.getInputStream(), client.getOutputStream(), new byte[0], request -> {
                 asked.add(Http1StubServerTest.describe(request));
-                return new SinkAnswer("*", "/", 201, "text/plain", LONG);
+                return new StubResponse("*", "/", 201, "text/plain", LONG);
             });
         } catch (IOException _) {
             // The client has what it wants.
@@ -42,12 +42,12 @@ class Http2StubServerTest {
 
     @Test
     void servesBodiesLargerThanTheFlowControlWindows() throws Exception {
-        Outside.requirePrograms();
+        IsolatedTestNetwork.requirePrograms();
         Path order = Files.writeString(folder.resolve("order"), LONG);
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Thread _ = Thread.ofVirtual().start(() -> serve(server));
             String place = "http://127.0.0.1:" + server.getLocalPort();
-            String said = Outside.output(
+            String said = IsolatedTestNetwork.output(
                     "curl",
                     "-sS",
                     "--http2-prior-knowledge",
@@ -58,11 +58,12 @@ class Http2StubServerTest {
                     place + "/orders?x=1");
             assertThat(said).isEqualTo(LONG + " 2 201");
             // Two on one connection, which curl 7.88 does not manage without TLS.
-            assertThat(Outside.output("h2load", "-n2", "-c1", "-m1", "-d", order.toString(), place + "/orders/2"))
+            assertThat(IsolatedTestNetwork.output(
+                            "h2load", "-n2", "-c1", "-m1", "-d", order.toString(), place + "/orders/2"))
                     .contains("status codes: 2 2xx")
                     .contains("(" + 2 * LONG.length() + ") data");
         }
-        String content = LONG.substring(0, Said.MAX_OCTETS);
+        String content = LONG.substring(0, PayloadText.MAX_OCTETS);
         assertThat(asked)
                 .containsExactly(
                         "POST 127.0.0.1 0 /orders?x=1 " + content,

@@ -3,10 +3,10 @@ package io.headgate.sandbox.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.headgate.sandbox.Bubble;
-import io.headgate.sandbox.egress.OutsideCall;
-import io.headgate.sandbox.egress.OutsideCall.Kind;
-import io.headgate.telemetry.Finding;
+import io.headgate.sandbox.Sandbox;
+import io.headgate.sandbox.egress.EgressCall;
+import io.headgate.sandbox.egress.EgressCall.Kind;
+import io.headgate.telemetry.ReadinessFinding;
 import io.headgate.testkit.Counterparts;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -23,23 +23,23 @@ class CallDestinationTest {
     @TempDir
     private Path folder;
 
-    private Application application(String name, String... command) {
-        return new Application(
-                name, List.of(command), folder, Map.of(), "", new ReadyCheck.Ends(), Duration.ofMinutes(2));
+    private ApplicationSpec application(String name, String... command) {
+        return new ApplicationSpec(
+                name, List.of(command), folder, Map.of(), "", new ApplicationReadyCheck.Ends(), Duration.ofMinutes(2));
     }
 
     @Test
     void findingsNameTheRealDestinationAndWhyAHandshakeFailed() throws Exception {
         Counterparts.require("ip", "nft", "curl", "/usr/bin/python3");
-        assumeTrue(Bubble.missing().isEmpty(), "this machine cannot run a sandbox");
-        var settings = new BubbleSettings(
+        assumeTrue(Sandbox.missing().isEmpty(), "this machine cannot run a sandbox");
+        var settings = new SandboxSettings(
                 folder.resolve("b"),
                 Map.of(),
                 List.of(InetAddress.ofLiteral("127.0.1.2")),
-                Map.of("east", List.of(Network.parse("192.0.2.0/24"), Network.parse("127.0.1.0/24"))),
+                Map.of("east", List.of(IpNetwork.parse("192.0.2.0/24"), IpNetwork.parse("127.0.1.0/24"))),
                 List.of(),
                 List.of());
-        Application calls = application("calls", "sh", "-c", """
+        ApplicationSpec calls = application("calls", "sh", "-c", """
                 https_proxy=http://10.2.1.5:3128 curl -sS https://pay.example/
                 curl -sS -x 10.2.1.5:3128 http://plain.example/
                 curl -sS -x 10.2.1.5:3128 http://192.0.2.5:8080/
@@ -48,7 +48,7 @@ class CallDestinationTest {
                 curl -s http://127.0.1.1:9000/ http://127.0.1.2:9000/ http://127.0.0.1:9000/
                 true
                 """);
-        Application leaves = application("leaves", "/usr/bin/python3", "-c", """
+        ApplicationSpec leaves = application("leaves", "/usr/bin/python3", "-c", """
                 import socket, ssl
                 for host in 'slow.example', 'pinned.example':
                     received, sent = ssl.MemoryBIO(), ssl.MemoryBIO()
@@ -67,13 +67,13 @@ class CallDestinationTest {
                             while server.recv(9000): pass
                         except OSError: pass
                 """);
-        try (Bubble bubble = Bubble.open(settings)) {
+        try (Sandbox bubble = Sandbox.open(settings)) {
             bubble.start(calls);
             bubble.start(leaves);
-            List<Finding> findings = bubble.findings();
+            List<ReadinessFinding> findings = bubble.findings();
             assertThat(findings)
                     .as("%s", bubble.calls())
-                    .extracting(Finding::message)
+                    .extracting(ReadinessFinding::message)
                     .containsExactlyInAnyOrder(
                             "calls pay.example:443",
                             "calls plain.example:80",
@@ -91,7 +91,7 @@ class CallDestinationTest {
                     .containsExactly("10.2.1.5:3128");
             assertThat(bubble.calls())
                     .filteredOn(call -> call.kind() == Kind.HTTPS)
-                    .extracting(OutsideCall::host)
+                    .extracting(EgressCall::host)
                     .containsExactly("pay.example", "fd00::8");
         }
     }

@@ -1,8 +1,8 @@
 package io.headgate.node.api;
 
-import static io.headgate.telemetry.Column.count;
-import static io.headgate.telemetry.Column.flag;
-import static io.headgate.telemetry.Column.rows;
+import static io.headgate.telemetry.StatusColumn.count;
+import static io.headgate.telemetry.StatusColumn.flag;
+import static io.headgate.telemetry.StatusColumn.rows;
 
 import io.headgate.admin.AdminRoute;
 import io.headgate.admin.AdminRoute.Form;
@@ -11,27 +11,27 @@ import io.headgate.admin.AdminServer.Answer;
 import io.headgate.admin.AdminServer.Refused;
 import io.headgate.admin.AdminServer.Request;
 import io.headgate.admin.OpenApi;
-import io.headgate.configuration.error.ConfigRefused;
+import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.model.AdminRole;
 import io.headgate.configuration.model.SiteDrain;
 import io.headgate.configuration.objects.ConfigDiff;
 import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.objects.ConfigObjects;
-import io.headgate.configuration.objects.ObjectId;
-import io.headgate.configuration.yaml.DurationRange;
-import io.headgate.configuration.yaml.Problem;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.TextFile;
 import io.headgate.fleet.config.ConfigChange;
 import io.headgate.fleet.config.ConfigEditor;
+import io.headgate.fleet.config.ConfigEditor.Attribution;
+import io.headgate.fleet.config.ConfigEditor.EditRequest;
 import io.headgate.fleet.config.ConfigEditor.Outcome;
-import io.headgate.fleet.config.ConfigEditor.Signature;
-import io.headgate.fleet.config.ConfigEditor.Wish;
+import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.config.ConfigRevision;
-import io.headgate.fleet.config.SharedConfiguration;
+import io.headgate.fleet.membership.NodeRegistry;
 import io.headgate.fleet.membership.NodeReport;
-import io.headgate.fleet.membership.NodeRoster;
 import io.headgate.fleet.membership.NodeRow;
-import io.headgate.fleet.membership.RevisionAnswers;
+import io.headgate.fleet.membership.RolloutStatus;
 import io.headgate.fleet.secrets.SecretRotation;
 import io.headgate.node.component.NodeComponent;
 import io.headgate.node.config.NodeFile;
@@ -60,7 +60,7 @@ public final class ConfigApi implements NodeComponent {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     /** The admin server's answers may take a minute. */
-    private static final DurationRange WAIT = new DurationRange(Duration.ofMillis(1), Duration.ofSeconds(50));
+    private static final DurationBounds WAIT = new DurationBounds(Duration.ofMillis(1), Duration.ofSeconds(50));
 
     private static final int POLL_MILLIS = 50;
     private static final int DEFAULT_REVISIONS = 20;
@@ -141,7 +141,7 @@ public final class ConfigApi implements NodeComponent {
                     outcome.before().number(),
                     outcome.after().number(),
                     outcome.diffs(),
-                    outcome.warnings().stream().map(Problem::toString).toList());
+                    outcome.warnings().stream().map(ConfigProblem::toString).toList());
         }
     }
 
@@ -151,7 +151,7 @@ public final class ConfigApi implements NodeComponent {
      * @param isServed whether all that are there serve the revision that was asked for
      * @param absent nodes that are lost or stopped
      */
-    record Nodes(long revision, boolean isServed, List<NodeReport> nodes, List<NodeRoster.Entry> absent) {
+    record Nodes(long revision, boolean isServed, List<NodeReport> nodes, List<NodeRegistry.Entry> absent) {
         static final Relation<Nodes> RELATION = Relation.<Nodes>of("ConfigApi.Nodes")
                 .with(
                         count("revision", "The revision that was asked for.", Nodes::revision),
@@ -198,13 +198,13 @@ public final class ConfigApi implements NodeComponent {
                         AdminRole.READ,
                         "The nodes, and what they serve",
                         OpenApi.rowOf(() -> Nodes.RELATION),
-                        _ -> with(store -> Nodes.RELATION.json(nodes(store, new RevisionAnswers(store, 0), 0)))),
+                        _ -> with(store -> Nodes.RELATION.json(nodes(store, new RolloutStatus(store, 0), 0)))),
                 AdminRoute.post(
                         "/v1/nodes/remove",
                         AdminRole.OPERATE,
                         "Take a node off the list that is lost or stopped, and will not come back",
-                        NodeRoster.Entry.class,
-                        request -> with(store -> NodeRoster.remove(store, request.parameter("node"))),
+                        NodeRegistry.Entry.class,
+                        request -> with(store -> NodeRegistry.remove(store, request.parameter("node"))),
                         Parameter.required("node", Form.TEXT, "As /v1/nodes names it.")),
                 AdminRoute.get(
                         "/v1/wait",
@@ -290,7 +290,7 @@ public final class ConfigApi implements NodeComponent {
         }
         try (Store store = node.store().connect(PATIENCE)) {
             return Answer.json(200, work.with(store));
-        } catch (ConfigRefused refused) {
+        } catch (ConfigRejectedException refused) {
             throw new Refused(409, String.join("\n", refused.reasons()), List.of());
         } catch (Unavailable unavailable) {
             throw new Refused(
@@ -304,13 +304,13 @@ public final class ConfigApi implements NodeComponent {
     }
 
     private ConfigEditor editor(Store store) {
-        return new ConfigEditor(new SharedConfiguration(store), ConfigFiles.elsewhere(folder));
+        return new ConfigEditor(new ConfigRepository(store), ConfigFiles.elsewhere(folder));
     }
 
     /** Whose token it was, and by which node. */
-    private Signature signed(Request request, String otherwise) {
+    private Attribution signed(Request request, String otherwise) {
         String message = request.parameter("message");
-        return new Signature(
+        return new Attribution(
                 Instant.now().truncatedTo(ChronoUnit.MILLIS).toString(),
                 request.by() + "@" + Objects.requireNonNull(node).name(),
                 message.isEmpty() ? otherwise : message);
@@ -321,17 +321,17 @@ public final class ConfigApi implements NodeComponent {
     }
 
     private Configuration get(Store store, Request request) {
-        var shared = new SharedConfiguration(store);
+        var shared = new ConfigRepository(store);
         Long number = request.number("revision");
         ConfigRevision revision = number == null
                 ? shared.newest()
                 : shared.revision(number)
-                        .orElseThrow(() ->
-                                new ConfigRefused(List.of("revision " + number + " (expected: one of /v1/history)")));
-        Set<ObjectId> wanted = new java.util.HashSet<>();
+                        .orElseThrow(() -> new ConfigRejectedException(
+                                List.of("revision " + number + " (expected: one of /v1/history)")));
+        Set<ConfigObjectId> wanted = new java.util.HashSet<>();
         for (String name : request.parameter("objects").split(",", -1)) {
             if (!name.isEmpty()) {
-                wanted.add(ObjectId.parse(name));
+                wanted.add(ConfigObjectId.parse(name));
             }
         }
         return new Configuration(
@@ -341,8 +341,7 @@ public final class ConfigApi implements NodeComponent {
 
     private static List<Revision> history(Store store, Request request) {
         long limit = Objects.requireNonNullElse(request.number("limit"), (long) DEFAULT_REVISIONS);
-        return SecretRotation.history(
-                store, (int) Math.min(limit, SharedConfiguration.KEPT), Revision::of, Revision::of);
+        return SecretRotation.history(store, (int) Math.min(limit, ConfigRepository.KEPT), Revision::of, Revision::of);
     }
 
     private List<ConfigDiff> diff(Store store, Request request) {
@@ -352,33 +351,34 @@ public final class ConfigApi implements NodeComponent {
 
     private List<ConfigEditor.Change> why(Store store, Request request) {
         List<ConfigEditor.Change> changes =
-                editor(store).changes(ObjectId.parse(request.parameter("object")), MAX_CHANGES);
+                editor(store).changes(ConfigObjectId.parse(request.parameter("object")), MAX_CHANGES);
         if (changes.isEmpty()) {
             throw new Refused(404, "object: " + request.parameter("object"), List.of("an object that /v1/get shows"));
         }
         return changes;
     }
 
-    private static Nodes nodes(Store store, RevisionAnswers answers, long revision) {
-        List<RevisionAnswers.Said> said = answers.now();
-        List<NodeReport> nodes = said.stream().map(RevisionAnswers.Said::node).toList();
+    private static Nodes nodes(Store store, RolloutStatus answers, long revision) {
+        List<RolloutStatus.NodeAnswer> said = answers.now();
+        List<NodeReport> nodes =
+                said.stream().map(RolloutStatus.NodeAnswer::node).toList();
         return new Nodes(
                 revision,
-                said.stream().allMatch(each -> each.answer() == RevisionAnswers.Answer.SERVES),
+                said.stream().allMatch(each -> each.answer() == RolloutStatus.Answer.SERVES),
                 nodes,
-                NodeRoster.absent(store));
+                NodeRegistry.absent(store));
     }
 
     private static Nodes await(Store store, Request request) throws InterruptedException {
         String limit = request.parameter("for");
-        Duration patience = limit.isEmpty() ? Duration.ofSeconds(10) : DurationRange.parse(limit);
+        Duration patience = limit.isEmpty() ? Duration.ofSeconds(10) : DurationBounds.parse(limit);
         if (patience == null || !WAIT.contains(patience)) {
             throw new Refused(400, "for: " + limit, List.of(WAIT.toString()));
         }
         Long asked = request.number("revision");
-        long revision = asked == null ? new SharedConfiguration(store).newest().number() : asked;
+        long revision = asked == null ? new ConfigRepository(store).newest().number() : asked;
         long deadlineNanos = System.nanoTime() + patience.toNanos();
-        var answers = new RevisionAnswers(store, revision);
+        var answers = new RolloutStatus(store, revision);
         while (true) {
             Nodes nodes = nodes(store, answers, revision);
             if (nodes.isServed() || deadlineNanos - System.nanoTime() <= 0) {
@@ -389,7 +389,7 @@ public final class ConfigApi implements NodeComponent {
     }
 
     private Applied apply(Store store, Request request) {
-        var wish = new Wish(
+        var wish = new EditRequest(
                 ConfigFiles.objects("body", text(request.body())),
                 Set.of(),
                 request.flag("prune"),
@@ -404,12 +404,12 @@ public final class ConfigApi implements NodeComponent {
         try {
             return TextFile.decode(body);
         } catch (TextFile.Undecodable e) {
-            throw new ConfigRefused(List.of("body, " + e.getMessage()));
+            throw new ConfigRejectedException(List.of("body, " + e.getMessage()));
         }
     }
 
     private static Applied tidied(Store store, Outcome outcome) {
-        new SharedConfiguration(store).tidy(outcome.after());
+        new ConfigRepository(store).tidy(outcome.after());
         return Applied.of(outcome);
     }
 
@@ -418,7 +418,7 @@ public final class ConfigApi implements NodeComponent {
         if (over.isEmpty()) {
             return SiteDrain.AT_ONCE;
         }
-        Duration time = DurationRange.parse(over);
+        Duration time = DurationBounds.parse(over);
         if (time == null || !SiteDrain.OVER.contains(time)) {
             throw new Refused(400, "over: " + over, List.of(SiteDrain.OVER.toString()));
         }

@@ -6,9 +6,9 @@ import io.headgate.admin.AdminRoute.Parameter;
 import io.headgate.admin.AdminServer.Answer;
 import io.headgate.admin.AdminServer.Refused;
 import io.headgate.admin.AdminServer.Request;
-import io.headgate.autoscale.Capacity;
+import io.headgate.autoscale.Autoscaler;
 import io.headgate.configuration.model.AdminRole;
-import io.headgate.configuration.yaml.DurationRange;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.store.AbortedException;
 import io.headgate.store.RefusedException;
 import io.headgate.store.Unavailable;
@@ -23,20 +23,20 @@ public final class ScalingApi {
     public static final String RELEASE = "/v1/scale/release";
 
     /** A longer one belongs into the configuration, where everybody sees it. */
-    public static final DurationRange TIME = new DurationRange(Duration.ofMinutes(1), Duration.ofDays(30));
+    public static final DurationBounds TIME = new DurationBounds(Duration.ofMinutes(1), Duration.ofDays(30));
 
     private static final Parameter POOL =
             Parameter.required("pool", Form.TEXT, "The pool, or the name of its scaling where it has several.");
 
     private ScalingApi() {}
 
-    public static List<AdminRoute> routes(Capacity capacity) {
+    public static List<AdminRoute> routes(Autoscaler capacity) {
         return List.of(
                 AdminRoute.post(
                         SET,
                         AdminRole.OPERATE,
                         "Have a pool have so many replicas for a while, whatever its load is",
-                        Capacity.Wanted.class,
+                        Autoscaler.Wanted.class,
                         request -> answer(() -> set(capacity, request)),
                         POOL,
                         Parameter.required("size", Form.NUMBER, "Replicas, or how large they are."),
@@ -45,14 +45,14 @@ public final class ScalingApi {
                         RELEASE,
                         AdminRole.OPERATE,
                         "Have the load decide again how many replicas a pool has",
-                        Capacity.Wanted.class,
+                        Autoscaler.Wanted.class,
                         request -> answer(() -> capacity.release(request.parameter("pool"))),
                         POOL));
     }
 
-    private static Capacity.Wanted set(Capacity capacity, Request request) throws IOException {
+    private static Autoscaler.Wanted set(Autoscaler capacity, Request request) throws IOException {
         String text = request.parameter("for");
-        Duration time = DurationRange.parse(text);
+        Duration time = DurationBounds.parse(text);
         if (time == null || !TIME.contains(time)) {
             throw new Refused(400, "for: " + text, List.of(TIME.toString()));
         }
@@ -62,7 +62,7 @@ public final class ScalingApi {
 
     @FunctionalInterface
     private interface Work {
-        Capacity.Wanted run() throws IOException;
+        Autoscaler.Wanted run() throws IOException;
     }
 
     private static Answer answer(Work work) {

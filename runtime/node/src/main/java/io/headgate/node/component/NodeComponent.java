@@ -1,9 +1,9 @@
 package io.headgate.node.component;
 
 import io.headgate.admin.AdminRoute;
-import io.headgate.configuration.model.FrontDoor;
-import io.headgate.handover.Predecessor;
-import io.headgate.proxy.route.Snapshot;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.handover.HandoverClient;
+import io.headgate.proxy.route.ProxySnapshot;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -51,12 +51,12 @@ public interface NodeComponent extends AutoCloseable {
      * @param snapshot the compiled form of {@code next}
      * @throws IOException to reject the configuration; this component must then be unchanged
      */
-    default Change prepare(FrontDoor next, Snapshot snapshot) throws IOException {
+    default Change prepare(Configuration next, ProxySnapshot snapshot) throws IOException {
         return Change.NONE;
     }
 
     /** Like {@link #prepare}, when only the endpoints of autoscaled pools differ from the active configuration. */
-    default Change prepareEndpoints(FrontDoor next, Snapshot snapshot) throws IOException {
+    default Change prepareEndpoints(Configuration next, ProxySnapshot snapshot) throws IOException {
         return Change.NONE;
     }
 
@@ -72,7 +72,7 @@ public interface NodeComponent extends AutoCloseable {
     }
 
     /** Handover, new process: receives the old process's sockets, before the first {@link #prepare}. */
-    default void inherit(Predecessor predecessor) {}
+    default void inherit(HandoverClient predecessor) {}
 
     /** Handover, old process: saves the state that the new process starts from. The handover may still fail. */
     default void saveForHandover() {}

@@ -1,10 +1,10 @@
 package io.headgate.node.component;
 
 import io.headgate.configuration.error.Attempt;
-import io.headgate.configuration.error.Background;
+import io.headgate.configuration.error.BackgroundSteps;
 import io.headgate.node.component.NodeComponent.Change;
-import io.headgate.telemetry.Event;
 import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -94,13 +94,13 @@ public final class NodeComponents implements Iterable<NodeComponent>, AutoClosea
     }
 
     /** A step of a rollback that fails must not prevent the other steps, or hide the original failure. */
-    private void undo(Background.Step step) {
+    private void undo(BackgroundSteps.Step step) {
         Attempt<Boolean> attempt = Attempt.at(() -> {
             step.run();
             return true;
         });
         if (attempt instanceof Attempt.Failed<Boolean>(var why)) {
-            events.publish(Event.Kind.PROBLEM, "not all is served as before: " + why);
+            events.publish(NodeEvent.Kind.PROBLEM, "not all is served as before: " + why);
         }
     }
 

@@ -1,10 +1,10 @@
 package io.headgate.node.component;
 
-import io.headgate.autoscale.Capacity;
-import io.headgate.drill.PracticeLoop;
-import io.headgate.fleet.SharedSource;
+import io.headgate.autoscale.Autoscaler;
+import io.headgate.drill.PracticeController;
+import io.headgate.fleet.SharedConfigSource;
+import io.headgate.node.config.EmbeddedMember;
 import io.headgate.node.config.NodeFile;
-import io.headgate.node.config.OwnMember;
 import io.headgate.proxy.Proxy;
 import io.headgate.telemetry.EventLog;
 import java.nio.file.Path;
@@ -27,12 +27,12 @@ public record NodeContext(
         int workers,
         Path data,
         @Nullable NodeFile node,
-        @Nullable SharedSource shared,
-        @Nullable OwnMember member,
+        @Nullable SharedConfigSource shared,
+        @Nullable EmbeddedMember member,
         boolean isSuccessor,
         Proxy proxy,
-        Capacity capacity,
-        PracticeLoop practice,
+        Autoscaler capacity,
+        PracticeController practice,
         EventLog events) {
 
     /** Returns the node's name; empty if the configuration is a file. */

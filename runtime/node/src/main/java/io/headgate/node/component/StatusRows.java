@@ -1,6 +1,6 @@
 package io.headgate.node.component;
 
-import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.telemetry.Relation;
 import java.util.HashMap;
 import java.util.List;
@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StatusRows {
     private final Map<Relation<?>, List<?>> rows = new HashMap<>();
-    private final @Nullable FrontDoor configuration;
+    private final @Nullable Configuration configuration;
 
-    public StatusRows(@Nullable FrontDoor configuration) {
+    public StatusRows(@Nullable Configuration configuration) {
         this.configuration = configuration;
     }
 
     /** Returns the configuration that this status shows as active; null before the first one. */
-    public @Nullable FrontDoor configuration() {
+    public @Nullable Configuration configuration() {
         return configuration;
     }
 

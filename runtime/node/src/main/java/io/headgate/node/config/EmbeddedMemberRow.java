@@ -1,9 +1,9 @@
 package io.headgate.node.config;
 
-import static io.headgate.telemetry.Column.count;
-import static io.headgate.telemetry.Column.flag;
-import static io.headgate.telemetry.Column.optionalText;
-import static io.headgate.telemetry.Column.text;
+import static io.headgate.telemetry.StatusColumn.count;
+import static io.headgate.telemetry.StatusColumn.flag;
+import static io.headgate.telemetry.StatusColumn.optionalText;
+import static io.headgate.telemetry.StatusColumn.text;
 
 import io.headgate.telemetry.Relation;
 import org.jspecify.annotations.Nullable;

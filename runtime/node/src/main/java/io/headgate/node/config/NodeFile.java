@@ -1,32 +1,32 @@
 package io.headgate.node.config;
 
-import io.headgate.admin.CertificateEnd;
-import io.headgate.configuration.file.FileBounds;
+import io.headgate.admin.CertificateExpiry;
+import io.headgate.configuration.file.AllowedDirectories;
 import io.headgate.configuration.model.AdminConfig;
 import io.headgate.configuration.read.AddressReader;
-import io.headgate.configuration.read.FileReader;
-import io.headgate.configuration.read.FrontDoorReader;
-import io.headgate.configuration.read.SqlReader;
-import io.headgate.configuration.yaml.Problem;
-import io.headgate.configuration.yaml.Problem.Kind;
-import io.headgate.configuration.yaml.Problems;
-import io.headgate.configuration.yaml.Section;
+import io.headgate.configuration.read.ReferencedFiles;
+import io.headgate.configuration.read.SqlConfigReader;
+import io.headgate.configuration.read.TopLevelReader;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.TextFile;
 import io.headgate.configuration.yaml.TextRule;
-import io.headgate.configuration.yaml.Value;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlNode.Member;
 import io.headgate.configuration.yaml.YamlReader;
+import io.headgate.configuration.yaml.YamlSection;
+import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.etcd.EtcdClientTls;
 import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.fleet.NodeIdentity;
-import io.headgate.fleet.OwnPart;
+import io.headgate.fleet.NodeOverrides;
 import io.headgate.member.MemberValues;
-import io.headgate.member.StoreAccess;
+import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
 import io.headgate.member.TlsFiles;
-import io.headgate.pki.Authorities;
-import io.headgate.replica.Retention;
+import io.headgate.pki.TrustedCas;
+import io.headgate.replica.HistoryRetention;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -62,13 +62,13 @@ public record NodeFile(
         String name,
         @Nullable String site,
         @Nullable InetSocketAddress gossip,
-        @Nullable FileBounds files,
-        StoreAccess store,
+        @Nullable AllowedDirectories files,
+        StoreConnectionSettings store,
         boolean isEdge,
-        @Nullable NodeMember member,
+        @Nullable MemberConfig member,
         @Nullable AdminConfig admin,
         Mapping own)
-        implements OwnPart {
+        implements NodeOverrides {
     /** Some lines; what is larger is no such file. */
     private static final int MAX_BYTES = 64 << 10;
 
@@ -81,15 +81,15 @@ public record NodeFile(
     /** What came of reading one. */
     public sealed interface Result {
         /** It is one; {@code warnings} say what its author should know. */
-        record Valid(NodeFile node, List<Problem> warnings) implements Result {}
+        record Valid(NodeFile node, List<ConfigProblem> warnings) implements Result {}
 
         /** It is meant to be one. */
-        record Invalid(List<Problem> problems) implements Result {}
+        record Invalid(List<ConfigProblem> problems) implements Result {}
     }
 
     /** By which the store and the other members know this node, and it them, as the files are at this moment. */
-    public List<CertificateEnd> certificates() {
-        List<CertificateEnd> ends = new ArrayList<>();
+    public List<CertificateExpiry> certificates() {
+        List<CertificateExpiry> ends = new ArrayList<>();
         EtcdClientTls tls = store.tls();
         if (tls != null) {
             ends.addAll(TlsFiles.expiries(new TlsFiles(tls.authority(), tls.certificate(), tls.key()), "store"));
@@ -97,7 +97,7 @@ public record NodeFile(
         if (member != null) {
             ends.addAll(TlsFiles.expiries(member.files(), "member"));
         }
-        return CertificateEnd.distinct(ends);
+        return CertificateExpiry.distinct(ends);
     }
 
     /**
@@ -123,13 +123,13 @@ public record NodeFile(
         if (!text.contains(STORE) && !text.contains(MEMBER)) {
             return Optional.empty();
         }
-        var problems = new Problems();
+        var problems = new ProblemCollector();
         if (!(YamlReader.read(file.toString(), text, problems) instanceof Mapping root)
                 || !(root.members().containsKey(STORE) || root.members().containsKey(MEMBER))) {
             return Optional.empty();
         }
-        var reader = new Reader(FileReader.beside(file, opening), root);
-        NodeFile node = new Value(root, "", problems).object(reader::read);
+        var reader = new Reader(ReferencedFiles.beside(file, opening), root);
+        NodeFile node = new YamlValue(root, "", problems).object(reader::read);
         return Optional.of(
                 node == null || problems.refused()
                         ? new Result.Invalid(problems.sorted())
@@ -142,7 +142,7 @@ public record NodeFile(
      * @param files beside the file that says so
      * @return null if something is wrong, which is told
      */
-    public static @Nullable StoreAccess store(FileReader files, Mapping root, Value value) {
+    public static @Nullable StoreConnectionSettings store(ReferencedFiles files, Mapping root, YamlValue value) {
         var reader = new Reader(files, root);
         return value.object(section -> reader.store(section, /* member= */ null));
     }
@@ -152,15 +152,15 @@ public record NodeFile(
             String name,
             @Nullable String site,
             @Nullable InetSocketAddress gossip,
-            @Nullable FileBounds files) {}
+            @Nullable AllowedDirectories files) {}
 
-    private record Reader(FileReader files, Mapping root) {
+    private record Reader(ReferencedFiles files, Mapping root) {
         @Nullable
-        NodeFile read(Section top) {
+        NodeFile read(YamlSection top) {
             Identity node = top.require("node", value -> value.object(this::identity));
-            NodeMember member = top.read(MEMBER, value -> value.object(this::member));
+            MemberConfig member = top.read(MEMBER, value -> value.object(this::member));
             boolean isEdge = top.has(STORE) || !top.has(MEMBER);
-            StoreAccess store = isEdge
+            StoreConnectionSettings store = isEdge
                     ? top.require(STORE, value -> value.object(section -> store(section, member)))
                     : member == null ? null : member.access();
             var own = new LinkedHashMap<String, Member>();
@@ -170,10 +170,10 @@ public record NodeFile(
                     own.put(key, there);
                 }
             }
-            AdminConfig admin = top.read("admin", value -> value.object(its -> FrontDoorReader.admin(its, files)));
+            AdminConfig admin = top.read("admin", value -> value.object(its -> TopLevelReader.admin(its, files)));
             // Read again when it has taken its place in the configuration; here for what is wrong with it.
-            top.read("sql", value -> value.object(section -> SqlReader.read(section, files, admin)));
-            top.read("access-log", value -> value.object(section -> FrontDoorReader.accessLog(section, files)));
+            top.read("sql", value -> value.object(section -> SqlConfigReader.read(section, files, admin)));
+            top.read("access-log", value -> value.object(section -> TopLevelReader.accessLog(section, files)));
             top.read(
                     "dns",
                     value -> value.object(section -> section.require("bind", all -> all.list(AddressReader::bind))));
@@ -197,7 +197,7 @@ public record NodeFile(
                             new Mapping(root.at(), own));
         }
 
-        private @Nullable Identity identity(Section section) {
+        private @Nullable Identity identity(YamlSection section) {
             String name = section.require("name", text -> text.text(TextRule.NAME));
             String site = section.read("site", text -> text.text(TextRule.NAME));
             InetSocketAddress gossip = section.read("gossip", Reader::reachable);
@@ -210,11 +210,11 @@ public record NodeFile(
                             gossip,
                             folders == null || folders.isEmpty()
                                     ? null
-                                    : new FileBounds(folders, root.at().file()));
+                                    : new AllowedDirectories(folders, root.at().file()));
         }
 
         /** One, or a list of them. */
-        private @Nullable List<Path> folders(Value value) {
+        private @Nullable List<Path> folders(YamlValue value) {
             if (value.isEmptyList()) {
                 return value.wrong("at least one folder");
             }
@@ -225,7 +225,7 @@ public record NodeFile(
             return folder == null ? null : List.of(folder);
         }
 
-        private @Nullable Path shared(Value value) {
+        private @Nullable Path shared(YamlValue value) {
             Path folder = folder(value);
             if (folder != null && !Files.isDirectory(folder)) {
                 value.warning(Kind.FILE, folder + " (expected: a folder that is there)");
@@ -241,7 +241,7 @@ public record NodeFile(
         }
 
         /** Others are told this very address. */
-        private static @Nullable InetSocketAddress reachable(Value value) {
+        private static @Nullable InetSocketAddress reachable(YamlValue value) {
             InetSocketAddress address = AddressReader.bind(value);
             return address == null || !address.getAddress().isAnyLocalAddress()
                     ? address
@@ -249,7 +249,7 @@ public record NodeFile(
         }
 
         /** @param member of this node, which is asked if nothing else is said */
-        private @Nullable StoreAccess store(Section section, @Nullable NodeMember member) {
+        private @Nullable StoreConnectionSettings store(YamlSection section, @Nullable MemberConfig member) {
             if (member != null && !section.has("endpoints")) {
                 return member.access();
             }
@@ -258,14 +258,14 @@ public record NodeFile(
             if (endpoints == null || endpoints.isEmpty() || files == null) {
                 return null;
             }
-            var access = new StoreAccess(endpoints, files.asClient());
+            var access = new StoreConnectionSettings(endpoints, files.asClient());
             warnOfPlainText(section, access);
             return access;
         }
 
         /** It may be a network that nobody else is in. */
-        private static void warnOfPlainText(Section section, StoreAccess access) {
-            Value endpoints = section.find("endpoints");
+        private static void warnOfPlainText(YamlSection section, StoreConnectionSettings access) {
+            YamlValue endpoints = section.find("endpoints");
             if (endpoints != null && !access.isTls()) {
                 access.endpoints().stream()
                         .filter(endpoint -> !endpoint.isOnLoopback())
@@ -279,8 +279,8 @@ public record NodeFile(
         }
 
         /** Null if something is wrong. */
-        private @Nullable TlsFiles files(Section section) {
-            Path ca = section.read("ca", value -> value.isWord("system") ? Authorities.SYSTEM : file(value));
+        private @Nullable TlsFiles files(YamlSection section) {
+            Path ca = section.read("ca", value -> value.isWord("system") ? TrustedCas.SYSTEM : file(value));
             Path cert = section.read("cert", this::file);
             Path key = section.read("key", this::file);
             if (section.has("key") && !section.has("cert")) {
@@ -299,15 +299,15 @@ public record NodeFile(
         }
 
         /** No error: a node serves without the store, and tries again until the files are right. */
-        private static void warnOfContent(Section section, TlsFiles files) {
+        private static void warnOfContent(YamlSection section, TlsFiles files) {
             String problem = files.problem();
-            Value first = section.find(section.has("cert") ? "cert" : "ca");
+            YamlValue first = section.find(section.has("cert") ? "cert" : "ca");
             if (problem != null && first != null) {
                 first.warning(Kind.FILE, problem);
             }
         }
 
-        private @Nullable NodeMember member(Section section) {
+        private @Nullable MemberConfig member(YamlSection section) {
             TlsFiles files = files(section);
             URI client = section.require("client", value -> url(value, files));
             URI peer = section.require("peer", value -> url(value, files));
@@ -318,7 +318,7 @@ public record NodeFile(
             Path data = section.read("data", this::folder);
             Long quotaBytes = section.read("quota-backend-bytes", Reader::bytes);
             String mode = section.read("auto-compaction-mode", value -> value.text(TextRule.NAME));
-            Retention retention = section.read(
+            HistoryRetention retention = section.read(
                     "auto-compaction-retention", value -> retention(mode == null ? "periodic" : mode, value));
             Duration progressInterval = section.read(
                     "watch-progress-notify-interval", value -> value.duration(MemberValues.PROGRESS_INTERVALS));
@@ -328,7 +328,7 @@ public record NodeFile(
             }
             return client == null || peer == null || files == null
                     ? null
-                    : new NodeMember(
+                    : new MemberConfig(
                             client,
                             peer,
                             advertisedClient,
@@ -338,11 +338,11 @@ public record NodeFile(
                             files,
                             data,
                             quotaBytes == null ? 0 : quotaBytes,
-                            retention == null ? new Retention.All() : retention,
+                            retention == null ? new HistoryRetention.All() : retention,
                             progressInterval == null ? EtcdServerSettings.PROGRESS_INTERVAL : progressInterval);
         }
 
-        private static @Nullable Long bytes(Value value) {
+        private static @Nullable Long bytes(YamlValue value) {
             String text = value.text(TextRule.ANY);
             if (text == null) {
                 return null;
@@ -350,7 +350,7 @@ public record NodeFile(
             return text.matches("\\d{1,18}") ? Long.valueOf(text) : value.wrong("a number of bytes");
         }
 
-        private static @Nullable Retention retention(String mode, Value value) {
+        private static @Nullable HistoryRetention retention(String mode, YamlValue value) {
             String text = value.text(TextRule.ANY);
             try {
                 return text == null ? null : MemberValues.retention(mode, text);
@@ -359,7 +359,7 @@ public record NodeFile(
             }
         }
 
-        private static @Nullable URI url(Value value) {
+        private static @Nullable URI url(YamlValue value) {
             String expected = "http://HOST:PORT or https://HOST:PORT";
             String text = value.text(new TextRule(TextRule.ANY.pattern(), 300, expected));
             if (text == null) {
@@ -370,7 +370,7 @@ public record NodeFile(
         }
 
         /** Where a member serves: in plain text on loopback only. */
-        private static @Nullable URI url(Value value, @Nullable TlsFiles files) {
+        private static @Nullable URI url(YamlValue value, @Nullable TlsFiles files) {
             URI url = url(value);
             if (url == null || files == null) {
                 return null;
@@ -384,9 +384,9 @@ public record NodeFile(
                     : value.wrong("an address of loopback, or https:// with ca, cert and key");
         }
 
-        private static @Nullable Map<String, URI> cluster(Value value) {
+        private static @Nullable Map<String, URI> cluster(YamlValue value) {
             Map<String, URI> cluster = new TreeMap<>();
-            for (Value.Named entry : value.named()) {
+            for (YamlValue.Named entry : value.named()) {
                 URI url = url(entry.value());
                 if (url != null) {
                     cluster.put(entry.name(), url);
@@ -395,16 +395,16 @@ public record NodeFile(
             return cluster.isEmpty() ? null : cluster;
         }
 
-        private @Nullable Path folder(Value value) {
+        private @Nullable Path folder(YamlValue value) {
             String name = value.text(TextRule.FILE);
             return name == null ? null : files.folder().resolve(name).normalize();
         }
 
-        private static @Nullable List<StoreEndpoint> endpoints(Value value) {
+        private static @Nullable List<StoreEndpoint> endpoints(YamlValue value) {
             return value.isEmptyList() ? value.wrong("at least one endpoint") : value.list(Reader::endpoint);
         }
 
-        private static @Nullable StoreEndpoint endpoint(Value value) {
+        private static @Nullable StoreEndpoint endpoint(YamlValue value) {
             String text = value.text(new TextRule(TextRule.ANY.pattern(), 300, StoreEndpoint.EXPECTED));
             if (text == null) {
                 return null;
@@ -413,7 +413,7 @@ public record NodeFile(
             return endpoint == null ? value.wrong(StoreEndpoint.EXPECTED) : endpoint;
         }
 
-        private @Nullable Path file(Value value) {
+        private @Nullable Path file(YamlValue value) {
             String name = value.text(TextRule.FILE);
             if (name == null) {
                 return null;

@@ -1,11 +1,11 @@
 package io.headgate.node.config;
 
 import io.headgate.balance.CookieSecret;
-import io.headgate.configuration.compile.PersistenceSecret;
+import io.headgate.configuration.compile.PersistenceSecretSource;
 import io.headgate.configuration.error.Attempt;
-import io.headgate.configuration.file.SeenFiles;
+import io.headgate.configuration.file.FileChangeDetector;
 import io.headgate.configuration.yaml.Json;
-import io.headgate.fleet.secrets.NodeSecrets;
+import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.pki.PrivateFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -32,19 +32,19 @@ import org.slf4j.LoggerFactory;
  * they could write cookies. Once it was changed, those before it stand in a file beside it. Confined to one thread, but
  * for what {@link #secrets} gives.
  */
-public final class SecretFile implements PersistenceSecret {
+public final class SecretFile implements PersistenceSecretSource {
     private static final Logger LOG = LoggerFactory.getLogger(SecretFile.class);
 
     public static final String NAME = "persistence-secret";
 
-    /** {@link NodeSecrets}, there once the secret was changed. */
+    /** {@link FleetSecrets}, there once the secret was changed. */
     static final String ALL = "persistence-secrets.json";
 
     private static final int LENGTH = 32;
 
     private final Path folder;
-    private final Consumer<NodeSecrets> changed;
-    private final SeenFiles seen = new SeenFiles();
+    private final Consumer<FleetSecrets> changed;
+    private final FileChangeDetector seen = new FileChangeDetector();
 
     /** Null before it is wanted. Written by the one thread, read by any. */
     private volatile @Nullable List<CookieSecret> known;
@@ -58,7 +58,7 @@ public final class SecretFile implements PersistenceSecret {
      * @param folder made when it is needed
      * @param changed told of others than at the start
      */
-    public SecretFile(Path folder, Consumer<NodeSecrets> changed) {
+    public SecretFile(Path folder, Consumer<FleetSecrets> changed) {
         this.folder = folder;
         this.changed = changed;
     }
@@ -103,7 +103,7 @@ public final class SecretFile implements PersistenceSecret {
             return;
         }
         try {
-            NodeSecrets now = read();
+            FleetSecrets now = read();
             known = now.forCookies();
             changed.accept(now);
         } catch (IOException e) {
@@ -116,21 +116,21 @@ public final class SecretFile implements PersistenceSecret {
      *
      * @throws IOException naming what is in the way; then nothing has changed
      */
-    public NodeSecrets change(UnaryOperator<NodeSecrets> change) throws IOException {
+    public FleetSecrets change(UnaryOperator<FleetSecrets> change) throws IOException {
         Path file = folder.resolve(NAME);
         if (!Files.exists(file)) {
             throw new IOException(
                     file + " is not there (expected: the folder of headgate run --data, of a node that has"
                             + " signed cookies)");
         }
-        NodeSecrets next = change.apply(read());
+        FleetSecrets next = change.apply(read());
         // Should only the first be written, the secret is as it was.
         PrivateFiles.replaceFor(file, folder.resolve(ALL), Json.line(next).getBytes(StandardCharsets.UTF_8));
         PrivateFiles.replaceFor(file, file, next.used().bytes());
         return next;
     }
 
-    private NodeSecrets read() throws IOException {
+    private FleetSecrets read() throws IOException {
         Path file = folder.resolve(NAME);
         Path all = folder.resolve(ALL);
         seen.forget();
@@ -138,13 +138,13 @@ public final class SecretFile implements PersistenceSecret {
         seen.opening(all);
         String used = HexFormat.of().formatHex(read(file));
         if (!Files.exists(all)) {
-            return NodeSecrets.first(used);
+            return FleetSecrets.first(used);
         }
         checkPrivate(all);
         byte[] json = Files.readAllBytes(all);
-        return switch (Attempt.at(() -> Json.read(json, NodeSecrets.class))) {
-            case Attempt.Made<NodeSecrets>(var recorded) -> NodeSecrets.of(used, recorded);
-            case Attempt.Failed<NodeSecrets>(var why) ->
+        return switch (Attempt.at(() -> Json.read(json, FleetSecrets.class))) {
+            case Attempt.Made<FleetSecrets>(var recorded) -> FleetSecrets.of(used, recorded);
+            case Attempt.Failed<FleetSecrets>(var why) ->
                 throw new IOException(
                         all + ": " + why + " (expected: what headgate secret rotate has written, or no such file)");
         };

@@ -5,40 +5,40 @@ import static java.util.Map.entry;
 
 import io.headgate.admin.AdminRoute;
 import io.headgate.admin.AdminServer;
-import io.headgate.configuration.error.Background;
+import io.headgate.configuration.error.BackgroundSteps;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.DnsConfig;
-import io.headgate.configuration.model.FrontDoor;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.SiteConfig;
 import io.headgate.configuration.model.SiteDrain;
 import io.headgate.configuration.model.ZoneConfig;
-import io.headgate.dns.CookieSecrets;
+import io.headgate.dns.DnsCookieSecrets;
 import io.headgate.dns.DnsSnapshot;
-import io.headgate.dns.RateLimit;
 import io.headgate.dns.ResponderSettings;
+import io.headgate.dns.ResponseRateLimit;
 import io.headgate.dns.server.DnsListenerStats;
 import io.headgate.dns.server.DnsServer;
-import io.headgate.dns.server.DnsService;
+import io.headgate.dns.server.DnsServerSettings;
 import io.headgate.dns.server.DnsTransport;
 import io.headgate.dns.steering.SiteStates;
 import io.headgate.dns.wire.DnsName;
-import io.headgate.dns.wire.Octets;
+import io.headgate.dns.wire.OctetString;
 import io.headgate.dns.zone.ZoneSet;
-import io.headgate.handover.BoundSockets;
-import io.headgate.handover.Predecessor;
+import io.headgate.handover.HandoverClient;
+import io.headgate.handover.InheritedSockets;
 import io.headgate.node.component.NodeComponent;
 import io.headgate.node.component.StatusRows;
-import io.headgate.node.dns.SiteWatch.Effect;
-import io.headgate.node.dns.SiteWatch.Input;
-import io.headgate.process.AfterStart;
-import io.headgate.process.ThreadOrder;
+import io.headgate.node.dns.SiteHealthTracker.Effect;
+import io.headgate.node.dns.SiteHealthTracker.Input;
+import io.headgate.process.DeferredSetup;
+import io.headgate.process.ThreadPriorities;
 import io.headgate.proxy.health.HealthFeed;
 import io.headgate.proxy.health.HealthPeers;
-import io.headgate.proxy.health.Verdict;
-import io.headgate.proxy.route.Snapshot;
+import io.headgate.proxy.health.HealthUpdate;
+import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.upstream.Pool;
-import io.headgate.telemetry.Event;
 import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -77,21 +77,21 @@ public final class DnsNode implements NodeComponent {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final int workers;
-    private final Octets name;
+    private final OctetString name;
     private final HealthFeed health;
     private final EventLog log;
 
     /** Keeps cookies good for as long as the process lives; a client with an old one simply gets another. */
-    private final CookieSecrets cookies;
+    private final DnsCookieSecrets cookies;
 
     /** Confined to the configuring thread, but that others see it once it is there. */
     private volatile @Nullable Running running;
 
     /** For the server, when there is one. Confined to the configuring thread. */
-    private BoundSockets handedOver = BoundSockets.NONE;
+    private InheritedSockets handedOver = InheritedSockets.NONE;
 
     /** The configuration that the admin routes explain; null before the first one. Read by any thread. */
-    private volatile @Nullable FrontDoor active;
+    private volatile @Nullable Configuration active;
 
     /** What was heard before there was somebody to tell. */
     private volatile Set<String> deserted = Set.of();
@@ -103,12 +103,12 @@ public final class DnsNode implements NodeComponent {
      */
     public DnsNode(int workers, String name, HealthFeed health, EventLog log) {
         this.workers = workers;
-        this.name = Octets.ofText(name);
+        this.name = OctetString.ofText(name);
         this.health = health;
         this.log = log;
-        var secret = new byte[CookieSecrets.OCTETS];
+        var secret = new byte[DnsCookieSecrets.OCTETS];
         new SecureRandom().nextBytes(secret);
-        cookies = new CookieSecrets(Octets.of(secret), null);
+        cookies = new DnsCookieSecrets(OctetString.of(secret), null);
     }
 
     /** The server and its control thread. */
@@ -118,7 +118,7 @@ public final class DnsNode implements NodeComponent {
                 1, Thread.ofPlatform().daemon().name("headgate-dns").factory());
 
         /** Confined to {@link #control}, as is the next one. */
-        private final SiteWatch watch = new SiteWatch();
+        private final SiteHealthTracker watch = new SiteHealthTracker();
 
         private @Nullable ScheduledFuture<?> wakeUp;
         private final HealthFeed.Subscription hearing;
@@ -127,11 +127,11 @@ public final class DnsNode implements NodeComponent {
             // What still waits when this is closed is cancelled, so that nobody waits for it.
             control.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
             hearing = health.listen(control, this::hear);
-            AfterStart.run("dns-priority", ThreadOrder::raiseLoops);
+            DeferredSetup.run("dns-priority", ThreadPriorities::raiseLoops);
         }
 
-        private void hear(List<Verdict> verdicts) {
-            for (Verdict verdict : verdicts) {
+        private void hear(List<HealthUpdate> verdicts) {
+            for (HealthUpdate verdict : verdicts) {
                 take(new Input.Verdict(
                         verdict.endpoint().pool(), verdict.endpoint().id(), verdict.to()));
             }
@@ -167,7 +167,7 @@ public final class DnsNode implements NodeComponent {
         }
 
         private void take(Input input) {
-            if (!Background.run("dns", () -> step(input, server::publish))) {
+            if (!BackgroundSteps.run("dns", () -> step(input, server::publish))) {
                 // Answers stay as they are; whoever would have woken it up may not have been asked to.
                 wakeAt(RETRY_NANOS);
             }
@@ -186,7 +186,7 @@ public final class DnsNode implements NodeComponent {
             String host = change.host().withoutDot();
             String to = change.up() ? "up" : "down";
             log.publish(
-                    Event.Kind.SITE,
+                    NodeEvent.Kind.SITE,
                     "host " + host + ", site " + change.site() + ": " + to + ": " + change.why(),
                     fields(
                             entry("host", host),
@@ -196,13 +196,13 @@ public final class DnsNode implements NodeComponent {
         }
         if (changes.size() > MAX_EVENTS_AT_ONCE) {
             log.publish(
-                    Event.Kind.SITE,
+                    NodeEvent.Kind.SITE,
                     "and " + (changes.size() - MAX_EVENTS_AT_ONCE) + " more of hosts and sites: headgate status");
         }
     }
 
     @Override
-    public void inherit(Predecessor predecessor) {
+    public void inherit(HandoverClient predecessor) {
         handedOver = predecessor.sockets();
     }
 
@@ -216,7 +216,7 @@ public final class DnsNode implements NodeComponent {
 
     /** Binds the configured addresses without answering there. */
     @Override
-    public Change prepare(FrontDoor next, Snapshot snapshot) throws IOException {
+    public Change prepare(Configuration next, ProxySnapshot snapshot) throws IOException {
         DnsConfig dns = next.dns();
         Running current = running;
         if (dns == null) {
@@ -234,14 +234,14 @@ public final class DnsNode implements NodeComponent {
         }
     }
 
-    private DnsService service(DnsConfig dns) {
+    private DnsServerSettings service(DnsConfig dns) {
         int rate = dns.responsesPerSecond();
-        return new DnsService(
+        return new DnsServerSettings(
                 dns.bind(),
                 new ResponderSettings(
                         ResponderSettings.DEFAULT_UDP_OCTETS,
                         cookies,
-                        rate == DnsConfig.UNLIMITED ? null : RateLimit.of(rate),
+                        rate == DnsConfig.UNLIMITED ? null : ResponseRateLimit.of(rate),
                         name),
                 dns.tcp(),
                 DnsSnapshot.of(
@@ -249,7 +249,7 @@ public final class DnsNode implements NodeComponent {
     }
 
     @Override
-    public Change prepareEndpoints(FrontDoor next, Snapshot snapshot) {
+    public Change prepareEndpoints(Configuration next, ProxySnapshot snapshot) {
         return () -> {
             Running serving = running;
             DnsConfig dns = next.dns();
@@ -265,12 +265,13 @@ public final class DnsNode implements NodeComponent {
 
     /** Starts, reconfigures or stops the server. {@code next} and {@code change} are null if it is to stop. */
     private final class ServerChange implements Change {
-        private final FrontDoor frontDoor;
+        private final Configuration frontDoor;
         private final List<Pool> pools;
         private final @Nullable Running next;
         private final DnsServer.@Nullable Change change;
 
-        ServerChange(FrontDoor frontDoor, List<Pool> pools, @Nullable Running next, DnsServer.@Nullable Change change) {
+        ServerChange(
+                Configuration frontDoor, List<Pool> pools, @Nullable Running next, DnsServer.@Nullable Change change) {
             this.frontDoor = frontDoor;
             this.pools = pools;
             this.next = next;
@@ -318,11 +319,11 @@ public final class DnsNode implements NodeComponent {
         }
     }
 
-    private Input configured(FrontDoor frontDoor, DnsConfig dns, List<Pool> pools) {
-        List<SiteWatch.Host> hosts = new ArrayList<>();
+    private Input configured(Configuration frontDoor, DnsConfig dns, List<Pool> pools) {
+        List<SiteHealthTracker.Host> hosts = new ArrayList<>();
         for (HostConfig host : frontDoor.hosts()) {
             if (host.dns() != null) {
-                hosts.add(new SiteWatch.Host(
+                hosts.add(new SiteHealthTracker.Host(
                         host.dns().name(), host.dns().policy().sites(), host.reachablePools()));
             }
         }
@@ -335,11 +336,11 @@ public final class DnsNode implements NodeComponent {
     }
 
     /** A pool as it stands now. */
-    public static SiteWatch.Pool watched(Pool pool, HealthFeed health) {
-        return new SiteWatch.Pool(
+    public static SiteHealthTracker.Pool watched(Pool pool, HealthFeed health) {
+        return new SiteHealthTracker.Pool(
                 pool.name(),
                 pool.plan().endpoints().stream()
-                        .map(spec -> new SiteWatch.Endpoint(
+                        .map(spec -> new SiteHealthTracker.Endpoint(
                                 spec.id(),
                                 spec.site(),
                                 spec.draining(),
@@ -348,8 +349,8 @@ public final class DnsNode implements NodeComponent {
     }
 
     /** The sites that are being emptied, by both clocks of this moment. */
-    public static Map<String, SiteWatch.Drain> drains(List<SiteConfig> sites, long nowNanos, Instant now) {
-        Map<String, SiteWatch.Drain> drains = new HashMap<>();
+    public static Map<String, SiteHealthTracker.Drain> drains(List<SiteConfig> sites, long nowNanos, Instant now) {
+        Map<String, SiteHealthTracker.Drain> drains = new HashMap<>();
         for (SiteConfig site : sites) {
             SiteDrain drain = site.drain();
             if (drain != null) {
@@ -357,7 +358,7 @@ public final class DnsNode implements NodeComponent {
                 Duration elapsed = Duration.between(drain.since(), now);
                 Duration settled = drain.settled();
                 Duration counted = elapsed.compareTo(settled) < 0 ? elapsed : settled;
-                drains.put(site.name(), new SiteWatch.Drain(drain, nowNanos - counted.toNanos()));
+                drains.put(site.name(), new SiteHealthTracker.Drain(drain, nowNanos - counted.toNanos()));
             }
         }
         return drains;
@@ -376,28 +377,28 @@ public final class DnsNode implements NodeComponent {
     public record Report(
             Map<InetSocketAddress, DnsListenerStats> listeners,
             SiteStates states,
-            Map<DnsName, Map<String, SiteWatch.View>> hosts) {
+            Map<DnsName, Map<String, SiteHealthTracker.View>> hosts) {
         static final Report NONE = new Report(Map.of(), SiteStates.ALL_UP, Map.of());
 
         /** @param frontDoor the configuration in force */
-        DnsAnswers answers(FrontDoor frontDoor) {
-            return new DnsAnswers(frontDoor, states, hosts);
+        DnsExplainer answers(Configuration frontDoor) {
+            return new DnsExplainer(frontDoor, states, hosts);
         }
     }
 
     @Override
     public void report(StatusRows status) {
-        FrontDoor configuration = status.configuration();
+        Configuration configuration = status.configuration();
         status.put(DnsRow.RELATION, configuration == null ? null : DnsRow.of(configuration, currentReport()));
     }
 
     @Override
     public List<AdminRoute> adminRoutes() {
-        return DnsPages.routes(this::answers);
+        return DnsReports.routes(this::answers);
     }
 
-    private DnsAnswers answers() {
-        FrontDoor configuration = active;
+    private DnsExplainer answers() {
+        Configuration configuration = active;
         if (configuration == null) {
             throw new AdminServer.Refused(503, "no configuration is in force yet", List.of());
         }

@@ -1,27 +1,27 @@
 package io.headgate.node.dns;
 
-import static io.headgate.telemetry.Appearance.counter;
-import static io.headgate.telemetry.Appearance.gauge;
-import static io.headgate.telemetry.Appearance.notInJson;
-import static io.headgate.telemetry.Appearance.shown;
-import static io.headgate.telemetry.Column.bytes;
-import static io.headgate.telemetry.Column.count;
-import static io.headgate.telemetry.Column.flag;
-import static io.headgate.telemetry.Column.number;
-import static io.headgate.telemetry.Column.rows;
-import static io.headgate.telemetry.Column.sparseCounts;
-import static io.headgate.telemetry.Column.text;
+import static io.headgate.telemetry.ColumnOutput.counter;
+import static io.headgate.telemetry.ColumnOutput.gauge;
+import static io.headgate.telemetry.ColumnOutput.notInJson;
+import static io.headgate.telemetry.ColumnOutput.shown;
+import static io.headgate.telemetry.StatusColumn.bytes;
+import static io.headgate.telemetry.StatusColumn.count;
+import static io.headgate.telemetry.StatusColumn.flag;
+import static io.headgate.telemetry.StatusColumn.number;
+import static io.headgate.telemetry.StatusColumn.rows;
+import static io.headgate.telemetry.StatusColumn.sparseCounts;
+import static io.headgate.telemetry.StatusColumn.text;
 
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.DnsConfig;
 import io.headgate.configuration.model.DnsMapConfig;
-import io.headgate.configuration.model.FrontDoor;
 import io.headgate.configuration.model.ZoneConfig;
-import io.headgate.configuration.read.TakenAddresses;
-import io.headgate.dns.Outcome;
+import io.headgate.configuration.read.BoundAddresses;
+import io.headgate.dns.QueryOutcome;
 import io.headgate.dns.server.DnsListenerStats;
-import io.headgate.telemetry.Appearance.InScrape;
-import io.headgate.telemetry.Cells;
+import io.headgate.telemetry.ColumnOutput.InScrape;
 import io.headgate.telemetry.Relation;
+import io.headgate.telemetry.RowCells;
 import io.headgate.telemetry.TextTable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,7 +32,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** What DNS is served, and how it stands. */
-public record DnsRow(FrontDoor frontDoor, DnsConfig config, DnsNode.Report report) {
+public record DnsRow(Configuration frontDoor, DnsConfig config, DnsNode.Report report) {
     /** An address that answers. */
     private record Bound(String bind, DnsListenerStats counted) {}
 
@@ -61,11 +61,13 @@ public record DnsRow(FrontDoor frontDoor, DnsConfig config, DnsNode.Report repor
                             row -> byOutcome(row.counted::tcp),
                             QUERIES.as("tcp")),
                     number("TCP", row -> row.total("tcp")),
-                    number("ANSWERED", row -> sum(row, Outcome.ANSWER, Outcome.NO_DATA, Outcome.REFERRAL)),
-                    number("NO SUCH NAME", row -> sum(row, Outcome.NAME_ERROR)),
-                    number("REFUSED", row -> sum(row, Outcome.REFUSED)),
-                    number("LIMITED", row -> sum(row, Outcome.SLIPPED, Outcome.LIMITED)),
-                    number("MALFORMED", row -> sum(row, Outcome.FORMAT_ERROR, Outcome.DROPPED)),
+                    number(
+                            "ANSWERED",
+                            row -> sum(row, QueryOutcome.ANSWER, QueryOutcome.NO_DATA, QueryOutcome.REFERRAL)),
+                    number("NO SUCH NAME", row -> sum(row, QueryOutcome.NAME_ERROR)),
+                    number("REFUSED", row -> sum(row, QueryOutcome.REFUSED)),
+                    number("LIMITED", row -> sum(row, QueryOutcome.SLIPPED, QueryOutcome.LIMITED)),
+                    number("MALFORMED", row -> sum(row, QueryOutcome.FORMAT_ERROR, QueryOutcome.DROPPED)),
                     bytes(
                             "receivedBytes",
                             "Bytes of queries over UDP.",
@@ -169,19 +171,19 @@ public record DnsRow(FrontDoor frontDoor, DnsConfig config, DnsNode.Report repor
                     rows("hosts", "The names that are answered by site.", HOSTS, DnsRow::hosts));
 
     /** Null if no DNS is configured. */
-    static @Nullable DnsRow of(FrontDoor frontDoor, DnsNode.Report report) {
+    static @Nullable DnsRow of(Configuration frontDoor, DnsNode.Report report) {
         DnsConfig config = frontDoor.dns();
         return config == null ? null : new DnsRow(frontDoor, config, report);
     }
 
     private List<Bound> addresses() {
         List<Bound> addresses = new ArrayList<>();
-        report.listeners().forEach((bind, counted) -> addresses.add(new Bound(TakenAddresses.shown(bind), counted)));
+        report.listeners().forEach((bind, counted) -> addresses.add(new Bound(BoundAddresses.shown(bind), counted)));
         return addresses;
     }
 
     private List<DnsSiteRow> hosts() {
-        DnsAnswers answers = report.answers(frontDoor);
+        DnsExplainer answers = report.answers(frontDoor);
         return answers.hosts().stream()
                 .flatMap(host -> answers.sites(host).stream())
                 .toList();
@@ -191,30 +193,30 @@ public record DnsRow(FrontDoor frontDoor, DnsConfig config, DnsNode.Report repor
         return zone.zone().apex().withoutDot();
     }
 
-    private static Map<String, Long> byOutcome(ToLongFunction<Outcome> count) {
+    private static Map<String, Long> byOutcome(ToLongFunction<QueryOutcome> count) {
         Map<String, Long> counts = new LinkedHashMap<>();
-        for (Outcome outcome : Outcome.values()) {
+        for (QueryOutcome outcome : QueryOutcome.values()) {
             counts.put(word(outcome), count.applyAsLong(outcome));
         }
         return counts;
     }
 
     /** Lower case with hyphens, such as {@code no-data}. */
-    private static String word(Outcome outcome) {
+    private static String word(QueryOutcome outcome) {
         return outcome.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    private static long sum(Cells address, Outcome... outcomes) {
+    private static long sum(RowCells address, QueryOutcome... outcomes) {
         Map<String, Long> udp = address.counts("udp");
         Map<String, Long> tcp = address.counts("tcp");
         long sum = 0;
-        for (Outcome outcome : outcomes) {
+        for (QueryOutcome outcome : outcomes) {
             sum += udp.getOrDefault(word(outcome), 0L) + tcp.getOrDefault(word(outcome), 0L);
         }
         return sum;
     }
 
-    private static String amplification(Cells address) {
+    private static String amplification(RowCells address) {
         long received = address.count("receivedBytes");
         return received == 0 ? "-" : TextTable.decimal((double) address.count("sentBytes") / received, 1);
     }

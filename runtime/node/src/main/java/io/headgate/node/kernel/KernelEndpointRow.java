@@ -1,10 +1,10 @@
 package io.headgate.node.kernel;
 
-import static io.headgate.telemetry.Appearance.counter;
-import static io.headgate.telemetry.Appearance.shown;
-import static io.headgate.telemetry.Column.optionalBytes;
-import static io.headgate.telemetry.Column.optionalCount;
-import static io.headgate.telemetry.Column.text;
+import static io.headgate.telemetry.ColumnOutput.counter;
+import static io.headgate.telemetry.ColumnOutput.shown;
+import static io.headgate.telemetry.StatusColumn.optionalBytes;
+import static io.headgate.telemetry.StatusColumn.optionalCount;
+import static io.headgate.telemetry.StatusColumn.text;
 
 import io.headgate.telemetry.Relation;
 import org.jspecify.annotations.Nullable;

@@ -1,22 +1,22 @@
 package io.headgate.node.kernel;
 
 import io.headgate.balance.BalancerPlan;
-import io.headgate.balance.Health;
-import io.headgate.configuration.model.FrontDoor;
+import io.headgate.balance.EndpointHealth;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.ListenerConfig;
-import io.headgate.configuration.read.TakenAddresses;
-import io.headgate.handover.Predecessor;
-import io.headgate.nftables.Forwarding;
+import io.headgate.configuration.read.BoundAddresses;
+import io.headgate.handover.HandoverClient;
+import io.headgate.nftables.ForwardingMode;
+import io.headgate.nftables.KernelDataPlane;
 import io.headgate.nftables.KernelListener;
-import io.headgate.nftables.KernelPlane;
 import io.headgate.node.component.NodeComponent;
 import io.headgate.node.component.StatusRows;
 import io.headgate.proxy.health.HealthFeed;
 import io.headgate.proxy.health.HealthPeers;
-import io.headgate.proxy.route.Snapshot;
+import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.upstream.Pool;
-import io.headgate.telemetry.Event;
 import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ public final class KernelListeners implements NodeComponent {
 
     private final HealthFeed feed;
     private final EventLog events;
-    private final KernelPlane plane;
+    private final KernelDataPlane plane;
     /** Read by those who ask for the status, too. */
     private volatile Configured configured = new Configured(List.of(), Map.of(), List.of());
     /** Whether another process has the kernel forward until {@link #takeOver}. */
@@ -52,7 +52,7 @@ public final class KernelListeners implements NodeComponent {
      */
     private boolean mayHaveLeftovers = true;
     /** What the kernel's rules were last made of. */
-    private Map<String, List<Health>> health = Map.of();
+    private Map<String, List<EndpointHealth>> health = Map.of();
 
     /**
      * Compiled listeners.
@@ -60,7 +60,7 @@ public final class KernelListeners implements NodeComponent {
      * @param pools the pool of each, by the listener's name
      * @param sources what they were compiled from, in the same order
      */
-    public record Configured(List<KernelListener> listeners, Map<String, String> pools, List<KernelSource> sources) {
+    public record Configured(List<KernelListener> listeners, Map<String, String> pools, List<KernelRuleInput> sources) {
         public Configured {
             listeners = List.copyOf(listeners);
             pools = Map.copyOf(pools);
@@ -85,7 +85,7 @@ public final class KernelListeners implements NodeComponent {
     public KernelListeners(Path file, HealthFeed feed, EventLog events) {
         this.feed = feed;
         this.events = events;
-        plane = new KernelPlane(table(file));
+        plane = new KernelDataPlane(table(file));
     }
 
     /** The name of a node's tables: the same whenever this file is served, and no other file's. */
@@ -100,15 +100,15 @@ public final class KernelListeners implements NodeComponent {
      * @throws IOException if this machine cannot forward it
      * @throws IllegalArgumentException if none could
      */
-    public static Configured compile(FrontDoor frontDoor, Snapshot snapshot) throws IOException {
+    public static Configured compile(Configuration frontDoor, ProxySnapshot snapshot) throws IOException {
         Map<String, Pool> pools = new HashMap<>();
         snapshot.pools().forEach(pool -> pools.put(pool.name(), pool));
         List<KernelListener> listeners = new ArrayList<>();
         Map<String, String> poolOf = new HashMap<>();
-        List<KernelSource> sources = new ArrayList<>();
+        List<KernelRuleInput> sources = new ArrayList<>();
         for (ListenerConfig config : frontDoor.listeners()) {
             if (config instanceof ListenerConfig.Kernel kernel) {
-                var source = new KernelSource(kernel, Objects.requireNonNull(pools.get(kernel.pool())));
+                var source = new KernelRuleInput(kernel, Objects.requireNonNull(pools.get(kernel.pool())));
                 listeners.add(source.compile());
                 poolOf.put(kernel.name(), kernel.pool());
                 sources.add(source);
@@ -118,7 +118,7 @@ public final class KernelListeners implements NodeComponent {
     }
 
     @Override
-    public Change prepare(FrontDoor next, Snapshot snapshot) throws IOException {
+    public Change prepare(Configuration next, ProxySnapshot snapshot) throws IOException {
         Configured compiled = compile(next, snapshot);
         Configured previous = configured;
         return new Change() {
@@ -146,7 +146,7 @@ public final class KernelListeners implements NodeComponent {
     }
 
     @Override
-    public Change prepareEndpoints(FrontDoor next, Snapshot snapshot) throws IOException {
+    public Change prepareEndpoints(Configuration next, ProxySnapshot snapshot) throws IOException {
         return prepare(next, snapshot);
     }
 
@@ -156,13 +156,13 @@ public final class KernelListeners implements NodeComponent {
         try {
             follow();
         } catch (IOException failed) {
-            events.publish(Event.Kind.PROBLEM, "the kernel is not told of health: " + failed.getMessage());
+            events.publish(NodeEvent.Kind.PROBLEM, "the kernel is not told of health: " + failed.getMessage());
         }
     }
 
     /** Leaves the rules to the previous process, which uses the same tables, until {@link #takeOver}. */
     @Override
-    public void inherit(Predecessor predecessor) {
+    public void inherit(HandoverClient predecessor) {
         waits = true;
     }
 
@@ -198,7 +198,7 @@ public final class KernelListeners implements NodeComponent {
             return;
         }
         mayHaveLeftovers = false;
-        Map<String, List<Health>> known = health(next);
+        Map<String, List<EndpointHealth>> known = health(next);
         try {
             plane.serve(next.listeners(), listener -> known.getOrDefault(listener.name(), List.of()));
         } catch (IOException refused) {
@@ -235,11 +235,11 @@ public final class KernelListeners implements NodeComponent {
     }
 
     /** By listener, in the order of its endpoints. */
-    private Map<String, List<Health>> health(Configured of) {
+    private Map<String, List<EndpointHealth>> health(Configured of) {
         if (of.listeners().isEmpty()) {
             return Map.of();
         }
-        Map<String, List<Health>> health = new HashMap<>();
+        Map<String, List<EndpointHealth>> health = new HashMap<>();
         for (KernelListener listener : of.listeners()) {
             String pool = Objects.requireNonNull(of.pools().get(listener.name()));
             health.put(listener.name(), standing(feed, pool, listener.plan()));
@@ -248,14 +248,14 @@ public final class KernelListeners implements NodeComponent {
     }
 
     /** How the kernel is to take the endpoints of a pool, in the plan's order. */
-    public static List<Health> standing(HealthFeed feed, String pool, BalancerPlan plan) {
-        List<Health> found = plan.endpoints().stream()
+    public static List<EndpointHealth> standing(HealthFeed feed, String pool, BalancerPlan plan) {
+        List<EndpointHealth> found = plan.endpoints().stream()
                 .map(endpoint -> feed.health(new HealthPeers.Endpoint(pool, endpoint.id())))
                 .toList();
         // Before the first verdict all are used: what a process before this one had installed may be serving, and goes
         // now.
-        boolean nothingKnown = found.stream().allMatch(Health.PENDING::equals);
-        return nothingKnown ? Collections.nCopies(found.size(), Health.HEALTHY) : found;
+        boolean nothingKnown = found.stream().allMatch(EndpointHealth.PENDING::equals);
+        return nothingKnown ? Collections.nCopies(found.size(), EndpointHealth.HEALTHY) : found;
     }
 
     @Override
@@ -269,7 +269,7 @@ public final class KernelListeners implements NodeComponent {
         if (listeners.isEmpty()) {
             return List.of();
         }
-        Map<String, KernelPlane.Forwarded> counted = new HashMap<>();
+        Map<String, KernelDataPlane.Forwarded> counted = new HashMap<>();
         try {
             plane.forwarded().forEach(one -> counted.put(one.listener() + " " + one.endpoint(), one));
         } catch (IOException _) {
@@ -277,15 +277,15 @@ public final class KernelListeners implements NodeComponent {
         }
         List<KernelEndpointRow> forwarded = new ArrayList<>();
         for (KernelListener listener : listeners) {
-            boolean tracked = listener.forwarding() instanceof Forwarding.Translated;
+            boolean tracked = listener.forwarding() instanceof ForwardingMode.Translated;
             for (InetSocketAddress endpoint : new LinkedHashSet<>(listener.endpoints())) {
-                KernelPlane.Forwarded its = counted.get(listener.name() + " " + endpoint);
+                KernelDataPlane.Forwarded its = counted.get(listener.name() + " " + endpoint);
                 long packets = its == null ? 0 : its.packets();
                 forwarded.add(new KernelEndpointRow(
                         listener.name(),
-                        TakenAddresses.shown(listener.bind()),
+                        BoundAddresses.shown(listener.bind()),
                         listener.protocol().word(),
-                        TakenAddresses.shown(endpoint),
+                        BoundAddresses.shown(endpoint),
                         tracked ? packets : null,
                         tracked ? null : packets,
                         tracked ? null : its == null ? 0 : its.bytes()));
@@ -305,7 +305,7 @@ public final class KernelListeners implements NodeComponent {
         try {
             return configured.listeners().isEmpty() || plane.drain(timeout);
         } catch (IOException failed) {
-            events.publish(Event.Kind.PROBLEM, "the kernel goes on until the end: " + failed.getMessage());
+            events.publish(NodeEvent.Kind.PROBLEM, "the kernel goes on until the end: " + failed.getMessage());
             return true;
         }
     }

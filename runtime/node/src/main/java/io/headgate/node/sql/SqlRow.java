@@ -1,10 +1,10 @@
 package io.headgate.node.sql;
 
-import static io.headgate.telemetry.Appearance.counter;
-import static io.headgate.telemetry.Appearance.gauge;
-import static io.headgate.telemetry.Column.count;
-import static io.headgate.telemetry.Column.flag;
-import static io.headgate.telemetry.Column.text;
+import static io.headgate.telemetry.ColumnOutput.counter;
+import static io.headgate.telemetry.ColumnOutput.gauge;
+import static io.headgate.telemetry.StatusColumn.count;
+import static io.headgate.telemetry.StatusColumn.flag;
+import static io.headgate.telemetry.StatusColumn.text;
 
 import io.headgate.telemetry.Relation;
 

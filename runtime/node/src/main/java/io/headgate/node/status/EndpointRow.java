@@ -1,31 +1,31 @@
 package io.headgate.node.status;
 
-import static io.headgate.telemetry.Appearance.counter;
-import static io.headgate.telemetry.Appearance.gauge;
-import static io.headgate.telemetry.Appearance.notInJson;
-import static io.headgate.telemetry.Appearance.shown;
-import static io.headgate.telemetry.Column.count;
-import static io.headgate.telemetry.Column.flag;
-import static io.headgate.telemetry.Column.items;
-import static io.headgate.telemetry.Column.millis;
-import static io.headgate.telemetry.Column.number;
-import static io.headgate.telemetry.Column.optionalText;
-import static io.headgate.telemetry.Column.part;
-import static io.headgate.telemetry.Column.text;
-import static io.headgate.telemetry.Column.words;
+import static io.headgate.telemetry.ColumnOutput.counter;
+import static io.headgate.telemetry.ColumnOutput.gauge;
+import static io.headgate.telemetry.ColumnOutput.notInJson;
+import static io.headgate.telemetry.ColumnOutput.shown;
+import static io.headgate.telemetry.StatusColumn.count;
+import static io.headgate.telemetry.StatusColumn.flag;
+import static io.headgate.telemetry.StatusColumn.items;
+import static io.headgate.telemetry.StatusColumn.millis;
+import static io.headgate.telemetry.StatusColumn.number;
+import static io.headgate.telemetry.StatusColumn.optionalText;
+import static io.headgate.telemetry.StatusColumn.part;
+import static io.headgate.telemetry.StatusColumn.text;
+import static io.headgate.telemetry.StatusColumn.words;
 
+import io.headgate.balance.EndpointHealth;
 import io.headgate.balance.EndpointView;
-import io.headgate.balance.Health;
 import io.headgate.configuration.model.EndpointConfig;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.pki.AddressText;
-import io.headgate.proxy.resolve.HostName;
-import io.headgate.proxy.resolve.HostNames;
+import io.headgate.proxy.resolve.HostNameResolver;
+import io.headgate.proxy.resolve.ResolvedHost;
 import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.stats.ProxyStats;
 import io.headgate.proxy.stats.ProxyStats.PoolView;
-import io.headgate.telemetry.Cells;
 import io.headgate.telemetry.Relation;
+import io.headgate.telemetry.RowCells;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -50,7 +50,7 @@ record EndpointRow(
         List<EndpointView> views,
         boolean isChecked,
         EndpointStats counted,
-        @Nullable HostName hostName) {
+        @Nullable ResolvedHost hostName) {
 
     private static final EndpointStats NOTHING = new EndpointStats();
     private static final double NANOS_PER_MILLI = 1e6;
@@ -58,13 +58,13 @@ record EndpointRow(
     /** The health of an endpoint without active checks. */
     private static final String UNCHECKED = "unchecked";
 
-    private static final Relation<HostName> NAME = Relation.<HostName>of("endpointName")
+    private static final Relation<ResolvedHost> NAME = Relation.<ResolvedHost>of("endpointName")
             .with(
                     items("addresses", "Those that it stands for now.", String.class, EndpointRow::addresses),
                     optionalText(
                             "problem",
                             "Why it has none, or why these may be old; null: nothing is wrong.",
-                            HostName::problem));
+                            ResolvedHost::problem));
 
     /** Scrapes leave out those that only end their connections: without their site they would be new series. */
     static final Relation<EndpointRow> RELATION = Relation.<EndpointRow>of("endpoint")
@@ -99,7 +99,7 @@ record EndpointRow(
                     flag(
                             "healthy",
                             "1 unless active checks say otherwise.",
-                            row -> row.isConfigured() && row.first().health() == Health.HEALTHY,
+                            row -> row.isConfigured() && row.first().health() == EndpointHealth.HEALTHY,
                             gauge("headgate_endpoint_healthy"),
                             notInJson()),
                     count(
@@ -190,7 +190,7 @@ record EndpointRow(
                 views.computeIfAbsent(view.spec().id(), _ -> new ArrayList<>()).add(view);
             }
         }
-        Map<String, HostName> names = names(pool);
+        Map<String, ResolvedHost> names = names(pool);
         var counted = new HashMap<>(stats.endpoints().getOrDefault(pool.name(), Map.of()));
         List<EndpointRow> rows = new ArrayList<>(views.size());
         views.forEach((id, its) -> {
@@ -216,10 +216,11 @@ record EndpointRow(
     }
 
     /** The names that endpoints of a pool have, by the endpoints' ids. */
-    private static Map<String, HostName> names(PoolConfig pool) {
-        Map<String, HostName> names = new HashMap<>();
+    private static Map<String, ResolvedHost> names(PoolConfig pool) {
+        Map<String, ResolvedHost> names = new HashMap<>();
         for (EndpointConfig endpoint : pool.endpoints()) {
-            HostName name = HostNames.ofMachine().known(endpoint.address().host());
+            ResolvedHost name =
+                    HostNameResolver.ofMachine().known(endpoint.address().host());
             if (name != null) {
                 names.put(endpoint.id(), name);
             }
@@ -227,7 +228,7 @@ record EndpointRow(
         return names;
     }
 
-    private static List<String> addresses(HostName name) {
+    private static List<String> addresses(ResolvedHost name) {
         return name.addresses().stream().map(AddressText::of).toList();
     }
 
@@ -257,8 +258,8 @@ record EndpointRow(
             return "removed";
         }
         // Without checks only a name that has no address makes it anything but healthy.
-        Health health = first().health();
-        return isChecked || health != Health.HEALTHY ? health.name().toLowerCase(Locale.ROOT) : UNCHECKED;
+        EndpointHealth health = first().health();
+        return isChecked || health != EndpointHealth.HEALTHY ? health.name().toLowerCase(Locale.ROOT) : UNCHECKED;
     }
 
     /** To a microsecond: more would not be true. */
@@ -270,8 +271,8 @@ record EndpointRow(
         return RouteRow.rounded(worstNanos / NANOS_PER_MILLI);
     }
 
-    private static String healthInWords(Cells row) {
-        Cells pool = row.parent();
+    private static String healthInWords(RowCells row) {
+        RowCells pool = row.parent();
         long workers = pool.parent().count("workers");
         var words = new StringBuilder(row.text("health"));
         if (row.flag("configured") && row.flag("draining")) {
@@ -289,7 +290,7 @@ record EndpointRow(
                     .append('/')
                     .append(workers);
         }
-        Cells name = row.part("name");
+        RowCells name = row.part("name");
         if (name != null && name.has("problem")) {
             words.append(", ").append(name.text("problem"));
         }

@@ -1,27 +1,27 @@
 package io.headgate.node.status;
 
-import static io.headgate.telemetry.Appearance.counter;
-import static io.headgate.telemetry.Appearance.gauge;
-import static io.headgate.telemetry.Appearance.notInJson;
-import static io.headgate.telemetry.Appearance.shown;
-import static io.headgate.telemetry.Column.bytes;
-import static io.headgate.telemetry.Column.count;
-import static io.headgate.telemetry.Column.counts;
-import static io.headgate.telemetry.Column.number;
-import static io.headgate.telemetry.Column.text;
-import static io.headgate.telemetry.Column.time;
+import static io.headgate.telemetry.ColumnOutput.counter;
+import static io.headgate.telemetry.ColumnOutput.gauge;
+import static io.headgate.telemetry.ColumnOutput.notInJson;
+import static io.headgate.telemetry.ColumnOutput.shown;
+import static io.headgate.telemetry.StatusColumn.bytes;
+import static io.headgate.telemetry.StatusColumn.count;
+import static io.headgate.telemetry.StatusColumn.counts;
+import static io.headgate.telemetry.StatusColumn.number;
+import static io.headgate.telemetry.StatusColumn.text;
+import static io.headgate.telemetry.StatusColumn.time;
 
-import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.ListenerConfig;
-import io.headgate.configuration.read.TakenAddresses;
+import io.headgate.configuration.read.BoundAddresses;
 import io.headgate.node.kernel.KernelEndpointRow;
-import io.headgate.proxy.stats.Cut;
+import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.DropReason;
 import io.headgate.proxy.stats.ListenerStats;
 import io.headgate.proxy.stats.ProxyStats;
-import io.headgate.telemetry.Appearance.InScrape;
+import io.headgate.telemetry.ColumnOutput.InScrape;
 import io.headgate.telemetry.Relation;
-import io.headgate.telemetry.RowKind;
+import io.headgate.telemetry.RowFilter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,15 +33,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A listener of the data plane, and what was counted there. Those that the kernel forwards are {@link
- * KernelEndpointRow}, those that answer proxies elsewhere {@code InquiriesRow}.
+ * KernelEndpointRow}, those that answer proxies elsewhere {@code RateLimitListenerRow}.
  *
  * @param config null: it is no longer configured, and its last connections end
  */
 public record ListenerRow(String name, @Nullable ListenerConfig config, ListenerStats counted) {
     /** Listeners of HTTP; one that is no longer configured is shown among them. */
-    public static final RowKind LAYER_7 = RowKind.where("protocol", "http", "https", "");
+    public static final RowFilter LAYER_7 = RowFilter.where("protocol", "http", "https", "");
 
-    public static final RowKind LAYER_4 = RowKind.where("protocol", "tcp", "udp");
+    public static final RowFilter LAYER_4 = RowFilter.where("protocol", "tcp", "udp");
 
     private static final ListenerStats NOTHING = new ListenerStats();
 
@@ -159,11 +159,11 @@ public record ListenerRow(String name, @Nullable ListenerConfig config, Listener
                             shown("SENT AWAY").of(LAYER_4)));
 
     /** All that are configured, zeros where nothing has happened, then those that still have connections open. */
-    static List<ListenerRow> of(FrontDoor frontDoor, ProxyStats stats) {
+    static List<ListenerRow> of(Configuration frontDoor, ProxyStats stats) {
         List<ListenerRow> rows = new ArrayList<>();
         var gone = new TreeMap<>(stats.listeners());
         for (ListenerConfig config : frontDoor.listeners()) {
-            if (!(config instanceof ListenerConfig.Kernel) && !(config instanceof ListenerConfig.Inquiries)) {
+            if (!(config instanceof ListenerConfig.Kernel) && !(config instanceof ListenerConfig.RateLimit)) {
                 ListenerStats counted = gone.remove(config.name());
                 rows.add(new ListenerRow(config.name(), config, counted == null ? NOTHING : counted));
             }
@@ -173,7 +173,7 @@ public record ListenerRow(String name, @Nullable ListenerConfig config, Listener
     }
 
     private String bind() {
-        return config == null ? "" : TakenAddresses.shown(config.bind());
+        return config == null ? "" : BoundAddresses.shown(config.bind());
     }
 
     private String protocol() {
@@ -213,7 +213,7 @@ public record ListenerRow(String name, @Nullable ListenerConfig config, Listener
 
     private Map<String, Long> cuts() {
         Map<String, Long> cuts = new LinkedHashMap<>();
-        for (Cut why : Cut.values()) {
+        for (DisconnectReason why : DisconnectReason.values()) {
             cuts.put(why.code(), counted.cuts().getOrDefault(why, 0L));
         }
         return cuts;

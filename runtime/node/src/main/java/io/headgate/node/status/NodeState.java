@@ -1,7 +1,7 @@
 package io.headgate.node.status;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.Configuration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -37,7 +37,7 @@ public record NodeState(
     }
 
     /** The configuration that every worker serves. */
-    public record InForce(FrontDoor frontDoor, long revision, Instant appliedAt) {}
+    public record InForce(Configuration frontDoor, long revision, Instant appliedAt) {}
 
     /** A configuration that was refused, and why, at most {@link #MAX_PROBLEMS} of it. */
     public record Rejected(Instant at, List<String> problems) {
@@ -58,7 +58,7 @@ public record NodeState(
     }
 
     /** The same configuration, with other endpoints. */
-    public NodeState with(FrontDoor refilled) {
+    public NodeState with(Configuration refilled) {
         return inForce == null
                 ? this
                 : new NodeState(

@@ -1,13 +1,13 @@
 package io.headgate.node.status;
 
-import static io.headgate.telemetry.Appearance.gauge;
-import static io.headgate.telemetry.Column.count;
-import static io.headgate.telemetry.Column.flag;
-import static io.headgate.telemetry.Column.rows;
-import static io.headgate.telemetry.Column.text;
+import static io.headgate.telemetry.ColumnOutput.gauge;
+import static io.headgate.telemetry.StatusColumn.count;
+import static io.headgate.telemetry.StatusColumn.flag;
+import static io.headgate.telemetry.StatusColumn.rows;
+import static io.headgate.telemetry.StatusColumn.text;
 
-import io.headgate.configuration.model.FrontDoor;
-import io.headgate.configuration.model.PolicyConfig;
+import io.headgate.configuration.model.BalancingPolicyConfig;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.proxy.stats.ProxyStats;
 import io.headgate.proxy.stats.ProxyStats.PoolView;
@@ -38,7 +38,7 @@ record PoolRow(String name, @Nullable PoolConfig config, List<PoolView> views, L
                     rows("endpoints", "The endpoints of the pool.", EndpointRow.RELATION, PoolRow::endpoints));
 
     /** All that are configured, then those that still have connections open. */
-    static List<PoolRow> of(FrontDoor frontDoor, ProxyStats stats) {
+    static List<PoolRow> of(Configuration frontDoor, ProxyStats stats) {
         List<PoolRow> rows = new ArrayList<>();
         var gone = new TreeSet<>(stats.endpoints().keySet());
         for (PoolConfig config : frontDoor.pools()) {
@@ -58,11 +58,11 @@ record PoolRow(String name, @Nullable PoolConfig config, List<PoolView> views, L
         return config == null
                 ? ""
                 : switch (config.policy()) {
-                    case PolicyConfig.RoundRobin() -> "round-robin";
-                    case PolicyConfig.LeastRequest() -> "least-request";
-                    case PolicyConfig.PeakEwma() -> "peak-ewma";
-                    case PolicyConfig.Random() -> "random";
-                    case PolicyConfig.Maglev _ -> "maglev";
+                    case BalancingPolicyConfig.RoundRobin() -> "round-robin";
+                    case BalancingPolicyConfig.LeastRequest() -> "least-request";
+                    case BalancingPolicyConfig.PeakEwma() -> "peak-ewma";
+                    case BalancingPolicyConfig.Random() -> "random";
+                    case BalancingPolicyConfig.Maglev _ -> "maglev";
                 };
     }
 }

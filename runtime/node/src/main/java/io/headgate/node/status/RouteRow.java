@@ -1,26 +1,26 @@
 package io.headgate.node.status;
 
-import static io.headgate.telemetry.Appearance.counter;
-import static io.headgate.telemetry.Appearance.metric;
-import static io.headgate.telemetry.Appearance.shown;
-import static io.headgate.telemetry.Column.count;
-import static io.headgate.telemetry.Column.counts;
-import static io.headgate.telemetry.Column.distribution;
-import static io.headgate.telemetry.Column.millis;
-import static io.headgate.telemetry.Column.number;
-import static io.headgate.telemetry.Column.part;
-import static io.headgate.telemetry.Column.text;
+import static io.headgate.telemetry.ColumnOutput.counter;
+import static io.headgate.telemetry.ColumnOutput.metric;
+import static io.headgate.telemetry.ColumnOutput.shown;
+import static io.headgate.telemetry.StatusColumn.count;
+import static io.headgate.telemetry.StatusColumn.counts;
+import static io.headgate.telemetry.StatusColumn.distribution;
+import static io.headgate.telemetry.StatusColumn.millis;
+import static io.headgate.telemetry.StatusColumn.number;
+import static io.headgate.telemetry.StatusColumn.part;
+import static io.headgate.telemetry.StatusColumn.text;
 
-import io.headgate.configuration.model.Action;
-import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.ActionConfig;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.RouteConfig;
 import io.headgate.proxy.stats.ProxyStats;
 import io.headgate.proxy.stats.RouteStats;
-import io.headgate.telemetry.Cells;
 import io.headgate.telemetry.Histogram;
-import io.headgate.telemetry.Metric;
+import io.headgate.telemetry.MetricDescriptor;
 import io.headgate.telemetry.Relation;
+import io.headgate.telemetry.RowCells;
 import io.headgate.telemetry.TextTable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -59,7 +59,7 @@ record RouteRow(String host, RouteConfig config, RouteStats counted) {
                             "duration",
                             "From a request's head to the end of its response.",
                             RouteRow::durations,
-                            metric(Metric.Type.HISTOGRAM, "headgate_route_duration_seconds")),
+                            metric(MetricDescriptor.Type.HISTOGRAM, "headgate_route_duration_seconds")),
                     count(
                             "retries",
                             "Tries after the first.",
@@ -81,7 +81,7 @@ record RouteRow(String host, RouteConfig config, RouteStats counted) {
                     number("p99 ms", row -> latency(row, "p99Millis")));
 
     /** Those of all hosts, in the order of the file. */
-    static List<RouteRow> of(FrontDoor frontDoor, ProxyStats stats) {
+    static List<RouteRow> of(Configuration frontDoor, ProxyStats stats) {
         List<RouteRow> rows = new ArrayList<>();
         for (HostConfig host : frontDoor.hosts()) {
             String name = host.pattern().toString();
@@ -98,14 +98,14 @@ record RouteRow(String host, RouteConfig config, RouteStats counted) {
 
     private String action() {
         return switch (config.action()) {
-            case Action.ToPool(var pool, var _) -> "pool " + pool;
-            case Action.Split(var pools, var _) ->
+            case ActionConfig.ToPool(var pool, var _) -> "pool " + pool;
+            case ActionConfig.Split(var pools, var _) ->
                 "split "
                         + pools.stream()
                                 .map(share -> share.pool() + ":" + share.weight())
                                 .collect(Collectors.joining(" "));
-            case Action.RedirectTo _ -> "redirect";
-            case Action.Respond(var status, var _, var _) -> "respond " + status;
+            case ActionConfig.RedirectTo _ -> "redirect";
+            case ActionConfig.Respond(var status, var _, var _) -> "respond " + status;
         };
     }
 
@@ -137,14 +137,14 @@ record RouteRow(String host, RouteConfig config, RouteStats counted) {
         return Math.round(millis * 1e3) / 1e3;
     }
 
-    private static String percentFailed(Cells row) {
+    private static String percentFailed(RowCells row) {
         long responses = row.count("responses");
         long failed = row.counts("byClass").getOrDefault("5xx", 0L);
         return responses == 0 ? "-" : TextTable.decimal(100.0 * failed / responses, 2);
     }
 
-    private static String latency(Cells row, String quantile) {
-        Cells latency = row.part("latency");
+    private static String latency(RowCells row, String quantile) {
+        RowCells latency = row.part("latency");
         return latency == null ? "-" : TextTable.decimal(latency.decimal(quantile), 1);
     }
 }

@@ -2,43 +2,43 @@ package io.headgate.node.tables;
 
 import io.headgate.configuration.objects.ConfigFiles;
 import io.headgate.configuration.objects.ConfigObjects;
-import io.headgate.configuration.read.TakenAddresses;
+import io.headgate.configuration.read.BoundAddresses;
 import io.headgate.etcd.EtcdClientTls;
-import io.headgate.fleet.SharedSource;
+import io.headgate.fleet.SharedConfigSource;
 import io.headgate.member.StoreStatusRow;
-import io.headgate.node.api.Admin;
+import io.headgate.node.api.NodeAdmin;
 import io.headgate.node.component.NodeComponent;
 import io.headgate.node.component.NodeContext;
+import io.headgate.node.config.EmbeddedMember;
+import io.headgate.node.config.MemberConfig;
 import io.headgate.node.config.NodeFile;
-import io.headgate.node.config.NodeMember;
-import io.headgate.node.config.OwnMember;
-import io.headgate.node.status.Status;
+import io.headgate.node.status.NodeStatus;
 import io.headgate.pgwire.CancelKey;
 import io.headgate.pgwire.PostgresCatalog;
-import io.headgate.pki.Authorities;
 import io.headgate.pki.CertifiedKey;
-import io.headgate.pki.ClientTls;
+import io.headgate.pki.JdkClientTls;
+import io.headgate.pki.TrustedCas;
 import io.headgate.process.HostName;
 import io.headgate.sql.SqlEngine;
 import io.headgate.sql.SqlEnvironment;
 import io.headgate.sql.SqlRefused;
 import io.headgate.sql.SystemTable;
 import io.headgate.store.Store;
-import io.headgate.systables.Cancellation;
 import io.headgate.systables.ConfigurationTables;
 import io.headgate.systables.FleetTables;
-import io.headgate.systables.HistoryKeeper;
-import io.headgate.systables.KnownTable;
-import io.headgate.systables.NodeTls;
-import io.headgate.systables.OtherNodes;
+import io.headgate.systables.MetricHistoryRecorder;
+import io.headgate.systables.PeerQueryClient;
+import io.headgate.systables.PeerQueryServer;
+import io.headgate.systables.PeerQueryTls;
 import io.headgate.systables.RelationTables;
-import io.headgate.systables.RequestTally;
+import io.headgate.systables.RequestRecorder;
+import io.headgate.systables.StatementCancellation;
 import io.headgate.systables.StoreTables;
-import io.headgate.systables.TableServer;
-import io.headgate.telemetry.Event;
+import io.headgate.systables.SystemTableDefinition;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.EventRow;
-import io.headgate.telemetry.Metric;
+import io.headgate.telemetry.MetricDescriptor;
+import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -57,31 +57,31 @@ import org.jspecify.annotations.Nullable;
  * <p>The command's thread begins and ends it; any thread may ask. Nobody has tables before somebody asks: until then
  * there are counters, and a history that begins after ten seconds.
  *
- * <p>Whoever has something new to show adds its relation to {@link Status}, and it is here; what is of the whole fleet,
- * as drills are, goes into {@link #ofStore}.
+ * <p>Whoever has something new to show adds its relation to {@link NodeStatus}, and it is here; what is of the whole
+ * fleet, as drills are, goes into {@link #ofStore}.
  */
 public final class NodeTables implements NodeComponent {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private final Path file;
-    private final Supplier<Admin> admin;
+    private final Supplier<NodeAdmin> admin;
     private final EventLog events;
     /** Null: the configuration is a file, and there are no other nodes. */
     private final @Nullable NodeFile node;
     /** Null as {@link #node}. */
-    private final @Nullable SharedSource shared;
+    private final @Nullable SharedConfigSource shared;
     /** Null as {@link #node}. */
     private final @Nullable Store store;
 
-    private final HistoryKeeper history;
-    private final RequestTally requests = new RequestTally();
+    private final MetricHistoryRecorder history;
+    private final RequestRecorder requests = new RequestRecorder();
 
     // Guarded by this object's monitor.
     /** Null while nobody is answered. */
-    private @Nullable TableServer server;
+    private @Nullable PeerQueryServer server;
 
     /** Null before somebody asks. */
-    private @Nullable List<KnownTable> own;
+    private @Nullable List<SystemTableDefinition> own;
 
     /** Null before somebody asks. */
     private @Nullable SqlEngine engine;
@@ -91,7 +91,7 @@ public final class NodeTables implements NodeComponent {
      *
      * @param admin supplies the node's status; first called when a table is read or the history begins
      */
-    public NodeTables(NodeContext context, Supplier<Admin> admin) {
+    public NodeTables(NodeContext context, Supplier<NodeAdmin> admin) {
         file = context.file();
         node = context.node();
         shared = context.shared();
@@ -99,7 +99,7 @@ public final class NodeTables implements NodeComponent {
         this.admin = admin;
         events = context.events();
         context.proxy().watchExchanges(requests::part);
-        history = HistoryKeeper.begin(listener -> admin.get().tell(listener));
+        history = MetricHistoryRecorder.begin(listener -> admin.get().tell(listener));
     }
 
     /** Runs what clients ask, with tables of their own if the node has a store. */
@@ -111,7 +111,7 @@ public final class NodeTables implements NodeComponent {
                     store,
                     () -> Stream.concat(all().stream(), described.stream()).toList(),
                     PostgresCatalog.functions(),
-                    SqlEnvironment.real(new ClientsFirst()));
+                    SqlEnvironment.real(new EventLoopLoad()));
             engine = made;
         }
         return made;
@@ -126,14 +126,14 @@ public final class NodeTables implements NodeComponent {
     }
 
     /** What this node says of itself. */
-    private synchronized List<KnownTable> own() {
-        List<KnownTable> known = own;
+    private synchronized List<SystemTableDefinition> own() {
+        List<SystemTableDefinition> known = own;
         if (known == null) {
             known = new ArrayList<>();
             known.addAll(RelationTables.of(
                     "nodes",
                     "Nodes, and what runs there.",
-                    Status.RELATION,
+                    NodeStatus.RELATION,
                     _ -> List.of(admin.get().status())));
             known.removeIf(table -> table.name().equals("events"));
             known.addAll(known.stream()
@@ -157,8 +157,8 @@ public final class NodeTables implements NodeComponent {
                     EventRow.RELATION,
                     _ -> events.since(0)));
             known.addAll(requests.tables());
-            known.addAll(history.tables(Admin.metrics().stream()
-                    .map(Metric::labels)
+            known.addAll(history.tables(NodeAdmin.metrics().stream()
+                    .map(MetricDescriptor::labels)
                     .flatMap(List::stream)
                     .distinct()
                     .toList()));
@@ -168,7 +168,7 @@ public final class NodeTables implements NodeComponent {
     }
 
     /** What all nodes would say alike, so that one is enough. */
-    private List<KnownTable> ofStore() {
+    private List<SystemTableDefinition> ofStore() {
         Store kept = store;
         if (node == null || kept == null) {
             return ConfigurationTables.of(_ -> ConfigFiles.read(List.of(file)).objects().entrySet().stream()
@@ -178,7 +178,7 @@ public final class NodeTables implements NodeComponent {
                             ConfigObjects.text(each.getValue().value())))
                     .toList());
         }
-        List<KnownTable> tables = new ArrayList<>(StoreTables.of(() -> kept));
+        List<SystemTableDefinition> tables = new ArrayList<>(StoreTables.of(() -> kept));
         tables.addAll(RelationTables.of(
                 "store_members",
                 "Members of the store that this node asks, and how they are.",
@@ -187,42 +187,43 @@ public final class NodeTables implements NodeComponent {
         return tables;
     }
 
-    private static Store store(NodeFile its, @Nullable OwnMember member) {
-        NodeMember own = its.member();
+    private static Store store(NodeFile its, @Nullable EmbeddedMember member) {
+        MemberConfig own = its.member();
         boolean isOwn = own != null && own.access().equals(its.store());
-        return new NodeStore(isOwn ? member : null, its.store(), PATIENCE);
+        return new LazyStore(isOwn ? member : null, its.store(), PATIENCE);
     }
 
     // -----------------------------------------------------------------------------------------------------------------
     // Other nodes.
 
     /** Null if there are none. */
-    private @Nullable OtherNodes others() {
+    private @Nullable PeerQueryClient others() {
         return node == null || shared == null
                 ? null
-                : new OtherNodes(node.name(), shared::nodes, shared.seal(), tls(node));
+                : new PeerQueryClient(node.name(), shared::nodes, shared.seal(), tls(node));
     }
 
     /** Has the node that runs a client's statement cancel it; false if that cannot be told. */
     public boolean cancel(CancelKey key) {
-        OtherNodes others = others();
+        PeerQueryClient others = others();
         try {
             return others != null
                     && others.cancel(
-                            new Cancellation(key.process(), key.secret()), name -> CancelKey.node(name) == key.node());
+                            new StatementCancellation(key.process(), key.secret()),
+                            name -> CancelKey.node(name) == key.node());
         } catch (SqlRefused _) {
             return false;
         }
     }
 
     /** The files by which the store knows this node, read for each connection. */
-    private static NodeTls tls(NodeFile node) {
+    private static PeerQueryTls tls(NodeFile node) {
         EtcdClientTls files = node.store().tls();
         Path authority = files == null ? null : files.authority();
         Path certificate = files == null ? null : files.certificate();
         return files == null || authority == null || certificate == null
-                ? NodeTls.NONE
-                : () -> ClientTls.context(Authorities.read(authority), CertifiedKey.read(certificate, files.key()));
+                ? PeerQueryTls.NONE
+                : () -> JdkClientTls.context(TrustedCas.read(authority), CertifiedKey.read(certificate, files.key()));
     }
 
     /**
@@ -233,26 +234,26 @@ public final class NodeTables implements NodeComponent {
      */
     public synchronized void answer(Consumer<CancelKey> canceled) {
         InetSocketAddress address = node == null ? null : node.gossip();
-        SharedSource source = shared;
+        SharedConfigSource source = shared;
         if (address == null || node == null || source == null || server != null) {
             return;
         }
-        NodeTls tls = tls(node);
-        if (tls.equals(NodeTls.NONE) && !address.getAddress().isLoopbackAddress()) {
+        PeerQueryTls tls = tls(node);
+        if (tls.equals(PeerQueryTls.NONE) && !address.getAddress().isLoopbackAddress()) {
             return;
         }
         try {
-            server = TableServer.open(
+            server = PeerQueryServer.open(
                     address,
                     tls,
                     source.seal(),
                     this::own,
                     wanted -> canceled.accept(new CancelKey(wanted.process(), wanted.secret())));
-            source.answerAt(TakenAddresses.shown(address));
+            source.answerAt(BoundAddresses.shown(address));
         } catch (IOException e) {
             events.publish(
-                    Event.Kind.PROBLEM,
-                    "node.gossip: " + TakenAddresses.shown(address) + ": " + e.getMessage()
+                    NodeEvent.Kind.PROBLEM,
+                    "node.gossip: " + BoundAddresses.shown(address) + ": " + e.getMessage()
                             + " (expected: a port that is free for TCP, too); what other nodes ask by SQL stays without"
                             + " this one's answer");
         }
@@ -260,7 +261,7 @@ public final class NodeTables implements NodeComponent {
 
     @Override
     public synchronized void release() {
-        TableServer open = server;
+        PeerQueryServer open = server;
         server = null;
         if (open != null) {
             open.close();

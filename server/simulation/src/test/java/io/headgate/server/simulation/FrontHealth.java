@@ -1,16 +1,16 @@
 package io.headgate.server.simulation;
 
 import io.headgate.balance.Balancer;
-import io.headgate.balance.Health;
-import io.headgate.balance.HealthMachine;
-import io.headgate.balance.HealthMachine.Effect;
-import io.headgate.balance.HealthMachine.Input;
+import io.headgate.balance.EndpointHealth;
+import io.headgate.balance.HealthCheckStateMachine;
+import io.headgate.balance.HealthCheckStateMachine.Effect;
+import io.headgate.balance.HealthCheckStateMachine.Input;
 import io.headgate.dns.wire.DnsName;
-import io.headgate.node.dns.SiteWatch;
+import io.headgate.node.dns.SiteHealthTracker;
 import io.headgate.node.kernel.KernelListeners;
 import io.headgate.proxy.health.HealthFeed;
 import io.headgate.proxy.health.HealthPeers;
-import io.headgate.proxy.health.Verdict;
+import io.headgate.proxy.health.HealthUpdate;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.replica.ClusterMessage;
 import io.headgate.simulation.NodeEnvironment;
@@ -46,7 +46,7 @@ final class FrontHealth {
     private @Nullable Pool pool;
 
     /** What the kernel's rules were last made of, in the pool's order. */
-    private List<Health> rules = List.of();
+    private List<EndpointHealth> rules = List.of();
 
     /** @param isDead whether the endpoints of a site are */
     FrontHealth(NodeEnvironment<ClusterMessage> environment, Predicate<String> isDead) {
@@ -106,7 +106,7 @@ final class FrontHealth {
         return adopted;
     }
 
-    private void tellBalancer(Verdict verdict) {
+    private void tellBalancer(HealthUpdate verdict) {
         Balancer chooser = balancer;
         int index = chooser == null ? -1 : chooser.indexOf(verdict.endpoint().id());
         if (chooser != null && index >= 0) {
@@ -122,7 +122,7 @@ final class FrontHealth {
     }
 
     /** Whether everybody sends clients to the endpoints that live, and to no others. */
-    boolean isKnownToAll(SiteWatch dns, DnsName host) {
+    boolean isKnownToAll(SiteHealthTracker dns, DnsName host) {
         Balancer chooser = balancer;
         Pool served = pool;
         if (chooser == null || served == null || rules.size() != chooser.size()) {
@@ -131,9 +131,10 @@ final class FrontHealth {
         for (int i = 0; i < chooser.size(); i++) {
             String site = served.endpoints().get(i).site();
             boolean isAlive = !isDead.test(site);
-            SiteWatch.View view = dns.views().getOrDefault(host, Map.of()).get(site);
-            if ((chooser.endpoint(i).health() == Health.HEALTHY) != isAlive
-                    || (rules.get(i) == Health.HEALTHY) != isAlive
+            SiteHealthTracker.View view =
+                    dns.views().getOrDefault(host, Map.of()).get(site);
+            if ((chooser.endpoint(i).health() == EndpointHealth.HEALTHY) != isAlive
+                    || (rules.get(i) == EndpointHealth.HEALTHY) != isAlive
                     || view == null
                     || view.up() != isAlive) {
                 return false;
@@ -146,7 +147,7 @@ final class FrontHealth {
     private final class Check {
         private final HealthPeers.Endpoint key;
         private final String site;
-        private final HealthMachine machine;
+        private final HealthCheckStateMachine machine;
         private Timer wakeUp = () -> {};
         private boolean isStopped;
 
@@ -157,7 +158,7 @@ final class FrontHealth {
             if (how == null) {
                 throw new IllegalStateException(pool.name() + " has no checks");
             }
-            machine = new HealthMachine(how.policy(), Health.PENDING);
+            machine = new HealthCheckStateMachine(how.policy(), EndpointHealth.PENDING);
             step(new Input.Start(/* spreadNanos= */ 0));
         }
 

@@ -1,42 +1,41 @@
 package io.headgate.server.simulation;
 
 import io.headgate.balance.Balancer;
-import io.headgate.balance.Tried;
+import io.headgate.balance.TriedEndpoints;
 import io.headgate.configuration.ConfigReader;
+import io.headgate.configuration.ConfigReloader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.ConfigSource;
-import io.headgate.configuration.LiveConfiguration;
-import io.headgate.configuration.compile.PersistenceSecret;
-import io.headgate.configuration.error.ConfigRefused;
-import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.compile.PersistenceSecretSource;
+import io.headgate.configuration.error.ConfigRejectedException;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.SiteConfig;
 import io.headgate.configuration.model.SiteDrain;
 import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.objects.ConfigObjects;
-import io.headgate.configuration.objects.ObjectId;
-import io.headgate.configuration.read.AcceptedParts;
-import io.headgate.configuration.read.FileReader;
-import io.headgate.configuration.yaml.Problem;
-import io.headgate.configuration.yaml.Source;
+import io.headgate.configuration.read.ConfigCache;
+import io.headgate.configuration.read.ReferencedFiles;
+import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.YamlNode.Member;
 import io.headgate.dns.steering.SiteStates;
 import io.headgate.dns.wire.DnsName;
+import io.headgate.fleet.ConfigSync;
 import io.headgate.fleet.StoreFollower;
-import io.headgate.fleet.StoreVisit;
 import io.headgate.fleet.config.ConfigChange;
 import io.headgate.fleet.config.ConfigEditor;
+import io.headgate.fleet.config.ConfigEditor.Attribution;
+import io.headgate.fleet.config.ConfigEditor.EditRequest;
 import io.headgate.fleet.config.ConfigEditor.Outcome;
-import io.headgate.fleet.config.ConfigEditor.Signature;
-import io.headgate.fleet.config.ConfigEditor.Wish;
-import io.headgate.fleet.config.SharedConfiguration;
-import io.headgate.fleet.leader.FleetLoop;
-import io.headgate.fleet.leader.SiteKeeper;
+import io.headgate.fleet.config.ConfigRepository;
+import io.headgate.fleet.leader.SingletonController;
+import io.headgate.fleet.leader.SiteFailoverController;
+import io.headgate.fleet.membership.LocalConfigCopy;
 import io.headgate.fleet.membership.NodeReport;
-import io.headgate.fleet.membership.SharedCopy;
 import io.headgate.node.dns.DnsNode;
-import io.headgate.node.dns.SiteWatch;
-import io.headgate.proxy.route.Snapshot;
+import io.headgate.node.dns.SiteHealthTracker;
+import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.replica.ClusterMessage;
 import io.headgate.replica.SimulatedMember;
@@ -63,8 +62,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node of the simulator that keeps the store and serves: what {@code headgate run} does without sockets. It follows
- * the store by {@link StoreVisit}, puts configurations in force by {@link LiveConfiguration}, and answers for DNS by
- * {@link SiteWatch} and for the proxy by {@link Balancer}. A witness only keeps the store.
+ * the store by {@link ConfigSync}, puts configurations in force by {@link ConfigReloader}, and answers for DNS by
+ * {@link SiteHealthTracker} and for the proxy by {@link Balancer}. A witness only keeps the store.
  */
 final class FrontNode implements Node<ClusterMessage> {
     private static final String HOST = "shop.example.com";
@@ -89,17 +88,17 @@ final class FrontNode implements Node<ClusterMessage> {
     private final @Nullable String site;
 
     private final String name;
-    private final List<FleetLoop<?>> loops = List.of(new SiteKeeper(this::tell));
+    private final List<SingletonController<?>> loops = List.of(new SiteFailoverController(this::tell));
 
-    private @Nullable SharedCopy newest;
+    private @Nullable LocalConfigCopy newest;
     private NodeReport report;
-    private final LiveConfiguration configuration;
+    private final ConfigReloader configuration;
 
     // What is in force.
-    private @Nullable FrontDoor frontDoor;
+    private @Nullable Configuration frontDoor;
     private @Nullable Balancer balancer;
     private SiteStates states = SiteStates.ALL_UP;
-    private final SiteWatch watch = new SiteWatch();
+    private final SiteHealthTracker watch = new SiteHealthTracker();
     private final FrontHealth health;
 
     /** Does what {@link DnsNode} does on its control thread. */
@@ -120,16 +119,17 @@ final class FrontNode implements Node<ClusterMessage> {
         health.feed()
                 .listen(
                         dns,
-                        verdicts -> verdicts.forEach(verdict -> step(new SiteWatch.Input.Verdict(
+                        verdicts -> verdicts.forEach(verdict -> step(new SiteHealthTracker.Input.Verdict(
                                 verdict.endpoint().pool(), verdict.endpoint().id(), verdict.to()))));
-        configuration = new LiveConfiguration(new Source(), site, PersistenceSecret.lasting(new byte[32]), new Owner());
+        configuration =
+                new ConfigReloader(new Source(), site, PersistenceSecretSource.lasting(new byte[32]), new Owner());
     }
 
     @Override
     public void start() {
         member.start();
         if (site != null) {
-            SharedCopy kept = world.kept(environment.self());
+            LocalConfigCopy kept = world.kept(environment.self());
             if (kept != null) {
                 take(kept);
             }
@@ -144,7 +144,7 @@ final class FrontNode implements Node<ClusterMessage> {
 
     /** What is in force; null for nothing. */
     @Nullable
-    FrontDoor frontDoor() {
+    Configuration frontDoor() {
         return frontDoor;
     }
 
@@ -173,9 +173,9 @@ final class FrontNode implements Node<ClusterMessage> {
     private void follow(Strand strand) {
         while (true) {
             try (var store = new StrandStore(strand, environment, ownStore::ask);
-                    var visit = new StoreVisit(name, store, loops, environment.random())) {
+                    var visit = new ConfigSync(name, store, loops, environment.random())) {
                 while (true) {
-                    SharedCopy found = visit.newest(newest, null);
+                    LocalConfigCopy found = visit.newest(newest, null);
                     if (found != null && !found.equals(newest)) {
                         take(found);
                     }
@@ -183,7 +183,7 @@ final class FrontNode implements Node<ClusterMessage> {
                     environment.probes().always(isListed, "a node knows its own report again");
                     List<NodeReport> nodes = visit.nodes();
                     visit.keepRoster(nodes, now());
-                    SharedCopy known = newest;
+                    LocalConfigCopy known = newest;
                     if (known != null) {
                         visit.runLoops(known, nodes, environment.nanoTime(), now());
                     }
@@ -196,7 +196,7 @@ final class FrontNode implements Node<ClusterMessage> {
         }
     }
 
-    private void tell(SiteKeeper.Decision decision) {
+    private void tell(SiteFailoverController.Decision decision) {
         environment.log(decision.toString());
         environment.probes().reachable(decision.isDrained() ? FrontWorld.LOST : FrontWorld.BACK);
     }
@@ -204,7 +204,7 @@ final class FrontNode implements Node<ClusterMessage> {
     // -----------------------------------------------------------------------------------------------------------------
     // The configuration.
 
-    private void take(SharedCopy copy) {
+    private void take(LocalConfigCopy copy) {
         environment
                 .probes()
                 .always(
@@ -220,8 +220,8 @@ final class FrontNode implements Node<ClusterMessage> {
     }
 
     private final class Source implements ConfigSource {
-        private SharedCopy copy() {
-            SharedCopy copy = newest;
+        private LocalConfigCopy copy() {
+            LocalConfigCopy copy = newest;
             if (copy == null) {
                 throw new IllegalStateException("nothing to read");
             }
@@ -229,12 +229,13 @@ final class FrontNode implements Node<ClusterMessage> {
         }
 
         @Override
-        public ConfigResult read(Consumer<Path> opening, AcceptedParts accepted) {
-            SortedMap<ObjectId, Member> objects = new TreeMap<>();
-            copy().objects().forEach((id, text) -> objects.put(ObjectId.parse(id), ConfigObjects.member(id, text)));
+        public ConfigResult read(Consumer<Path> opening, ConfigCache accepted) {
+            SortedMap<ConfigObjectId, Member> objects = new TreeMap<>();
+            copy().objects()
+                    .forEach((id, text) -> objects.put(ConfigObjectId.parse(id), ConfigObjects.member(id, text)));
             return ConfigReader.read(
-                    ConfigObjects.join(io.headgate.configuration.yaml.Source.wholeFile("shared"), objects),
-                    new FileReader(Path.of("/"), Instant.EPOCH, opening, accepted));
+                    ConfigObjects.join(io.headgate.configuration.yaml.SourcePosition.wholeFile("shared"), objects),
+                    new ReferencedFiles(Path.of("/"), Instant.EPOCH, opening, accepted));
         }
 
         @Override
@@ -248,9 +249,9 @@ final class FrontNode implements Node<ClusterMessage> {
         }
     }
 
-    private final class Owner implements LiveConfiguration.Owner {
+    private final class Owner implements ConfigReloader.Owner {
         @Override
-        public void apply(FrontDoor next, Snapshot snapshot) {
+        public void apply(Configuration next, ProxySnapshot snapshot) {
             Pool pool = snapshot.pools().getFirst();
             frontDoor = next;
             environment.log("serves revision " + snapshot.revision() + " but at "
@@ -271,15 +272,15 @@ final class FrontNode implements Node<ClusterMessage> {
                             next.sites().stream().anyMatch(each -> !each.isDrained()),
                             "never are all sites taken away",
                             next::toString);
-            List<SiteWatch.Host> hosts = new ArrayList<>();
+            List<SiteHealthTracker.Host> hosts = new ArrayList<>();
             for (HostConfig host : next.hosts()) {
                 if (host.dns() != null) {
-                    hosts.add(new SiteWatch.Host(host.dns().name(), SITES, Set.of(pool.name())));
+                    hosts.add(new SiteHealthTracker.Host(host.dns().name(), SITES, Set.of(pool.name())));
                 }
             }
-            hosts.add(new SiteWatch.Host(STOCK, SITES_OF_ENDPOINTS, Set.of(pool.name())));
+            hosts.add(new SiteHealthTracker.Host(STOCK, SITES_OF_ENDPOINTS, Set.of(pool.name())));
             // As it stands when DNS gets to it: verdicts may come before and after.
-            dns.execute(() -> step(new SiteWatch.Input.Configured(
+            dns.execute(() -> step(new SiteHealthTracker.Input.Configured(
                     Duration.ZERO,
                     Duration.ZERO,
                     DnsNode.drains(next.sites(), environment.nanoTime(), now()),
@@ -288,7 +289,7 @@ final class FrontNode implements Node<ClusterMessage> {
         }
 
         @Override
-        public void report(Problem problem) {}
+        public void report(ConfigProblem problem) {}
 
         @Override
         public void refused(List<String> problems, long revision) {
@@ -305,17 +306,17 @@ final class FrontNode implements Node<ClusterMessage> {
         return numbers.size() == 1 ? Integer.parseInt(numbers.getFirst()) : -1;
     }
 
-    private void step(SiteWatch.Input input) {
-        for (SiteWatch.Effect effect : watch.step(input, environment.nanoTime())) {
+    private void step(SiteHealthTracker.Input input) {
+        for (SiteHealthTracker.Effect effect : watch.step(input, environment.nanoTime())) {
             switch (effect) {
-                case SiteWatch.Effect.Publish(var next) -> states = next;
-                case SiteWatch.Effect.Changed _ -> {}
-                case SiteWatch.Effect.WakeAt(var nanos) -> {
+                case SiteHealthTracker.Effect.Publish(var next) -> states = next;
+                case SiteHealthTracker.Effect.Changed _ -> {}
+                case SiteHealthTracker.Effect.WakeAt(var nanos) -> {
                     wakeUp.cancel();
                     wakeUp = environment.after(
                             Math.max(0, nanos - environment.nanoTime()),
                             "drain",
-                            () -> step(new SiteWatch.Input.Tick()));
+                            () -> step(new SiteHealthTracker.Input.Tick()));
                 }
             }
         }
@@ -347,13 +348,13 @@ final class FrontNode implements Node<ClusterMessage> {
 
     /** As the admin endpoint does, beside all else that the node has under way. */
     private Ending fulfil(Strand strand, Change change, String who) {
-        var shared = new SharedConfiguration(new StrandStore(strand, environment, ownStore::ask));
+        var shared = new ConfigRepository(new StrandStore(strand, environment, ownStore::ask));
         var editor = new ConfigEditor(shared, ConfigFiles.elsewhere(Path.of("/")));
         try {
-            Outcome outcome = fulfil(editor, change, new Signature(now().toString(), who, change.toString()));
+            Outcome outcome = fulfil(editor, change, new Attribution(now().toString(), who, change.toString()));
             shared.tidy(outcome.after());
             return new Ending.Fulfilled(outcome.after().number());
-        } catch (ConfigRefused refused) {
+        } catch (ConfigRejectedException refused) {
             return new Ending.Refused(String.join("; ", refused.reasons()));
         } catch (Unavailable failed) {
             return failed.definite() ? new Ending.Refused(failed.toString()) : new Ending.Unknown(failed.toString());
@@ -362,11 +363,11 @@ final class FrontNode implements Node<ClusterMessage> {
         }
     }
 
-    private Outcome fulfil(ConfigEditor editor, Change change, Signature signature) {
+    private Outcome fulfil(ConfigEditor editor, Change change, Attribution signature) {
         return switch (change) {
             case Change.Generation(var number) ->
                 editor.apply(
-                        new Wish(
+                        new EditRequest(
                                 ConfigFiles.objects(
                                         "shop",
                                         (editor.newest().number() == 0 ? FrontWorld.FOUNDATION : "")
@@ -386,12 +387,12 @@ final class FrontNode implements Node<ClusterMessage> {
         };
     }
 
-    private static Outcome drain(ConfigEditor editor, String which, @Nullable SiteDrain how, Signature signature) {
+    private static Outcome drain(ConfigEditor editor, String which, @Nullable SiteDrain how, Attribution signature) {
         return editor.apply(List.of(new ConfigChange.Drain(which, how)), /* force= */ false, signature);
     }
 
     private List<String> resolve() {
-        FrontDoor served = frontDoor;
+        Configuration served = frontDoor;
         if (served == null) {
             return List.of();
         }
@@ -403,11 +404,11 @@ final class FrontNode implements Node<ClusterMessage> {
 
     private @Nullable String visit() {
         Balancer chooser = balancer;
-        FrontDoor served = frontDoor;
+        Configuration served = frontDoor;
         if (chooser == null || served == null) {
             return null;
         }
-        int index = chooser.pick(0, environment.random().nextLong(), new Tried(), environment.nanoTime());
+        int index = chooser.pick(0, environment.random().nextLong(), new TriedEndpoints(), environment.nanoTime());
         Set<String> drained = served.sites().stream()
                 .filter(SiteConfig::isDrained)
                 .map(SiteConfig::name)

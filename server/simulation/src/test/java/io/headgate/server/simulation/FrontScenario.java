@@ -5,7 +5,7 @@ import static io.headgate.property.Generators.just;
 import static io.headgate.property.Generators.oneOf;
 import static io.headgate.property.Generators.sampledFrom;
 
-import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.consensus.PaxosSettings;
 import io.headgate.dns.steering.SiteStates;
 import io.headgate.log.LogSettings;
@@ -186,7 +186,7 @@ public class FrontScenario implements Scenario<ClusterMessage, Errand, Long> {
     }
 
     private static boolean isOpen(FrontNode front, List<String> sites) {
-        FrontDoor served = front.frontDoor();
+        Configuration served = front.frontDoor();
         return served != null
                 && served.sites().stream().noneMatch(site -> sites.contains(site.name()) && site.isDrained());
     }

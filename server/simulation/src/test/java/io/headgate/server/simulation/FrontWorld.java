@@ -1,6 +1,6 @@
 package io.headgate.server.simulation;
 
-import io.headgate.fleet.membership.SharedCopy;
+import io.headgate.fleet.membership.LocalConfigCopy;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -22,7 +22,7 @@ final class FrontWorld {
         listeners: { web: { bind: "127.0.0.1:80" } }
         """;
 
-    private final Map<Integer, SharedCopy> kept = new HashMap<>();
+    private final Map<Integer, LocalConfigCopy> kept = new HashMap<>();
 
     /** Sites whose endpoints are dead. */
     private final Set<String> dead = new HashSet<>();
@@ -57,11 +57,11 @@ final class FrontWorld {
 
     /** What is in a node's data folder; null for nothing. */
     @Nullable
-    SharedCopy kept(int node) {
+    LocalConfigCopy kept(int node) {
         return kept.get(node);
     }
 
-    void keep(int node, SharedCopy copy) {
+    void keep(int node, LocalConfigCopy copy) {
         kept.put(node, copy);
     }
 

@@ -1,9 +1,9 @@
 package io.headgate.server.simulation;
 
-import io.headgate.fleet.quota.ShareLimit;
-import io.headgate.fleet.quota.ShareLimits;
-import io.headgate.fleet.quota.ShareVisit;
-import io.headgate.limit.Claims;
+import io.headgate.fleet.quota.GlobalLimit;
+import io.headgate.fleet.quota.GlobalLimits;
+import io.headgate.fleet.quota.QuotaSync;
+import io.headgate.limit.TokenClaims;
 import io.headgate.replica.ClusterMessage;
 import io.headgate.replica.SimulatedMember;
 import io.headgate.simulation.Node;
@@ -31,17 +31,17 @@ final class LimitNode implements Node<ClusterMessage> {
     private final SimulatedMember member;
     private final OwnStore store;
     private final LimitWorld world;
-    private final ShareLimit limit;
-    private final ShareLimits limits = new ShareLimits();
-    private final ShareVisit.Memory memory = new ShareVisit.Memory();
-    private final Claims claims = new Claims();
+    private final GlobalLimit limit;
+    private final GlobalLimits limits = new GlobalLimits();
+    private final QuotaSync.Memory memory = new QuotaSync.Memory();
+    private final TokenClaims claims = new TokenClaims();
 
     LimitNode(NodeEnvironment<ClusterMessage> environment, SimulatedMember member, LimitWorld world) {
         this.environment = environment;
         this.member = member;
         this.world = world;
         store = OwnStore.of(environment, member);
-        limit = new ShareLimit(LimitWorld.LIMIT, ShareLimit.Away.HOLD, /* keys= */ 0, environment.nanoTime());
+        limit = new GlobalLimit(LimitWorld.LIMIT, GlobalLimit.Away.HOLD, /* keys= */ 0, environment.nanoTime());
     }
 
     @Override
@@ -71,7 +71,7 @@ final class LimitNode implements Node<ClusterMessage> {
     private void follow(Strand strand) {
         while (true) {
             try (var client = new StrandStore(strand, environment, store::ask);
-                    var visit = new ShareVisit(
+                    var visit = new QuotaSync(
                             "n" + environment.self(),
                             client,
                             limits,
@@ -87,7 +87,7 @@ final class LimitNode implements Node<ClusterMessage> {
         }
     }
 
-    private void look(ShareVisit visit) {
+    private void look(QuotaSync visit) {
         try {
             visit.tell();
             visit.hear();

@@ -1,6 +1,6 @@
 package io.headgate.server.simulation;
 
-import io.headgate.limit.Share;
+import io.headgate.limit.RateShare;
 import io.headgate.simulation.Probes;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -10,7 +10,7 @@ import java.util.Set;
 
 /** What a limit protects, and the clients that it is protected from. Confined to one run. */
 final class LimitWorld {
-    static final Share LIMIT = new Share(20, 40);
+    static final RateShare LIMIT = new RateShare(20, 40);
 
     private static final double NANOS_PER_SECOND = 1e9;
 

@@ -1,20 +1,20 @@
 package io.headgate.server.simulation;
 
+import io.headgate.autoscale.control.ActuationStatus;
 import io.headgate.autoscale.control.Actuator;
-import io.headgate.autoscale.control.Order;
-import io.headgate.autoscale.control.Plan;
-import io.headgate.autoscale.control.PoolUse;
-import io.headgate.autoscale.control.Replica;
-import io.headgate.autoscale.control.ScalingLoop;
-import io.headgate.autoscale.control.Standing;
-import io.headgate.autoscale.control.Wish;
+import io.headgate.autoscale.control.ManualOverride;
+import io.headgate.autoscale.control.PoolLoad;
+import io.headgate.autoscale.control.ReplicaEndpoint;
+import io.headgate.autoscale.control.ScalingController;
+import io.headgate.autoscale.control.ScalingDecision;
+import io.headgate.autoscale.control.ScalingPlan;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
-import io.headgate.fleet.StoreVisit;
+import io.headgate.fleet.ConfigSync;
 import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.membership.LocalConfigCopy;
 import io.headgate.fleet.membership.NodeReport;
-import io.headgate.fleet.membership.SharedCopy;
-import io.headgate.fleet.secrets.NodeSecrets;
+import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.replica.ClusterMessage;
 import io.headgate.replica.SimulatedMember;
 import io.headgate.server.simulation.SiteMachines.Saying;
@@ -36,14 +36,14 @@ final class ScalingNode implements Node<ClusterMessage> {
     private static final long ROUND_NANOS = Duration.ofSeconds(2).toNanos();
     private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private static final List<Plan> PLANS = plans();
+    private static final List<ScalingPlan> PLANS = plans();
 
     private final NodeEnvironment<ClusterMessage> environment;
     private final SimulatedMember member;
     private final OwnStore store;
     private final ScalingWorld world;
     private final String name;
-    private final List<PoolUse.Minute> minutes = new ArrayList<>();
+    private final List<PoolLoad.Minute> minutes = new ArrayList<>();
     private final long begunMinute;
 
     ScalingNode(NodeEnvironment<ClusterMessage> environment, SimulatedMember member, ScalingWorld world) {
@@ -55,7 +55,7 @@ final class ScalingNode implements Node<ClusterMessage> {
         begunMinute = minute();
     }
 
-    private static List<Plan> plans() {
+    private static List<ScalingPlan> plans() {
         return switch (ConfigReader.read("front.yaml", """
                 listeners: { web: { bind: "127.0.0.1:80" } }
                 sites: { east: {}, west: {} }
@@ -65,7 +65,7 @@ final class ScalingNode implements Node<ClusterMessage> {
                   east: { pool: api, site: east, %1$s }
                   west: { pool: api, site: west, %1$s }
                 """.formatted(target()))) {
-            case ConfigResult.Valid(var frontDoor, var _) -> Plan.of(frontDoor);
+            case ConfigResult.Valid(var frontDoor, var _) -> ScalingPlan.of(frontDoor);
             case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
         };
     }
@@ -89,12 +89,12 @@ final class ScalingNode implements Node<ClusterMessage> {
     }
 
     private void follow(Strand strand) {
-        var loop = new ScalingLoop(name, new Scaled());
+        var loop = new ScalingController(name, new Scaled());
         NodeReport report = NodeReport.starting(name, ScalingWorld.site(environment.self()), name, null);
-        SharedCopy nothing = SharedCopy.of(ConfigRevision.NONE, new TreeMap<>(), NodeSecrets.first(""));
+        LocalConfigCopy nothing = LocalConfigCopy.of(ConfigRevision.NONE, new TreeMap<>(), FleetSecrets.first(""));
         while (true) {
             try (var client = new StrandStore(strand, environment, store::ask);
-                    var visit = new StoreVisit(name, client, List.of(loop), environment.random())) {
+                    var visit = new ConfigSync(name, client, List.of(loop), environment.random())) {
                 while (true) {
                     boolean _ = visit.report(report);
                     ScalingWorld.SITES.forEach(site -> write(site, client));
@@ -117,8 +117,9 @@ final class ScalingNode implements Node<ClusterMessage> {
         Saying said = world.at(site).saying(environment.self());
         if (said != null) {
             long untilMillis = environment.wallMillis() + said.lasting().toMillis();
-            Wish wish = said.size() == 0 ? null : new Wish(said.size(), untilMillis, "somebody at " + name);
-            ScalingLoop.want(client, site, wish);
+            ManualOverride wish =
+                    said.size() == 0 ? null : new ManualOverride(said.size(), untilMillis, "somebody at " + name);
+            ScalingController.want(client, site, wish);
             world.written(site, said, wish);
         }
     }
@@ -128,21 +129,21 @@ final class ScalingNode implements Node<ClusterMessage> {
     }
 
     /** What the loop sees of this node. */
-    private final class Scaled implements ScalingLoop.Node {
+    private final class Scaled implements ScalingController.Node {
         @Override
-        public List<Plan> plans() {
+        public List<ScalingPlan> plans() {
             return PLANS;
         }
 
         @Override
-        public Map<String, PoolUse> uses() {
+        public Map<String, PoolLoad> uses() {
             int load = world.tell(environment.self());
             long now = minute();
             if (minutes.isEmpty() ? now > begunMinute : now > minutes.getLast().minute() + 1) {
-                minutes.add(new PoolUse.Minute(now - 1, load));
+                minutes.add(new PoolLoad.Minute(now - 1, load));
             }
-            List<PoolUse.Minute> latest = minutes.subList(Math.max(0, minutes.size() - 10), minutes.size());
-            return Map.of("api", new PoolUse(begunMinute, latest, load, environment.wallMillis(), 0, 0, 0, 0));
+            List<PoolLoad.Minute> latest = minutes.subList(Math.max(0, minutes.size() - 10), minutes.size());
+            return Map.of("api", new PoolLoad(begunMinute, latest, load, environment.wallMillis(), 0, 0, 0, 0));
         }
 
         @Override
@@ -151,20 +152,21 @@ final class ScalingNode implements Node<ClusterMessage> {
         }
 
         @Override
-        public Map<String, List<Replica>> replicas() {
+        public Map<String, List<ReplicaEndpoint>> replicas() {
             return Map.of();
         }
 
         @Override
-        public Actuator actuator(Plan plan) {
+        public Actuator actuator(ScalingPlan plan) {
             return new Machines(plan.name());
         }
 
         @Override
-        public void hear(Map<String, Order> orders, Map<String, Map<String, List<Replica>>> replicas) {}
+        public void hear(
+                Map<String, ScalingDecision> orders, Map<String, Map<String, List<ReplicaEndpoint>>> replicas) {}
 
         @Override
-        public void tell(Plan plan, Order before, Order now) {
+        public void tell(ScalingPlan plan, ScalingDecision before, ScalingDecision now) {
             environment.log(now.toString());
         }
     }
@@ -178,12 +180,12 @@ final class ScalingNode implements Node<ClusterMessage> {
         }
 
         @Override
-        public Standing follow(Order order) {
+        public ActuationStatus follow(ScalingDecision order) {
             if (!order.isUnderWay()) {
-                return Standing.DONE;
+                return ActuationStatus.DONE;
             }
             world.take(site, order);
-            return world.at(site).isDone(order) ? Standing.DONE : Standing.WORKING;
+            return world.at(site).isDone(order) ? ActuationStatus.DONE : ActuationStatus.WORKING;
         }
 
         @Override
@@ -192,7 +194,7 @@ final class ScalingNode implements Node<ClusterMessage> {
         }
 
         @Override
-        public boolean become(Plan next) {
+        public boolean become(ScalingPlan next) {
             return true;
         }
 

@@ -1,7 +1,7 @@
 package io.headgate.server.simulation;
 
-import io.headgate.autoscale.control.Order;
-import io.headgate.autoscale.control.Wish;
+import io.headgate.autoscale.control.ManualOverride;
+import io.headgate.autoscale.control.ScalingDecision;
 import io.headgate.server.simulation.SiteMachines.Saying;
 import io.headgate.simulation.Probes;
 import java.time.Duration;
@@ -81,12 +81,12 @@ final class ScalingWorld {
         return its;
     }
 
-    void take(String site, Order order) {
+    void take(String site, ScalingDecision order) {
         at(site).take(order, nowNanos, reserve());
     }
 
     /** The store has what a person has said. */
-    void written(String site, Saying said, @Nullable Wish wish) {
+    void written(String site, Saying said, @Nullable ManualOverride wish) {
         at(site).written(said, wish, nowNanos);
     }
 

@@ -1,7 +1,7 @@
 package io.headgate.server.simulation;
 
-import io.headgate.autoscale.control.Order;
-import io.headgate.autoscale.control.Wish;
+import io.headgate.autoscale.control.ManualOverride;
+import io.headgate.autoscale.control.ScalingDecision;
 import io.headgate.simulation.Probes;
 import java.time.Duration;
 import java.util.HashMap;
@@ -30,7 +30,7 @@ final class SiteMachines {
     private @Nullable Saying saying;
 
     /** What the store surely has, until then; null: the load decides, or nobody knows. */
-    private @Nullable Wish wish;
+    private @Nullable ManualOverride wish;
 
     private long wishUntilNanos;
 
@@ -69,7 +69,7 @@ final class SiteMachines {
     }
 
     /** The store has it. Clocks differ, so half of its time is sure. */
-    void written(Saying said, @Nullable Wish its, long nowNanos) {
+    void written(Saying said, @Nullable ManualOverride its, long nowNanos) {
         saying = null;
         wish = its;
         wishUntilNanos = nowNanos + said.lasting().toNanos() / 2;
@@ -81,7 +81,7 @@ final class SiteMachines {
      *
      * @param reserve machines that it takes to bear another site's clients, too
      */
-    void take(Order order, long nowNanos, int reserve) {
+    void take(ScalingDecision order, long nowNanos, int reserve) {
         Integer before = asked.putIfAbsent(order.number(), order.size());
         contradicted += before != null && before != order.size() ? 1 : 0;
         if (order.number() <= newest) {
@@ -94,7 +94,7 @@ final class SiteMachines {
         bare += order.size() < wanted && order.size() < reserve ? 1 : 0;
         wasReserved |= reserve > ScalingWorld.LEAST;
         wanted = order.size();
-        Wish its = wish;
+        ManualOverride its = wish;
         if (its != null && nowNanos < wishUntilNanos) {
             boolean isSo = isBy(its, order);
             disobeyed += isObeyed && !isSo ? 1 : 0;
@@ -104,18 +104,18 @@ final class SiteMachines {
     }
 
     /** Whether it is the size that a person wants, or a larger one that another site may need. */
-    private static boolean isBy(Wish wish, Order order) {
+    private static boolean isBy(ManualOverride wish, ScalingDecision order) {
         return order.size() == wish.size()
                 || (order.size() > wish.size() && order.why().contains(wish.by()));
     }
 
-    boolean isDone(Order order) {
+    boolean isDone(ScalingDecision order) {
         return order.number() < newest || machines == order.size();
     }
 
     /** Whether there are as many as are needed, or as a person wants if those are more. */
     boolean fits(int needed, long nowNanos) {
-        Wish its = wish;
+        ManualOverride its = wish;
         return machines >= (its != null && nowNanos < wishUntilNanos ? its.size() : needed);
     }
 

@@ -22,10 +22,10 @@ import java.util.stream.IntStream;
  * <ol>
  *   <li><b>Limits.</b> Sites are filled to {@link MapGoals#headroom} of their capacity. If that is too little for all
  *       demand, then to the same higher share each.
- *   <li><b>Where everybody belongs</b>: the {@link Placement} with the shortest ways within the limits, in which a move
- *       costs {@link MapGoals#movePriceMillis}. So networks do not change sides for small differences, or because the
- *       load goes up and down.
- *   <li><b>How far to go now</b>: {@link MapStep}.
+ *   <li><b>Where everybody belongs</b>: the {@link NetworkAssignment} with the shortest ways within the limits, in
+ *       which a move costs {@link MapGoals#movePriceMillis}. So networks do not change sides for small differences, or
+ *       because the load goes up and down.
+ *   <li><b>How far to go now</b>: {@link MapMoveLimiter}.
  *   <li><b>If a site were lost.</b> Its networks are placed once more, at the others, within what is left of their
  *       whole capacity. That is each network's second site, so DNS servers spread a lost site's clients by themselves,
  *       at once, before there is a new map. Whether the others can bear it does not depend on the map, since any
@@ -73,15 +73,15 @@ public final class MapSolver {
     private MapPlan plan() {
         int[] before = before();
         if (usable.length == 0) {
-            return new MapExplanation(problem, networks, usable, before, before, before).plan(before, new double[0]);
+            return new MapPlanBuilder(problem, networks, usable, before, before, before).plan(before, new double[0]);
         }
         MapGoals goals = problem.goals();
         double demand = Arrays.stream(demands).sum();
-        double[] limits = SiteRoom.of(capacities, otherLoads, demand, goals.headroom());
-        double[] bearable = SiteRoom.of(capacities, otherLoads, demand, 1);
+        double[] limits = SiteAllotment.of(capacities, otherLoads, demand, goals.headroom());
+        double[] bearable = SiteAllotment.of(capacities, otherLoads, demand, 1);
         double[] costs = costs(before);
-        int[] next = Placement.of(demands, costs, limits).homes();
-        int[] homes = MapStep.of(
+        int[] next = NetworkAssignment.of(demands, costs, limits).homes();
+        int[] homes = MapMoveLimiter.of(
                 before, next, demands, gains(costs, before, next), limits, bearable, goals.maxMovedShare() * demand);
 
         double[] loads = otherLoads.clone();
@@ -93,7 +93,7 @@ public final class MapSolver {
         for (int lost = 0; lost < usable.length; lost++) {
             unborne[lost] = placeOnceMore(lost, homes, loads, seconds);
         }
-        return new MapExplanation(problem, networks, usable, before, next, homes).plan(seconds, unborne);
+        return new MapPlanBuilder(problem, networks, usable, before, next, homes).plan(seconds, unborne);
     }
 
     /** The position of each network's site before; -1 if it had none or it takes no clients any more. */
@@ -158,12 +158,12 @@ public final class MapSolver {
         }
         double[] otherCapacities = at(others, capacities);
         double[] otherSites = at(others, loads);
-        double[] room = SiteRoom.of(otherCapacities, otherSites, demand, 1);
-        int[] places = Placement.of(at(homeless, demands), costs, room).homes();
+        double[] room = SiteAllotment.of(otherCapacities, otherSites, demand, 1);
+        int[] places = NetworkAssignment.of(at(homeless, demands), costs, room).homes();
         for (int i = 0; i < homeless.length; i++) {
             seconds[homeless[i]] = others[places[i]];
         }
-        return SiteRoom.unborne(otherCapacities, otherSites, demand);
+        return SiteAllotment.unborne(otherCapacities, otherSites, demand);
     }
 
     private static double[] at(int[] indexes, double[] values) {

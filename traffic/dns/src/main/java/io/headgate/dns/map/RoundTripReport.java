@@ -23,7 +23,7 @@ import java.util.TreeMap;
  */
 public record RoundTripReport(String node, String site, long atSeconds, Map<IpPrefix, NetworkSample> samples) {
     /** As many as a node can have; what claims to have more is no report. */
-    public static final int MAX_NETWORKS = RoundTrips.SLOTS;
+    public static final int MAX_NETWORKS = RoundTripCollector.SLOTS;
 
     private static final String HEAD = "headgate-round-trips 1 ";
 

@@ -1,11 +1,11 @@
 package io.headgate.dns.server;
 
-import io.headgate.dns.Outcome;
+import io.headgate.dns.QueryOutcome;
 
 /** What one worker counted on one address. Confined to that worker's event loop; totals are added up on it. */
 public final class DnsListenerStats {
-    final OutcomeCounts udp = new OutcomeCounts();
-    final OutcomeCounts tcp = new OutcomeCounts();
+    final QueryOutcomeCounts udp = new QueryOutcomeCounts();
+    final QueryOutcomeCounts tcp = new QueryOutcomeCounts();
     long receivedBytes;
     long sentBytes;
     long unsent;
@@ -31,12 +31,12 @@ public final class DnsListenerStats {
     }
 
     /** Datagrams with this outcome. */
-    public long udp(Outcome outcome) {
+    public long udp(QueryOutcome outcome) {
         return udp.of(outcome);
     }
 
     /** Messages over TCP with this outcome. */
-    public long tcp(Outcome outcome) {
+    public long tcp(QueryOutcome outcome) {
         return tcp.of(outcome);
     }
 

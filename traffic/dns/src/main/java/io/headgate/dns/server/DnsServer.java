@@ -1,14 +1,14 @@
 package io.headgate.dns.server;
 
-import io.headgate.dns.CookieSecrets;
+import io.headgate.dns.DnsCookieSecrets;
 import io.headgate.dns.DnsSnapshot;
-import io.headgate.dns.RateLimit;
-import io.headgate.dns.RateLimiter;
 import io.headgate.dns.ResponderSettings;
+import io.headgate.dns.ResponseRateLimit;
+import io.headgate.dns.ResponseRateLimiter;
 import io.headgate.dns.steering.SiteStates;
-import io.headgate.dns.wire.Octets;
+import io.headgate.dns.wire.OctetString;
 import io.headgate.dns.zone.ZoneSet;
-import io.headgate.handover.BoundSockets;
+import io.headgate.handover.InheritedSockets;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -46,9 +46,9 @@ public final class DnsServer implements AutoCloseable {
      */
     private final MultiThreadIoEventLoopGroup tcpGroup;
 
-    private final List<UdpWorker> udpWorkers = new ArrayList<>();
-    private final TcpWorker tcpWorker;
-    private final Octets secret;
+    private final List<DnsUdpWorker> udpWorkers = new ArrayList<>();
+    private final DnsTcpWorker tcpWorker;
+    private final OctetString secret;
 
     /** Written under this object's lock, read by any thread. */
     private volatile DnsSnapshot snapshot = DnsSnapshot.of(ZoneSet.of(List.of()), SiteStates.ALL_UP);
@@ -79,13 +79,13 @@ public final class DnsServer implements AutoCloseable {
         tcpGroup = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("headgate-dns-tcp"), NioIoHandler.newFactory());
         var random = new SecureRandom();
-        var key = new byte[CookieSecrets.OCTETS];
+        var key = new byte[DnsCookieSecrets.OCTETS];
         random.nextBytes(key);
-        secret = Octets.of(key);
+        secret = OctetString.of(key);
         for (int i = 0; i < workers; i++) {
-            udpWorkers.add(new UdpWorker(udpGroup.next(), this::snapshot, secret, random.nextLong()));
+            udpWorkers.add(new DnsUdpWorker(udpGroup.next(), this::snapshot, secret, random.nextLong()));
         }
-        tcpWorker = new TcpWorker(tcpGroup.next(), this::snapshot, secret, random.nextLong());
+        tcpWorker = new DnsTcpWorker(tcpGroup.next(), this::snapshot, secret, random.nextLong());
         tcpWorker.start();
         sockets = new DnsSockets(udpWorkers, tcpWorker, sharesPorts());
     }
@@ -106,7 +106,7 @@ public final class DnsServer implements AutoCloseable {
      *
      * @param sockets stay the caller's, who closes those that nobody has taken
      */
-    public synchronized void succeed(BoundSockets sockets) {
+    public synchronized void succeed(InheritedSockets sockets) {
         this.sockets.succeed(sockets);
     }
 
@@ -116,7 +116,7 @@ public final class DnsServer implements AutoCloseable {
      *
      * @throws IOException if an address cannot be bound; then nothing has changed
      */
-    public synchronized Change prepare(DnsService next) throws IOException {
+    public synchronized Change prepare(DnsServerSettings next) throws IOException {
         var fresh = new LinkedHashMap<InetSocketAddress, DnsSockets.Listening>();
         try {
             for (InetSocketAddress address : next.addresses()) {
@@ -133,11 +133,11 @@ public final class DnsServer implements AutoCloseable {
 
     /** A service whose sockets are bound. Confined to the control thread. */
     public final class Change implements AutoCloseable {
-        private final DnsService next;
+        private final DnsServerSettings next;
         private final Map<InetSocketAddress, DnsSockets.Listening> fresh;
         private boolean committed;
 
-        private Change(DnsService next, Map<InetSocketAddress, DnsSockets.Listening> fresh) {
+        private Change(DnsServerSettings next, Map<InetSocketAddress, DnsSockets.Listening> fresh) {
             this.next = next;
             this.fresh = fresh;
         }
@@ -166,10 +166,10 @@ public final class DnsServer implements AutoCloseable {
     }
 
     private synchronized void serve(
-            DnsService next, DnsSnapshot answers, Map<InetSocketAddress, DnsSockets.Listening> fresh) {
+            DnsServerSettings next, DnsSnapshot answers, Map<InetSocketAddress, DnsSockets.Listening> fresh) {
         snapshot = answers;
         ResponderSettings each = share(next.responder(), sharesPorts() ? udpWorkers.size() : 1);
-        for (UdpWorker worker : udpWorkers) {
+        for (DnsUdpWorker worker : udpWorkers) {
             run(worker.loop(), () -> worker.adopt(each, secret));
         }
         // Who asks over TCP has shown its address: no rate limit.
@@ -193,20 +193,20 @@ public final class DnsServer implements AutoCloseable {
 
     /** One worker's part of a rate that holds for all. */
     private static ResponderSettings share(ResponderSettings all, int workers) {
-        RateLimit limit = all.rateLimit();
+        ResponseRateLimit limit = all.rateLimit();
         if (limit == null || workers == 1) {
             return all;
         }
         return new ResponderSettings(
                 all.maxUdpOctets(),
                 all.cookies(),
-                new RateLimit(
+                new ResponseRateLimit(
                         Math.ceilDiv(limit.responsesPerSecond(), workers),
                         Math.ceilDiv(limit.burst(), workers),
                         limit.slip(),
                         limit.v4PrefixLength(),
                         limit.v6PrefixLength(),
-                        Math.max(RateLimiter.WAYS, limit.buckets() / workers)));
+                        Math.max(ResponseRateLimiter.WAYS, limit.buckets() / workers)));
     }
 
     private boolean sharesPorts() {

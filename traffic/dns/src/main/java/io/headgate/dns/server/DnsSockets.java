@@ -1,7 +1,7 @@
 package io.headgate.dns.server;
 
-import io.headgate.handover.Binding;
-import io.headgate.handover.BoundSockets;
+import io.headgate.handover.BindRetry;
+import io.headgate.handover.InheritedSockets;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -43,12 +43,12 @@ final class DnsSockets {
     /** Ports that are tried where any will do. */
     private static final int MOST_PORTS = 20;
 
-    private final List<UdpWorker> udpWorkers;
-    private final TcpWorker tcpWorker;
+    private final List<DnsUdpWorker> udpWorkers;
+    private final DnsTcpWorker tcpWorker;
     private final boolean sharesPorts;
 
     /** Used before an address is bound. */
-    private BoundSockets handedOver = BoundSockets.NONE;
+    private InheritedSockets handedOver = InheritedSockets.NONE;
 
     /** One worker's socket and what it counts. The socket is of a loop, the counters are confined to it. */
     record Bound(EventLoop loop, BoundSocket socket, DnsListenerStats stats) {}
@@ -79,7 +79,7 @@ final class DnsSockets {
         }
     }
 
-    private record BatchSocket(IoEventLoop loop, UdpSocket socket) implements BoundSocket {
+    private record BatchSocket(IoEventLoop loop, BatchedUdpSocket socket) implements BoundSocket {
         @Override
         public InetSocketAddress localAddress() {
             return socket.localAddress();
@@ -109,14 +109,14 @@ final class DnsSockets {
      * @param sharesPorts whether each worker may have a socket on the same address; otherwise the first one has them
      *     all
      */
-    DnsSockets(List<UdpWorker> udpWorkers, TcpWorker tcpWorker, boolean sharesPorts) {
+    DnsSockets(List<DnsUdpWorker> udpWorkers, DnsTcpWorker tcpWorker, boolean sharesPorts) {
         this.udpWorkers = List.copyOf(udpWorkers);
         this.tcpWorker = tcpWorker;
         this.sharesPorts = sharesPorts;
     }
 
     /** Takes these over where their address is to be served. */
-    void succeed(BoundSockets sockets) {
+    void succeed(InheritedSockets sockets) {
         handedOver = sockets;
     }
 
@@ -126,10 +126,10 @@ final class DnsSockets {
      * @throws IOException if the address cannot be had
      */
     Listening open(InetSocketAddress address) throws IOException {
-        if (handedOver.has(BoundSockets.Kind.TCP, address)) {
+        if (handedOver.has(InheritedSockets.Kind.TCP, address)) {
             return adopt(address);
         }
-        return Binding.patiently(() -> {
+        return BindRetry.patiently(() -> {
             requireFree(address);
             return bind(address);
         });
@@ -177,7 +177,7 @@ final class DnsSockets {
         var sockets = new ArrayList<Bound>();
         InetSocketAddress local = address;
         try {
-            for (UdpWorker worker : sharesPorts ? udpWorkers : udpWorkers.subList(0, 1)) {
+            for (DnsUdpWorker worker : sharesPorts ? udpWorkers : udpWorkers.subList(0, 1)) {
                 var stats = new DnsListenerStats();
                 sockets.add(new Bound(worker.loop(), udp(worker, stats, local), stats));
                 // With port 0 the others have to share the port that the first one got.
@@ -200,15 +200,15 @@ final class DnsSockets {
     private Listening adopt(InetSocketAddress address) throws IOException {
         var sockets = new ArrayList<Bound>();
         List<List<Integer>> datagrams =
-                BoundSockets.share(handedOver.take(BoundSockets.Kind.UDP, address), udpWorkers.size());
+                InheritedSockets.share(handedOver.take(InheritedSockets.Kind.UDP, address), udpWorkers.size());
         try {
             for (int i = 0; i < udpWorkers.size(); i++) {
-                UdpWorker worker = udpWorkers.get(i);
+                DnsUdpWorker worker = udpWorkers.get(i);
                 for (int descriptor : datagrams.get(i)) {
                     var stats = new DnsListenerStats();
                     sockets.add(new Bound(
                             worker.loop(),
-                            new BatchSocket(worker.loop(), UdpSocket.adopt(worker, stats, descriptor)),
+                            new BatchSocket(worker.loop(), BatchedUdpSocket.adopt(worker, stats, descriptor)),
                             stats));
                 }
                 if (datagrams.get(i).isEmpty()) {
@@ -216,9 +216,9 @@ final class DnsSockets {
                     sockets.add(new Bound(worker.loop(), udp(worker, stats, address), stats));
                 }
             }
-            for (int descriptor : handedOver.take(BoundSockets.Kind.TCP, address)) {
+            for (int descriptor : handedOver.take(InheritedSockets.Kind.TCP, address)) {
                 var stats = new DnsListenerStats();
-                var channel = new NioServerSocketChannel(BoundSockets.channel(descriptor));
+                var channel = new NioServerSocketChannel(InheritedSockets.channel(descriptor));
                 sockets.add(new Bound(
                         tcpWorker.loop(),
                         new ChannelSocket(await(tcp(stats, () -> channel).register(), address)),
@@ -231,25 +231,25 @@ final class DnsSockets {
         return new Listening(address, List.copyOf(sockets));
     }
 
-    private BoundSocket udp(UdpWorker worker, DnsListenerStats stats, InetSocketAddress address) throws IOException {
+    private BoundSocket udp(DnsUdpWorker worker, DnsListenerStats stats, InetSocketAddress address) throws IOException {
         if (!sharesPorts) {
             return new ChannelSocket(await(datagrams(worker, stats).bind(address), address));
         }
         try {
-            return new BatchSocket(worker.loop(), UdpSocket.bind(worker, stats, address, UDP_RECEIVE_OCTETS));
+            return new BatchSocket(worker.loop(), BatchedUdpSocket.bind(worker, stats, address, UDP_RECEIVE_OCTETS));
         } catch (IOException e) {
             throw cannotBind(address, e);
         }
     }
 
-    private static Bootstrap datagrams(UdpWorker worker, DnsListenerStats stats) {
+    private static Bootstrap datagrams(DnsUdpWorker worker, DnsListenerStats stats) {
         return new Bootstrap()
                 .group(worker.loop())
                 .channel(NioDatagramChannel.class)
                 .option(ChannelOption.AUTO_READ, false)
                 .option(ChannelOption.SO_RCVBUF, UDP_RECEIVE_OCTETS)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, UDP_PENDING)
-                .option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(UdpWorker.MAX_QUERY_OCTETS))
+                .option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(DnsUdpWorker.MAX_QUERY_OCTETS))
                 .handler(worker.new Handler(stats));
     }
 
@@ -266,7 +266,7 @@ final class DnsSockets {
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, TCP_PENDING)
                 .childOption(
                         ChannelOption.RECVBUF_ALLOCATOR,
-                        new FixedRecvByteBufAllocator(TcpConnection.READ_OCTETS).maxMessagesPerRead(1))
+                        new FixedRecvByteBufAllocator(DnsTcpConnection.READ_OCTETS).maxMessagesPerRead(1))
                 .childHandler(tcpWorker.initializer(stats));
     }
 

@@ -1,8 +1,8 @@
 package io.headgate.dns.steering;
 
-import io.headgate.dns.wire.Bits;
 import io.headgate.dns.wire.IpAddress;
 import io.headgate.dns.wire.IpPrefix;
+import io.headgate.dns.wire.PrefixMasks;
 
 /**
  * A client's network in one number: the family and width above bit 48, below it the first 48 bits of the address. Never
@@ -46,7 +46,7 @@ public final class NetworkKey {
 
     private static long of(boolean v6, long high, int width) {
         int length = v6 ? LENGTHS6[width] : LENGTHS4[width];
-        long address = high & ~Bits.afterPrefixHigh(-1L, length);
+        long address = high & ~PrefixMasks.afterPrefixHigh(-1L, length);
         int kind = 1 + (v6 ? WIDTHS : 0) + width;
         return (long) kind << ADDRESS_BITS | address >>> (64 - ADDRESS_BITS);
     }
@@ -69,9 +69,9 @@ public final class NetworkKey {
     public static IpPrefix wider(IpPrefix network) {
         return switch (network.address()) {
             case IpAddress.V4(int bits) ->
-                new IpPrefix(new IpAddress.V4(bits & ~Bits.afterPrefix32(-1, LENGTHS4[1])), LENGTHS4[1]);
+                new IpPrefix(new IpAddress.V4(bits & ~PrefixMasks.afterPrefix32(-1, LENGTHS4[1])), LENGTHS4[1]);
             case IpAddress.V6(long high, var _) ->
-                new IpPrefix(new IpAddress.V6(high & ~Bits.afterPrefixHigh(-1L, LENGTHS6[1]), 0), LENGTHS6[1]);
+                new IpPrefix(new IpAddress.V6(high & ~PrefixMasks.afterPrefixHigh(-1L, LENGTHS6[1]), 0), LENGTHS6[1]);
         };
     }
 

@@ -1,8 +1,8 @@
 package io.headgate.dns.steering;
 
+import io.headgate.dns.wire.DnsRecordType;
 import io.headgate.dns.wire.IpAddress;
 import io.headgate.dns.wire.IpPrefix;
-import io.headgate.dns.wire.RecordType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -36,8 +36,8 @@ public record SiteChoice(IpPrefix network, List<String> order, SequencedMap<Stri
     }
 
     /** What a client that asks for IPv4 addresses is answered, or for those of IPv6 if the host has no others. */
-    public static SiteChoice of(SiteHost host, SiteStates states, IpAddress client) {
-        return of(host, states, client, host.has(RecordType.A) ? RecordType.A : RecordType.AAAA);
+    public static SiteChoice of(SteeredHost host, SiteStates states, IpAddress client) {
+        return of(host, states, client, host.has(DnsRecordType.A) ? DnsRecordType.A : DnsRecordType.AAAA);
     }
 
     /**
@@ -45,7 +45,7 @@ public record SiteChoice(IpPrefix network, List<String> order, SequencedMap<Stri
      *
      * @param type what it asks for, A or AAAA
      */
-    public static SiteChoice of(SiteHost host, SiteStates states, IpAddress client, RecordType type) {
+    public static SiteChoice of(SteeredHost host, SiteStates states, IpAddress client, DnsRecordType type) {
         List<String> sites = host.policy().sites();
         if (!host.has(type)) {
             return new SiteChoice(IpPrefix.around(client, 0), sites, new LinkedHashMap<>(), 1);
@@ -54,14 +54,14 @@ public record SiteChoice(IpPrefix network, List<String> order, SequencedMap<Stri
         int narrowest = states.limits().length == 0 ? 0 : NetworkKey.length(client);
         IpPrefix everybody = IpPrefix.around(client, narrowest);
         return switch (host.policy()) {
-            case SitePolicy.Failover _ -> first(everybody, sites, usable);
-            case SitePolicy.All _ -> {
+            case SteeringPolicy.Failover _ -> first(everybody, sites, usable);
+            case SteeringPolicy.All _ -> {
                 SequencedMap<String, Integer> shares = new LinkedHashMap<>();
                 usable.forEach(site -> shares.put(site, 1));
                 yield new SiteChoice(everybody, sites, shares, 1);
             }
-            case SitePolicy.Weighted weighted -> weighted(everybody, weighted.weights(), usable);
-            case SitePolicy.Nearest(SiteMap map, var _) ->
+            case SteeringPolicy.Weighted weighted -> weighted(everybody, weighted.weights(), usable);
+            case SteeringPolicy.Nearest(SiteMap map, var _) ->
                 first(
                         IpPrefix.around(
                                 client,

@@ -1,8 +1,8 @@
 package io.headgate.dns.steering;
 
 import io.headgate.dns.wire.DnsName;
+import io.headgate.dns.wire.DnsRecordType;
 import io.headgate.dns.wire.IpAddress;
-import io.headgate.dns.wire.RecordType;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -84,14 +84,14 @@ public record SiteStates(Set<String> down, Map<String, Integer> drained, Map<Dns
 
     /**
      * The sites to choose from for a type of address, in the policy's order: those that have one of it and are up. If
-     * none of them is, whatever {@link SiteHost#whenAllDown} says; none if that is an error.
+     * none of them is, whatever {@link SteeredHost#whenAllDown} says; none if that is an error.
      */
-    public List<String> usable(SiteHost host, RecordType type) {
+    public List<String> usable(SteeredHost host, DnsRecordType type) {
         List<String> sites = host.policy().sites().stream()
                 .filter(site -> !host.addresses(site, type).isEmpty())
                 .toList();
         List<String> up = sites.stream().filter(site -> isUp(host.name(), site)).toList();
-        if (!up.isEmpty() || host.whenAllDown() == WhenAllDown.FAIL) {
+        if (!up.isEmpty() || host.whenAllDown() == AllSitesDownPolicy.FAIL) {
             return up;
         }
         List<String> kept =

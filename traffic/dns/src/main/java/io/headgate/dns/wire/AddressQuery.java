@@ -77,13 +77,13 @@ public record AddressQuery(short id, String name, Family family) {
 
     /** Encodes the query with an EDNS Client Subnet option (RFC 7871, section 6) for the /24 of {@code client}. */
     public byte[] octets(IpAddress.V4 client) {
-        ByteSink out = question(/* additional= */ 1);
+        WireBuffer out = question(/* additional= */ 1);
         DnsName.ROOT.appendTo(out);
-        out.u16(Query.TYPE_OPT);
-        out.u16(Query.PLAIN_UDP_OCTETS);
+        out.u16(QueryParser.TYPE_OPT);
+        out.u16(QueryParser.PLAIN_UDP_OCTETS);
         out.u32(0); // version and flags
         out.u16(4 + 7); // length of all options
-        out.u16(Query.OPTION_CLIENT_SUBNET);
+        out.u16(QueryParser.OPTION_CLIENT_SUBNET);
         out.u16(7); // length of this one
         out.u16(1); // IPv4
         out.u8(24); // source prefix length
@@ -91,8 +91,8 @@ public record AddressQuery(short id, String name, Family family) {
         return out.toByteArray();
     }
 
-    private ByteSink question(int additional) {
-        var out = new ByteSink(Query.PLAIN_UDP_OCTETS);
+    private WireBuffer question(int additional) {
+        var out = new WireBuffer(QueryParser.PLAIN_UDP_OCTETS);
         out.u16(id);
         out.u16(RECURSION_DESIRED);
         out.u16(1); // questions
@@ -110,9 +110,9 @@ public record AddressQuery(short id, String name, Family family) {
         if (length < question.length || ByteBuffer.wrap(message).getShort() != id || (message[2] & 0x80) == 0) {
             return false;
         }
-        for (int i = Query.HEADER_OCTETS; i < question.length; i++) {
+        for (int i = QueryParser.HEADER_OCTETS; i < question.length; i++) {
             // Servers may change the case of letters. Label lengths and types are below the letters.
-            if (Ascii.lowerCase(message[i]) != Ascii.lowerCase(question[i])) {
+            if (AsciiCase.lowerCase(message[i]) != AsciiCase.lowerCase(question[i])) {
                 return false;
             }
         }

@@ -38,7 +38,7 @@ public final class DnsName implements Comparable<DnsName> {
 
     private static DnsName read(String text, DnsName origin) {
         byte[] octets = text.getBytes(StandardCharsets.UTF_8);
-        var sink = new ByteSink(octets.length + 1 + origin.length());
+        var sink = new WireBuffer(octets.length + 1 + origin.length());
         append(octets, 0, octets.length, origin, sink);
         return new DnsName(sink.toByteArray());
     }
@@ -57,7 +57,7 @@ public final class DnsName implements Comparable<DnsName> {
      *
      * @throws IllegalArgumentException if it is none; then something has been appended
      */
-    public static void append(byte[] text, int from, int to, DnsName origin, ByteSink sink) {
+    public static void append(byte[] text, int from, int to, DnsName origin, WireBuffer sink) {
         int begin = sink.length();
         if (to - from == 1 && text[from] == '.') {
             sink.bytes(ROOT.wire);
@@ -79,7 +79,7 @@ public final class DnsName implements Comparable<DnsName> {
                 sink.u8(c);
             } else {
                 throw wrong(
-                        Fields.string(text, from, to),
+                        EntryFields.string(text, from, to),
                         "visible ASCII characters, others as \\DDD, names in other scripts in their xn-- form");
             }
         }
@@ -89,14 +89,14 @@ public final class DnsName implements Comparable<DnsName> {
             sink.bytes(origin.wire);
         }
         if (sink.length() - begin > MAX_OCTETS) {
-            throw tooLong(Fields.string(text, from, to));
+            throw tooLong(EntryFields.string(text, from, to));
         }
     }
 
-    private static void endLabel(byte[] text, int from, int to, int lengthAt, ByteSink sink) {
+    private static void endLabel(byte[] text, int from, int to, int lengthAt, WireBuffer sink) {
         int octets = sink.length() - lengthAt - 1;
         if (octets < 1 || octets > MAX_LABEL_OCTETS) {
-            throw wrong(Fields.string(text, from, to), "labels of 1.." + MAX_LABEL_OCTETS + " octets");
+            throw wrong(EntryFields.string(text, from, to), "labels of 1.." + MAX_LABEL_OCTETS + " octets");
         }
         sink.setU8(lengthAt, octets);
     }
@@ -138,7 +138,7 @@ public final class DnsName implements Comparable<DnsName> {
                 return value;
             }
         }
-        throw wrong(Fields.string(text, from, to), "\\DDD up to \\255, or \\ before a character that is no digit");
+        throw wrong(EntryFields.string(text, from, to), "\\DDD up to \\255, or \\ before a character that is no digit");
     }
 
     private static IllegalArgumentException tooLong(String text) {
@@ -209,7 +209,7 @@ public final class DnsName implements Comparable<DnsName> {
     /** Whether the name in {@code name[from..to)} is this one or below it. */
     public boolean holds(byte[] name, int from, int to) {
         int end = to - wire.length;
-        if (end < from || !Ascii.equalsIgnoreCase(name, end, wire, 0, wire.length)) {
+        if (end < from || !AsciiCase.equalsIgnoreCase(name, end, wire, 0, wire.length)) {
             return false;
         }
         int at = from;
@@ -227,17 +227,17 @@ public final class DnsName implements Comparable<DnsName> {
     public byte[] toLowerCaseWire() {
         var lower = new byte[wire.length];
         for (int i = 0; i < lower.length; i++) {
-            lower[i] = Ascii.lowerCase(wire[i]);
+            lower[i] = AsciiCase.lowerCase(wire[i]);
         }
         return lower;
     }
 
-    public void appendTo(ByteSink sink) {
+    public void appendTo(WireBuffer sink) {
         sink.bytes(wire);
     }
 
     /** Appends the labels that stand before the last {@code suffixOctets} octets. */
-    void appendTo(ByteSink sink, int suffixOctets) {
+    void appendTo(WireBuffer sink, int suffixOctets) {
         sink.bytes(wire, 0, wire.length - suffixOctets);
     }
 
@@ -260,8 +260,8 @@ public final class DnsName implements Comparable<DnsName> {
         int length = wire[from];
         int otherLength = other.wire[otherFrom];
         for (int i = 1; i <= Math.min(length, otherLength); i++) {
-            int order =
-                    Byte.compareUnsigned(Ascii.lowerCase(wire[from + i]), Ascii.lowerCase(other.wire[otherFrom + i]));
+            int order = Byte.compareUnsigned(
+                    AsciiCase.lowerCase(wire[from + i]), AsciiCase.lowerCase(other.wire[otherFrom + i]));
             if (order != 0) {
                 return order;
             }
@@ -284,14 +284,14 @@ public final class DnsName implements Comparable<DnsName> {
     public boolean equals(Object other) {
         return other instanceof DnsName name
                 && wire.length == name.wire.length
-                && Ascii.equalsIgnoreCase(wire, 0, name.wire, 0, wire.length);
+                && AsciiCase.equalsIgnoreCase(wire, 0, name.wire, 0, wire.length);
     }
 
     @Override
     public int hashCode() {
         int known = hash;
         if (known == 0) {
-            known = NameHash.spread(NameHash.of(wire));
+            known = DnsNameHash.spread(DnsNameHash.of(wire));
             hash = known;
         }
         return known;

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 /** An IP address as numbers. Immutable. */
 public sealed interface IpAddress {
     /** The type of the records that have such an address. */
-    RecordType type();
+    DnsRecordType type();
 
     /**
      * An IPv4 address.
@@ -15,8 +15,8 @@ public sealed interface IpAddress {
      */
     record V4(int bits) implements IpAddress {
         @Override
-        public RecordType type() {
-            return RecordType.A;
+        public DnsRecordType type() {
+            return DnsRecordType.A;
         }
 
         @Override
@@ -39,14 +39,14 @@ public sealed interface IpAddress {
         }
 
         @Override
-        public RecordType type() {
-            return RecordType.AAAA;
+        public DnsRecordType type() {
+            return DnsRecordType.AAAA;
         }
 
         /** In the form of RFC 5952, but that no IPv4 address stands in it. */
         @Override
         public String toString() {
-            return IpText.format(high, low);
+            return IpAddressText.format(high, low);
         }
     }
 
@@ -66,7 +66,7 @@ public sealed interface IpAddress {
      */
     static V4 parseV4(String text) {
         byte[] octets = text.getBytes(StandardCharsets.UTF_8);
-        return new V4(IpText.v4(octets, 0, octets.length));
+        return new V4(IpAddressText.v4(octets, 0, octets.length));
     }
 
     /**
@@ -77,7 +77,7 @@ public sealed interface IpAddress {
     static V6 parseV6(String text) {
         byte[] octets = text.getBytes(StandardCharsets.UTF_8);
         var address = new byte[16];
-        IpText.v6(octets, 0, octets.length, address);
+        IpAddressText.v6(octets, 0, octets.length, address);
         return V6.of(address, 0);
     }
 }

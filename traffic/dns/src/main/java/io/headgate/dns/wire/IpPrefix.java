@@ -23,9 +23,9 @@ public record IpPrefix(IpAddress address, int length) implements Comparable<IpPr
             throw new IllegalArgumentException("prefix: " + address + "/" + length + " (expected: /0../" + width + ")");
         }
         boolean clean = switch (address) {
-            case IpAddress.V4(int bits) -> Bits.afterPrefix32(bits, length) == 0;
+            case IpAddress.V4(int bits) -> PrefixMasks.afterPrefix32(bits, length) == 0;
             case IpAddress.V6(long high, long low) ->
-                Bits.afterPrefixHigh(high, length) == 0 && Bits.afterPrefixLow(low, length) == 0;
+                PrefixMasks.afterPrefixHigh(high, length) == 0 && PrefixMasks.afterPrefixLow(low, length) == 0;
         };
         if (!clean) {
             throw new IllegalArgumentException(
@@ -58,10 +58,11 @@ public record IpPrefix(IpAddress address, int length) implements Comparable<IpPr
     public static IpPrefix around(IpAddress address, int length) {
         return new IpPrefix(
                 switch (address) {
-                    case IpAddress.V4(int bits) -> new IpAddress.V4(bits ^ Bits.afterPrefix32(bits, length));
+                    case IpAddress.V4(int bits) -> new IpAddress.V4(bits ^ PrefixMasks.afterPrefix32(bits, length));
                     case IpAddress.V6(long high, long low) ->
                         new IpAddress.V6(
-                                high ^ Bits.afterPrefixHigh(high, length), low ^ Bits.afterPrefixLow(low, length));
+                                high ^ PrefixMasks.afterPrefixHigh(high, length),
+                                low ^ PrefixMasks.afterPrefixLow(low, length));
                 },
                 length);
     }

@@ -42,7 +42,7 @@ public final class LookupName {
             }
             starts[count++] = at - from;
             for (int i = at + 1; i <= at + label; i++) {
-                octets[i - from] = Ascii.lowerCase(message[i]);
+                octets[i - from] = AsciiCase.lowerCase(message[i]);
             }
             at += 1 + label;
         }
@@ -67,11 +67,11 @@ public final class LookupName {
     }
 
     private void hash() {
-        int hash = NameHash.extend(NameHash.EMPTY, (byte) 0);
+        int hash = DnsNameHash.extend(DnsNameHash.EMPTY, (byte) 0);
         hashes[labels] = hash;
         for (int label = labels - 1; label >= 0; label--) {
             for (int i = starts[label + 1] - 1; i >= starts[label]; i--) {
-                hash = NameHash.extend(hash, octets[i]);
+                hash = DnsNameHash.extend(hash, octets[i]);
             }
             hashes[label] = hash;
         }
@@ -94,7 +94,7 @@ public final class LookupName {
 
     /** The spread hash of the suffix from label {@code 0..labels()} on. */
     public int hash(int label) {
-        return NameHash.spread(hashes[label]);
+        return DnsNameHash.spread(hashes[label]);
     }
 
     /** Whether both are one name. */

@@ -11,9 +11,9 @@ public sealed interface RecordData {
     int MAX_STRING_OCTETS = 255;
 
     /** Its type. */
-    RecordType type();
+    DnsRecordType type();
 
-    /** The number of its type, which {@link RecordType#OTHER} does not have. */
+    /** The number of its type, which {@link DnsRecordType#OTHER} does not have. */
     default int code() {
         return type().code();
     }
@@ -21,40 +21,40 @@ public sealed interface RecordData {
     /** An IPv4 address. */
     record A(IpAddress.V4 address) implements RecordData {
         @Override
-        public RecordType type() {
-            return RecordType.A;
+        public DnsRecordType type() {
+            return DnsRecordType.A;
         }
     }
 
     /** An IPv6 address (RFC 3596). */
     record Aaaa(IpAddress.V6 address) implements RecordData {
         @Override
-        public RecordType type() {
-            return RecordType.AAAA;
+        public DnsRecordType type() {
+            return DnsRecordType.AAAA;
         }
     }
 
     /** A name server of the name. */
     record Ns(DnsName host) implements RecordData {
         @Override
-        public RecordType type() {
-            return RecordType.NS;
+        public DnsRecordType type() {
+            return DnsRecordType.NS;
         }
     }
 
     /** The name this one stands for. */
     record Cname(DnsName target) implements RecordData {
         @Override
-        public RecordType type() {
-            return RecordType.CNAME;
+        public DnsRecordType type() {
+            return DnsRecordType.CNAME;
         }
     }
 
     /** The name of an address. */
     record Ptr(DnsName target) implements RecordData {
         @Override
-        public RecordType type() {
-            return RecordType.PTR;
+        public DnsRecordType type() {
+            return DnsRecordType.PTR;
         }
     }
 
@@ -70,8 +70,8 @@ public sealed interface RecordData {
         }
 
         @Override
-        public RecordType type() {
-            return RecordType.MX;
+        public DnsRecordType type() {
+            return DnsRecordType.MX;
         }
     }
 
@@ -80,12 +80,12 @@ public sealed interface RecordData {
      *
      * @param strings one or more, of at most 255 octets each, 65,535 with a length octet for each
      */
-    record Txt(List<Octets> strings) implements RecordData {
+    record Txt(List<OctetString> strings) implements RecordData {
         /** Checks lengths. */
         public Txt {
             strings = List.copyOf(strings);
             int octets = 0;
-            for (Octets string : strings) {
+            for (OctetString string : strings) {
                 within("string", string.length(), 0, MAX_STRING_OCTETS, " octets");
                 octets += 1 + string.length();
             }
@@ -93,8 +93,8 @@ public sealed interface RecordData {
         }
 
         @Override
-        public RecordType type() {
-            return RecordType.TXT;
+        public DnsRecordType type() {
+            return DnsRecordType.TXT;
         }
     }
 
@@ -114,8 +114,8 @@ public sealed interface RecordData {
         }
 
         @Override
-        public RecordType type() {
-            return RecordType.SRV;
+        public DnsRecordType type() {
+            return DnsRecordType.SRV;
         }
     }
 
@@ -125,10 +125,10 @@ public sealed interface RecordData {
      * @param code of their type, {@code 1..65534}
      * @param octets as they stand in messages, names without compression
      */
-    record Raw(int code, Octets octets) implements RecordData {
+    record Raw(int code, OctetString octets) implements RecordData {
         @Override
-        public RecordType type() {
-            return RecordType.of(code);
+        public DnsRecordType type() {
+            return DnsRecordType.of(code);
         }
     }
 
@@ -155,15 +155,15 @@ public sealed interface RecordData {
         /** Checks ranges. */
         public Soa {
             within("serial", serial, 0, 0xFFFF_FFFFL, "");
-            within("refresh", refreshSeconds, 0, Seconds.MAX, "");
-            within("retry", retrySeconds, 0, Seconds.MAX, "");
-            within("expire", expireSeconds, 0, Seconds.MAX, "");
-            within("minimum", minimumSeconds, 0, Seconds.MAX, "");
+            within("refresh", refreshSeconds, 0, TtlParser.MAX, "");
+            within("retry", retrySeconds, 0, TtlParser.MAX, "");
+            within("expire", expireSeconds, 0, TtlParser.MAX, "");
+            within("minimum", minimumSeconds, 0, TtlParser.MAX, "");
         }
 
         @Override
-        public RecordType type() {
-            return RecordType.SOA;
+        public DnsRecordType type() {
+            return DnsRecordType.SOA;
         }
     }
 
@@ -174,18 +174,18 @@ public sealed interface RecordData {
      *
      * @throws IllegalArgumentException naming the field and what is accepted
      */
-    static RecordData parse(RecordType type, String text) {
+    static RecordData parse(DnsRecordType type, String text) {
         return parse(type.code(), text, DnsName::parse);
     }
 
     /**
-     * As {@link #parse(RecordType, String)}, but for the names in the data.
+     * As {@link #parse(DnsRecordType, String)}, but for the names in the data.
      *
      * @param code of the type
      * @param names what a name as it is written stands for; throws IllegalArgumentException if it is none
      */
     static RecordData parse(int code, String text, Function<String, DnsName> names) {
-        return DataText.parse(code, text, names);
+        return RdataParser.parse(code, text, names);
     }
 
     private static void u16(String field, int value) {

@@ -16,6 +16,6 @@ public record ResourceRecord(DnsName owner, int ttlSeconds, RecordData data) {
 
     @Override
     public String toString() {
-        return owner + " " + RecordType.shown(data.code());
+        return owner + " " + DnsRecordType.shown(data.code());
     }
 }

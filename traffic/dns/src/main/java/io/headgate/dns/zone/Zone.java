@@ -1,11 +1,11 @@
 package io.headgate.dns.zone;
 
-import io.headgate.dns.steering.SiteHost;
+import io.headgate.dns.steering.SteeredHost;
+import io.headgate.dns.wire.CompressionPointers;
 import io.headgate.dns.wire.DnsName;
+import io.headgate.dns.wire.DnsRecordType;
 import io.headgate.dns.wire.LookupName;
-import io.headgate.dns.wire.Pointers;
-import io.headgate.dns.wire.Query;
-import io.headgate.dns.wire.RecordType;
+import io.headgate.dns.wire.QueryParser;
 import io.headgate.dns.wire.ResourceRecord;
 import java.util.Arrays;
 import java.util.List;
@@ -30,7 +30,7 @@ import java.util.function.IntConsumer;
  * u8      length of the name           then the name in lower case
  * u8      flags
  * u32     offset of the wildcard below it, if it has WILDCARD_CHILD
- * u32     index of its SiteHost, if it has HOST
+ * u32     index of its SteeredHost, if it has HOST
  * u8      number of templates, by ascending type; each:
  *   u16     type, or REFERRAL
  *   u16     records of the owner;   u16 glue after them
@@ -77,7 +77,7 @@ public final class Zone {
     private final int[] table;
     private final int apexNode;
     private final int negative;
-    private final List<SiteHost> hosts;
+    private final List<SteeredHost> hosts;
     private final int nodes;
 
     /**
@@ -85,7 +85,7 @@ public final class Zone {
      * @param negative offset of the template of the SOA record as negative answers have it; the nodes stand from 1
      *     up to it
      */
-    Zone(DnsName apex, byte[] arena, int[] table, int apexNode, int negative, int nodes, List<SiteHost> hosts) {
+    Zone(DnsName apex, byte[] arena, int[] table, int apexNode, int negative, int nodes, List<SteeredHost> hosts) {
         this.apex = apex;
         this.apexLabels = apex.labelCount();
         this.apexHash = apex.hashCode();
@@ -107,7 +107,7 @@ public final class Zone {
      * @throws InvalidZoneException if they do not make a zone; it says all that is wrong
      * @throws IllegalStateException if it takes more than 2 GiB compiled, some 30 million names
      */
-    public static Zone of(DnsName apex, List<ResourceRecord> records, List<SiteHost> hosts) {
+    public static Zone of(DnsName apex, List<ResourceRecord> records, List<SteeredHost> hosts) {
         var compiler = new ZoneCompiler(apex, new ZoneDraft(24L * records.size()), hosts);
         records.forEach(compiler::add);
         Zone zone = compiler.compile();
@@ -126,9 +126,9 @@ public final class Zone {
      *
      * @throws IllegalArgumentException unless they are the same names in the same order
      */
-    public Zone with(List<SiteHost> changed) {
-        List<DnsName> before = hosts.stream().map(SiteHost::name).toList();
-        if (!changed.stream().map(SiteHost::name).toList().equals(before)) {
+    public Zone with(List<SteeredHost> changed) {
+        List<DnsName> before = hosts.stream().map(SteeredHost::name).toList();
+        if (!changed.stream().map(SteeredHost::name).toList().equals(before)) {
             throw new IllegalArgumentException("hosts: " + changed + " (expected: " + before + ")");
         }
         return new Zone(apex, arena, table, apexNode, negative, nodes, changed);
@@ -140,7 +140,7 @@ public final class Zone {
     }
 
     /** The hosts whose addresses depend on client and health. */
-    public List<SiteHost> hosts() {
+    public List<SteeredHost> hosts() {
         return hosts;
     }
 
@@ -153,7 +153,7 @@ public final class Zone {
      * The host by which a name is answered: its own, that of a wildcard, or that of the name it is an alias of; not for
      * the hot path.
      */
-    public Optional<SiteHost> hostOf(DnsName name) {
+    public Optional<SteeredHost> hostOf(DnsName name) {
         var lookup = new LookupName();
         lookup.read(name.toWire(), 0, name.length());
         for (int aliases = 0; aliases < MAX_ALIASES && lookup.toName().isWithin(apex); aliases++) {
@@ -314,8 +314,8 @@ public final class Zone {
      * @return false if the result would be too long
      */
     public boolean substitute(int node, LookupName name, LookupName into) {
-        int template = template(node, RecordType.DNAME.code());
-        int target = body(template) + TemplateWriter.DATA_OFFSET;
+        int template = template(node, DnsRecordType.DNAME.code());
+        int target = body(template) + AnswerTemplateWriter.DATA_OFFSET;
         return into.join(name, name.length() - nameOctets(node), arena, target, behind(template));
     }
 
@@ -419,10 +419,10 @@ public final class Zone {
             int patch = u16(template + TEMPLATE_HEAD + 2 * i);
             int to = base + patch;
             int pointer = (out[to] & 0xFF) << 8 | (out[to + 1] & 0xFF);
-            Pointers.set(out, to, pointer == TemplateWriter.APEX ? apexAt : base - message + pointer);
+            CompressionPointers.set(out, to, pointer == AnswerTemplateWriter.APEX ? apexAt : base - message + pointer);
         }
-        if (ownerAt != Query.HEADER_OCTETS) {
-            Pointers.setOwners(out, base, skip, records(template), ownerAt);
+        if (ownerAt != QueryParser.HEADER_OCTETS) {
+            CompressionPointers.setOwners(out, base, skip, records(template), ownerAt);
         }
     }
 

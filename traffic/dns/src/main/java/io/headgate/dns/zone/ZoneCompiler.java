@@ -1,10 +1,10 @@
 package io.headgate.dns.zone;
 
-import io.headgate.dns.steering.SiteHost;
-import io.headgate.dns.wire.ByteSink;
+import io.headgate.dns.steering.SteeredHost;
 import io.headgate.dns.wire.DnsName;
-import io.headgate.dns.wire.RecordType;
+import io.headgate.dns.wire.DnsRecordType;
 import io.headgate.dns.wire.ResourceRecord;
+import io.headgate.dns.wire.WireBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -35,13 +35,13 @@ final class ZoneCompiler {
 
     private final DnsName apex;
     private final ZoneDraft draft;
-    private final List<SiteHost> hosts;
+    private final List<SteeredHost> hosts;
 
     /** The index of a host by its name in the draft. */
     private final Map<Integer, Integer> hostsByName = new HashMap<>();
 
     private final List<Integer> wildcards = new ArrayList<>();
-    private final TemplateWriter writer;
+    private final AnswerTemplateWriter writer;
     private final List<Finding> problems = new ArrayList<>();
     private final List<Finding> warnings = new ArrayList<>();
 
@@ -53,11 +53,11 @@ final class ZoneCompiler {
 
     private int count;
 
-    ZoneCompiler(DnsName apex, ZoneDraft draft, List<SiteHost> hosts) {
+    ZoneCompiler(DnsName apex, ZoneDraft draft, List<SteeredHost> hosts) {
         this.apex = apex;
         this.draft = draft;
         this.hosts = hosts;
-        writer = new TemplateWriter(apex);
+        writer = new AnswerTemplateWriter(apex);
     }
 
     /** Adds a record that is of no file. */
@@ -85,7 +85,7 @@ final class ZoneCompiler {
         if (addNamesBetween(top)) {
             markOccluded(top);
         }
-        var arena = new ByteSink((int) Math.min(draft.compiledOctets(), Integer.MAX_VALUE / 2));
+        var arena = new WireBuffer((int) Math.min(draft.compiledOctets(), Integer.MAX_VALUE / 2));
         arena.u8(0); // so that no node has the offset 0
         for (int name = draft.firstName(); draft.isName(name); name = draft.nextName(name)) {
             gather(name);
@@ -149,9 +149,9 @@ final class ZoneCompiler {
     private int occludingFlag(int name, boolean isTop) {
         int flag = 0;
         for (int record = draft.newest(name); record != ZoneDraft.NONE; record = draft.before(record)) {
-            if (draft.type(record) == RecordType.NS.code() && !isTop) {
+            if (draft.type(record) == DnsRecordType.NS.code() && !isTop) {
                 return Zone.CUT;
-            } else if (draft.type(record) == RecordType.DNAME.code()) {
+            } else if (draft.type(record) == DnsRecordType.DNAME.code()) {
                 flag = Zone.DNAME;
             }
         }
@@ -231,7 +231,7 @@ final class ZoneCompiler {
     }
 
     /** The first record of a type, or {@code count}. */
-    private int indexOf(RecordType type) {
+    private int indexOf(DnsRecordType type) {
         int index = 0;
         while (index < count && type(index) < type.code()) {
             index++;
@@ -239,19 +239,19 @@ final class ZoneCompiler {
         return index < count && type(index) == type.code() ? index : count;
     }
 
-    private int countOf(RecordType type) {
+    private int countOf(DnsRecordType type) {
         int index = indexOf(type);
         return index == count ? 0 : endOfSet(index) - index;
     }
 
-    private boolean has(RecordType type) {
+    private boolean has(DnsRecordType type) {
         return indexOf(type) < count;
     }
 
     private void check(int name, int top) {
         boolean isTop = name == top;
-        boolean isPlain =
-                count == 0 || (count == 1 && type(0) != RecordType.SOA.code() && type(0) != RecordType.CNAME.code());
+        boolean isPlain = count == 0
+                || (count == 1 && type(0) != DnsRecordType.SOA.code() && type(0) != DnsRecordType.CNAME.code());
         if (isPlain && !isTop && draft.flags(name) == 0) {
             return; // as most are: nothing that could contradict it
         }
@@ -261,34 +261,34 @@ final class ZoneCompiler {
             checkRedirected(name, occluder(name, top));
             return;
         }
-        int dnames = countOf(RecordType.DNAME);
+        int dnames = countOf(DnsRecordType.DNAME);
         if (dnames > 1) {
-            problem(name, RecordType.DNAME, " DNAME: " + dnames + " records (expected: one)");
+            problem(name, DnsRecordType.DNAME, " DNAME: " + dnames + " records (expected: one)");
         }
-        if (has(RecordType.CNAME) && !isBelowCut && (count > 1 || has(name, Zone.HOST))) {
-            problem(name, RecordType.CNAME, " CNAME: with other data (expected: one CNAME and nothing else)");
+        if (has(DnsRecordType.CNAME) && !isBelowCut && (count > 1 || has(name, Zone.HOST))) {
+            problem(name, DnsRecordType.CNAME, " CNAME: with other data (expected: one CNAME and nothing else)");
         }
-        if (isTop && !has(RecordType.NS)) {
-            problem(name, RecordType.NS, " NS: none (expected: one or more)");
+        if (isTop && !has(DnsRecordType.NS)) {
+            problem(name, DnsRecordType.NS, " NS: none (expected: one or more)");
         }
-        int soas = countOf(RecordType.SOA);
+        int soas = countOf(DnsRecordType.SOA);
         if (soas != (isTop ? 1 : 0)) {
             problem(
                     name,
-                    RecordType.SOA,
+                    DnsRecordType.SOA,
                     " SOA: " + soas + " records (expected: one, at " + apex + ")" + missingDot(name));
         }
         if (has(name, Zone.CUT) && draft.isWildcard(name)) {
-            problem(name, RecordType.NS, " NS: a wildcard (expected: no wildcard that delegates)");
+            problem(name, DnsRecordType.NS, " NS: a wildcard (expected: no wildcard that delegates)");
         }
         if (has(name, Zone.CUT) || isBelowCut) {
             checkDelegated(name, isBelowCut);
         }
-        RecordType address = has(RecordType.A) ? RecordType.A : RecordType.AAAA;
+        DnsRecordType address = has(DnsRecordType.A) ? DnsRecordType.A : DnsRecordType.AAAA;
         if (has(name, Zone.HOST) && has(address)) {
             problem(name, address, " host: with addresses (expected: no A or AAAA records besides)");
         }
-        if (has(RecordType.CNAME)) {
+        if (has(DnsRecordType.CNAME)) {
             draft.setFlag(name, Zone.ALIAS);
         }
     }
@@ -302,7 +302,7 @@ final class ZoneCompiler {
     }
 
     /** @param type of the record whose place is told */
-    private void problem(int name, RecordType type, String text) {
+    private void problem(int name, DnsRecordType type, String text) {
         DnsName whole = draft.toDnsName(name);
         problem(whole, has(type) ? draft.place(record(indexOf(type))) : 0, whole + text);
     }
@@ -325,7 +325,7 @@ final class ZoneCompiler {
         if (sets > MAX_SETS) {
             problem(
                     name,
-                    RecordType.of(type(0)),
+                    DnsRecordType.of(type(0)),
                     " has records of " + sets + " types (expected: at most " + MAX_SETS + ")");
         }
     }
@@ -359,7 +359,7 @@ final class ZoneCompiler {
     }
 
     private String shown(int name, int record) {
-        return draft.toDnsName(name) + " " + RecordType.shown(draft.type(record));
+        return draft.toDnsName(name) + " " + DnsRecordType.shown(draft.type(record));
     }
 
     private boolean isAmong(int first, int end, int record) {
@@ -379,7 +379,7 @@ final class ZoneCompiler {
         }
         count = 0;
         if (has(name, Zone.HOST)) {
-            problem(name, RecordType.DNAME, " host" + text);
+            problem(name, DnsRecordType.DNAME, " host" + text);
         }
     }
 
@@ -388,25 +388,25 @@ final class ZoneCompiler {
         int kept = 0;
         for (int i = 0; i < count; i++) {
             int type = type(i);
-            boolean isGlue = type == RecordType.A.code() || type == RecordType.AAAA.code();
-            boolean isOfCut = type == RecordType.NS.code() || type == RecordType.DS.code();
+            boolean isGlue = type == DnsRecordType.A.code() || type == DnsRecordType.AAAA.code();
+            boolean isOfCut = type == DnsRecordType.NS.code() || type == DnsRecordType.DS.code();
             if (isGlue || (isOfCut && !isBelowCut)) {
                 records[kept++] = records[i];
             } else {
                 inconsistent(
                         name,
                         draft.place(record(i)),
-                        draft.toDnsName(name) + " " + RecordType.shown(type)
+                        draft.toDnsName(name) + " " + DnsRecordType.shown(type)
                                 + ": delegated (expected: only A and AAAA at and below a delegation, and DS at it)");
             }
         }
         count = kept;
         if (has(name, Zone.HOST)) {
-            problem(name, RecordType.NS, " host: delegated (expected: no host at or below a delegation)");
+            problem(name, DnsRecordType.NS, " host: delegated (expected: no host at or below a delegation)");
         }
     }
 
-    private void store(int name, ByteSink arena) {
+    private void store(int name, WireBuffer arena) {
         int flags = draft.flags(name);
         arena.u8(draft.nameOctets(name));
         arena.bytes(draft.nameArray(), draft.nameAt(name), draft.nameOctets(name));
@@ -423,7 +423,7 @@ final class ZoneCompiler {
         if ((flags & Zone.OCCLUDED) == 0) {
             for (int index = 0, end; index < count; index = end) {
                 end = endOfSet(index);
-                if ((flags & Zone.CUT) == 0 || type(index) == RecordType.DS.code()) {
+                if ((flags & Zone.CUT) == 0 || type(index) == DnsRecordType.DS.code()) {
                     storeSet(name, index, end, arena);
                     sets++;
                 }
@@ -440,7 +440,7 @@ final class ZoneCompiler {
         }
     }
 
-    private void storeSet(int name, int from, int to, ByteSink arena) {
+    private void storeSet(int name, int from, int to, WireBuffer arena) {
         writer.clear();
         write(from, to);
         if (isStorable(name, type(from))) {
@@ -450,27 +450,27 @@ final class ZoneCompiler {
 
     private void write(int from, int to) {
         int ttlSeconds = draft.ttlSeconds(record(from));
-        for (int i = from; i < to && writer.length() <= TemplateWriter.MAX_OCTETS; i++) {
+        for (int i = from; i < to && writer.length() <= AnswerTemplateWriter.MAX_OCTETS; i++) {
             int record = record(i);
             writer.own(ttlSeconds, type(i), draft.dataArray(), draft.dataAt(record), draft.dataEnd(record));
         }
     }
 
     private boolean isStorable(int name, int type) {
-        boolean fits = writer.length() <= TemplateWriter.MAX_OCTETS;
+        boolean fits = writer.length() <= AnswerTemplateWriter.MAX_OCTETS;
         if (!fits) {
             problem(
                     name,
-                    RecordType.of(type),
-                    " " + RecordType.shown(type) + ": more than " + TemplateWriter.MAX_OCTETS
+                    DnsRecordType.of(type),
+                    " " + DnsRecordType.shown(type) + ": more than " + AnswerTemplateWriter.MAX_OCTETS
                             + " octets (expected: what fits into a message)");
         }
         return fits;
     }
 
     /** The NS records, then the addresses of those servers that the zone knows: RFC 9471 wants all of them. */
-    private void storeReferral(int cut, ByteSink arena) {
-        int from = indexOf(RecordType.NS);
+    private void storeReferral(int cut, WireBuffer arena) {
+        int from = indexOf(DnsRecordType.NS);
         int to = endOfSet(from);
         writer.clear();
         write(from, to);
@@ -481,7 +481,7 @@ final class ZoneCompiler {
             int host = draft.find(draft.dataArray(), at, draft.dataEnd((int) server) - at);
             glue += host == ZoneDraft.NONE || isRedirected(host) ? 0 : writeGlue(host);
         }
-        if (isStorable(cut, RecordType.NS.code())) {
+        if (isStorable(cut, DnsRecordType.NS.code())) {
             writer.store(arena, Zone.REFERRAL, servers.length, glue);
         }
     }
@@ -496,8 +496,8 @@ final class ZoneCompiler {
         gather(host);
         for (int index = 0, end; index < count; index = end) {
             end = endOfSet(index);
-            boolean isAddress = type(index) == RecordType.A.code() || type(index) == RecordType.AAAA.code();
-            for (int i = index; i < end && isAddress && writer.length() <= TemplateWriter.MAX_OCTETS; i++) {
+            boolean isAddress = type(index) == DnsRecordType.A.code() || type(index) == DnsRecordType.AAAA.code();
+            for (int i = index; i < end && isAddress && writer.length() <= AnswerTemplateWriter.MAX_OCTETS; i++) {
                 int record = record(i);
                 if (!isAmong(index, i, record)) {
                     writer.other(
@@ -516,17 +516,17 @@ final class ZoneCompiler {
     }
 
     /** The SOA record as negative answers have it (RFC 2308, section 5). */
-    private void storeNegative(int top, ByteSink arena) {
+    private void storeNegative(int top, WireBuffer arena) {
         gather(top);
-        int soa = record(indexOf(RecordType.SOA));
+        int soa = record(indexOf(DnsRecordType.SOA));
         int end = draft.dataEnd(soa);
         writer.clear();
         writer.own(
                 (int) Math.min(draft.ttlSeconds(soa), draft.lastNumber(soa)),
-                RecordType.SOA.code(),
+                DnsRecordType.SOA.code(),
                 draft.dataArray(),
                 draft.dataAt(soa),
                 end);
-        writer.store(arena, RecordType.SOA.code(), /* count= */ 1, /* glue= */ 0);
+        writer.store(arena, DnsRecordType.SOA.code(), /* count= */ 1, /* glue= */ 0);
     }
 }

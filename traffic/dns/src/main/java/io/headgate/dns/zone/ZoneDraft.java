@@ -1,12 +1,12 @@
 package io.headgate.dns.zone;
 
-import io.headgate.dns.wire.Ascii;
-import io.headgate.dns.wire.ByteSink;
-import io.headgate.dns.wire.DataOctets;
+import io.headgate.dns.wire.AsciiCase;
 import io.headgate.dns.wire.DnsName;
-import io.headgate.dns.wire.NameHash;
+import io.headgate.dns.wire.DnsNameHash;
+import io.headgate.dns.wire.RdataCodec;
 import io.headgate.dns.wire.RecordData;
 import io.headgate.dns.wire.ResourceRecord;
+import io.headgate.dns.wire.WireBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -54,8 +54,8 @@ final class ZoneDraft {
     /** So that nothing has the offset {@link #NONE}. */
     private static final int FIRST = 1;
 
-    private final ByteSink names;
-    private final ByteSink records;
+    private final WireBuffer names;
+    private final WireBuffer records;
 
     /** Where names begin, by their hashes; at most half full. */
     private int[] table = new int[16];
@@ -66,8 +66,8 @@ final class ZoneDraft {
     ZoneDraft(long textOctets) {
         // The record of a short line, such as "www A 192.0.2.1", takes as much as the line, and its name half as much
         // again.
-        names = new ByteSink((int) Math.min(textOctets + textOctets / 2, Integer.MAX_VALUE / 2));
-        records = new ByteSink((int) Math.min(textOctets, Integer.MAX_VALUE / 2));
+        names = new WireBuffer((int) Math.min(textOctets + textOctets / 2, Integer.MAX_VALUE / 2));
+        records = new WireBuffer((int) Math.min(textOctets, Integer.MAX_VALUE / 2));
         names.u8(0);
         records.u8(0);
     }
@@ -113,16 +113,16 @@ final class ZoneDraft {
     private int append(byte[] wire, int from, int octets) {
         int name = names.length();
         names.u32(NONE);
-        int hash = NameHash.EMPTY;
+        int hash = DnsNameHash.EMPTY;
         for (int i = from + octets - 1; i >= from; i--) {
-            hash = NameHash.extend(hash, Ascii.lowerCase(wire[i]));
+            hash = DnsNameHash.extend(hash, AsciiCase.lowerCase(wire[i]));
         }
-        names.u32(NameHash.spread(hash));
+        names.u32(DnsNameHash.spread(hash));
         names.u32(NONE);
         names.u8(0);
         names.u8(octets);
         for (int i = from; i < from + octets; i++) {
-            names.u8(Ascii.lowerCase(wire[i]));
+            names.u8(AsciiCase.lowerCase(wire[i]));
         }
         return name;
     }
@@ -223,8 +223,8 @@ final class ZoneDraft {
     }
 
     void add(ResourceRecord record) {
-        var data = new ByteSink(32);
-        DataOctets.append(record.data(), data);
+        var data = new WireBuffer(32);
+        RdataCodec.append(record.data(), data);
         add(name(record.owner()), 0, record.ttlSeconds(), record.data().code(), data.array(), 0, data.length());
     }
 
@@ -272,20 +272,20 @@ final class ZoneDraft {
     /** Whether two records of one type say the same; the case of names does not matter. */
     boolean isSameData(int record, int other) {
         int octets = dataEnd(record) - dataAt(record);
-        int exact = Math.min(DataOctets.beforeLastName(type(record)), octets);
+        int exact = Math.min(RdataCodec.beforeLastName(type(record)), octets);
         byte[] data = records.array();
         int one = dataAt(record);
         int two = dataAt(other);
         return octets == dataEnd(other) - two
                 && Arrays.equals(data, one, one + exact, data, two, two + exact)
-                && Ascii.equalsIgnoreCase(data, one + exact, data, two + exact, octets - exact);
+                && AsciiCase.equalsIgnoreCase(data, one + exact, data, two + exact, octets - exact);
     }
 
     /** The data of all records of a name, as they came. */
     List<RecordData> allData(int name) {
         var data = new ArrayList<RecordData>();
         for (int record = newest(name); record != NONE; record = before(record)) {
-            data.add(DataOctets.read(type(record), records.array(), dataAt(record), dataEnd(record)));
+            data.add(RdataCodec.read(type(record), records.array(), dataAt(record), dataEnd(record)));
         }
         return data.reversed();
     }

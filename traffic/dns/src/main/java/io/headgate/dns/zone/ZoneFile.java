@@ -1,6 +1,6 @@
 package io.headgate.dns.zone;
 
-import io.headgate.dns.steering.SiteHost;
+import io.headgate.dns.steering.SteeredHost;
 import io.headgate.dns.wire.DnsName;
 import io.headgate.dns.wire.RecordData;
 import io.headgate.dns.wire.ResourceRecord;
@@ -71,9 +71,9 @@ public final class ZoneFile {
      * @param hosts as in {@link Zone#of}
      * @throws IOException if the file cannot be read; another one that it includes is a problem of its line
      */
-    public static Outcome read(DnsName apex, Text file, List<ResourceRecord> more, List<SiteHost> hosts)
+    public static Outcome read(DnsName apex, Text file, List<ResourceRecord> more, List<SteeredHost> hosts)
             throws IOException {
-        var reader = new ZoneFileReader(apex, file.octets());
+        var reader = new ZoneFileParser(apex, file.octets());
         reader.read(file);
         return reader.end(more, hosts);
     }

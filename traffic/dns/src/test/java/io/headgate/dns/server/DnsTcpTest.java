@@ -2,12 +2,12 @@ package io.headgate.dns.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.dns.Asked;
-import io.headgate.dns.Outcome;
+import io.headgate.dns.DnsTcpLimits;
+import io.headgate.dns.QueryOutcome;
+import io.headgate.dns.ResponderFixture;
 import io.headgate.dns.ResponderSettings;
-import io.headgate.dns.TcpLimits;
-import io.headgate.dns.server.RunningDns.TcpClient;
-import io.headgate.dns.wire.Zones;
+import io.headgate.dns.server.RunningDnsServer.TcpClient;
+import io.headgate.dns.wire.TestZones;
 import io.headgate.dns.zone.Zone;
 import io.headgate.property.Generators;
 import io.headgate.property.HegelTest;
@@ -29,11 +29,11 @@ class DnsTcpTest {
     private static final Duration SHORT = Duration.ofMillis(200);
     private static final Duration LONG = Duration.ofMinutes(10);
 
-    private static RunningDns shared;
+    private static RunningDnsServer shared;
 
     @BeforeAll
     static void start() throws IOException {
-        shared = RunningDns.of(zone());
+        shared = RunningDnsServer.of(zone());
     }
 
     @AfterAll
@@ -48,11 +48,11 @@ class DnsTcpTest {
         for (int i = 0; i < 25; i++) {
             records.add("big.example.test. 60 TXT \"" + i + "x".repeat(200) + "\"");
         }
-        return Zones.zone(records.toArray(String[]::new));
+        return TestZones.zone(records.toArray(String[]::new));
     }
 
-    private static RunningDns limited(TcpLimits limits) throws IOException {
-        return new RunningDns(1, DnsTransport.AUTO, ResponderSettings.PLAIN, limits, zone());
+    private static RunningDnsServer limited(DnsTcpLimits limits) throws IOException {
+        return new RunningDnsServer(1, DnsTransport.AUTO, ResponderSettings.PLAIN, limits, zone());
     }
 
     private static int id(byte[] message) {
@@ -64,7 +64,7 @@ class DnsTcpTest {
         int count = tc.draw(Generators.integers(1, 40), "queries");
         var all = new ByteArrayOutputStream();
         for (int id = 0; id < count; id++) {
-            all.write(TcpClient.framed(RunningDns.query(id, "www.example.test", Type.A)));
+            all.write(TcpClient.framed(RunningDnsServer.query(id, "www.example.test", Type.A)));
         }
         byte[] bytes = all.toByteArray();
         try (var client = shared.tcp()) {
@@ -83,16 +83,16 @@ class DnsTcpTest {
     @Test
     void whoEndsItsSideGetsAllAnswersAndThenTheEnd() throws IOException, InterruptedException {
         int count = 4_000;
-        try (var dns = limited(new TcpLimits(10, 10, LONG, LONG, LONG));
+        try (var dns = limited(new DnsTcpLimits(10, 10, LONG, LONG, LONG));
                 var client = dns.tcp()) {
             var all = new ByteArrayOutputStream();
             for (int id = 0; id < count; id++) {
-                all.write(TcpClient.framed(RunningDns.query(id, "big.example.test", Type.TXT)));
+                all.write(TcpClient.framed(RunningDnsServer.query(id, "big.example.test", Type.TXT)));
             }
             // 128 KiB of queries for 20 MB of answers, none of which is read before the client has ended its side.
             client.out.write(all.toByteArray());
             client.socket.shutdownOutput();
-            RunningDns.awaitUntil("stalled", () -> dns.stats().tcp(Outcome.ANSWER) > 0);
+            RunningDnsServer.awaitUntil("stalled", () -> dns.stats().tcp(QueryOutcome.ANSWER) > 0);
             for (int id = 0; id < count; id++) {
                 byte[] response = Objects.requireNonNull(client.receive(), "answer " + id);
                 assertThat(id(response)).isEqualTo(id);
@@ -104,9 +104,9 @@ class DnsTcpTest {
 
     @Test
     void whoDoesNotReadIsNotReadFromAndIsClosedInTheEnd() throws IOException, InterruptedException {
-        try (var dns = limited(new TcpLimits(10, 10, LONG, LONG, SHORT));
+        try (var dns = limited(new DnsTcpLimits(10, 10, LONG, LONG, SHORT));
                 var client = dns.tcp()) {
-            byte[] query = TcpClient.framed(RunningDns.query(1, "big.example.test", Type.TXT));
+            byte[] query = TcpClient.framed(RunningDnsServer.query(1, "big.example.test", Type.TXT));
             var writing = Thread.ofVirtual().start(() -> {
                 try {
                     while (true) {
@@ -116,20 +116,20 @@ class DnsTcpTest {
                     // The server has closed the connection.
                 }
             });
-            RunningDns.awaitUntil("timed out", () -> dns.stats().timedOut() == 1);
-            RunningDns.awaitUntil("closed", () -> dns.stats().open() == 0);
+            RunningDnsServer.awaitUntil("timed out", () -> dns.stats().timedOut() == 1);
+            RunningDnsServer.awaitUntil("closed", () -> dns.stats().open() == 0);
             client.socket.close();
             writing.join();
             // Buffers of both kernels and ours; the client would have asked for far more.
-            assertThat(dns.stats().tcp(Outcome.ANSWER)).isLessThan(5_000);
+            assertThat(dns.stats().tcp(QueryOutcome.ANSWER)).isLessThan(5_000);
         }
     }
 
     @Test
     void aQueryThatComesTooSlowlyEndsTheConnection() throws IOException {
-        try (var dns = limited(new TcpLimits(10, 10, LONG, SHORT, LONG));
+        try (var dns = limited(new DnsTcpLimits(10, 10, LONG, SHORT, LONG));
                 var client = dns.tcp()) {
-            byte[] query = TcpClient.framed(RunningDns.query(1, "www.example.test", Type.A));
+            byte[] query = TcpClient.framed(RunningDnsServer.query(1, "www.example.test", Type.A));
             client.out.write(query, 0, query.length - 1);
             assertThat(client.receive()).isNull();
             assertThat(dns.stats().timedOut()).isEqualTo(1);
@@ -138,7 +138,7 @@ class DnsTcpTest {
 
     @Test
     void anIdleConnectionIsClosed() throws IOException {
-        try (var dns = limited(new TcpLimits(10, 10, SHORT, LONG, LONG));
+        try (var dns = limited(new DnsTcpLimits(10, 10, SHORT, LONG, LONG));
                 var client = dns.tcp()) {
             assertThat(client.receive()).isNull();
             assertThat(dns.stats().timedOut()).isEqualTo(1);
@@ -153,10 +153,11 @@ class DnsTcpTest {
                 wrong[2] = (byte) 0x80;
             }
             try (var client = shared.tcp()) {
-                client.send(RunningDns.query(5, "www.example.test", Type.A));
+                client.send(RunningDnsServer.query(5, "www.example.test", Type.A));
                 client.send(wrong);
                 byte[] response = Objects.requireNonNull(client.receive());
-                assertThat(Asked.read(response).getSection(Section.ANSWER)).hasSize(1);
+                assertThat(ResponderFixture.read(response).getSection(Section.ANSWER))
+                        .hasSize(1);
                 assertThat(client.receive()).isNull();
             }
         }
@@ -166,33 +167,33 @@ class DnsTcpTest {
     void thousandsOfConnectionsTakeNoMoreThanTheirShare() throws IOException, InterruptedException {
         int most = 100;
         int perClient = 30;
-        try (var dns = limited(new TcpLimits(most, perClient, LONG, LONG, LONG))) {
+        try (var dns = limited(new DnsTcpLimits(most, perClient, LONG, LONG, LONG))) {
             var clients = new ArrayList<TcpClient>();
             try {
                 for (int i = 0; i < 2_000; i++) {
                     clients.add(dns.tcp("127.0.0." + (2 + i % 5)));
                 }
-                RunningDns.awaitUntil("all seen", () -> dns.stats().accepted() == 2_000);
+                RunningDnsServer.awaitUntil("all seen", () -> dns.stats().accepted() == 2_000);
                 assertThat(dns.stats().open()).isEqualTo(most);
                 assertThat(dns.stats().evicted()).isEqualTo(1_900);
-                assertThat(dns.udp(RunningDns.query(1, "www.example.test", Type.A)))
+                assertThat(dns.udp(RunningDnsServer.query(1, "www.example.test", Type.A)))
                         .isNotEmpty();
             } finally {
                 for (TcpClient client : clients) {
                     client.close();
                 }
             }
-            RunningDns.awaitUntil("closed", () -> dns.stats().open() == 0);
+            RunningDnsServer.awaitUntil("closed", () -> dns.stats().open() == 0);
             for (int i = 0; i < perClient; i++) {
                 clients.set(i, dns.tcp());
             }
             try (var oneMore = dns.tcp()) {
                 assertThat(clients.getFirst().receive()).isNull();
-                oneMore.send(RunningDns.query(1, "www.example.test", Type.A));
+                oneMore.send(RunningDnsServer.query(1, "www.example.test", Type.A));
                 assertThat(oneMore.receive()).isNotNull();
             }
             for (TcpClient client : clients.subList(1, perClient)) {
-                client.send(RunningDns.query(1, "www.example.test", Type.A));
+                client.send(RunningDnsServer.query(1, "www.example.test", Type.A));
                 assertThat(client.receive()).isNotNull();
                 client.close();
             }
@@ -200,7 +201,7 @@ class DnsTcpTest {
     }
 
     private static void ask(TcpClient client) throws IOException {
-        client.send(RunningDns.query(1, "www.example.test", Type.A));
+        client.send(RunningDnsServer.query(1, "www.example.test", Type.A));
         assertThat(client.receive()).isNotNull();
     }
 
@@ -224,12 +225,13 @@ class DnsTcpTest {
     /** Twice each: once all places are taken by one client, once by all together. */
     @Test
     void theConnectionThatIsIdleForLongestGivesWay() throws IOException {
-        for (TcpLimits limits : List.of(new TcpLimits(9, 3, LONG, LONG, LONG), new TcpLimits(3, 9, LONG, LONG, LONG))) {
+        for (DnsTcpLimits limits :
+                List.of(new DnsTcpLimits(9, 3, LONG, LONG, LONG), new DnsTcpLimits(3, 9, LONG, LONG, LONG))) {
             try (var dns = limited(limits);
                     var stalled = dns.tcp();
                     var first = dns.tcp();
                     var second = dns.tcp()) {
-                byte[] query = TcpClient.framed(RunningDns.query(7, "www.example.test", Type.A));
+                byte[] query = TcpClient.framed(RunningDnsServer.query(7, "www.example.test", Type.A));
                 stalled.out.write(query, 0, 5);
                 ask(first);
                 ask(second);
@@ -248,7 +250,7 @@ class DnsTcpTest {
 
     @Test
     void whoeverStallsKeepsNobodyOut() throws IOException {
-        try (var dns = limited(new TcpLimits(4, 4, LONG, LONG, LONG))) {
+        try (var dns = limited(new DnsTcpLimits(4, 4, LONG, LONG, LONG))) {
             var stalled = new ArrayList<TcpClient>();
             for (int i = 0; i < 4; i++) {
                 stalled.add(dns.tcp());
@@ -269,7 +271,7 @@ class DnsTcpTest {
     /** Queries of 60,000 octets that never end: there is room for hundreds, and no lack of it for others. */
     @Test
     void halfQueriesTakeNoMoreThanTheirShare() throws IOException, InterruptedException {
-        try (var dns = limited(new TcpLimits(2_000, 2_000, LONG, LONG, LONG))) {
+        try (var dns = limited(new DnsTcpLimits(2_000, 2_000, LONG, LONG, LONG))) {
             var clients = new ArrayList<TcpClient>();
             var half = new byte[60_000];
             half[0] = (byte) 0xFF;
@@ -281,9 +283,9 @@ class DnsTcpTest {
                     // Closed before it was read to its end.
                 }
             }
-            int most = TcpWorker.SHARED_OCTETS / (half.length - TcpConnection.OWN_OCTETS);
-            RunningDns.awaitUntil("all seen", () -> dns.stats().accepted() == clients.size());
-            RunningDns.awaitUntil("closed", () -> dns.stats().open() <= most);
+            int most = DnsTcpWorker.SHARED_OCTETS / (half.length - DnsTcpConnection.OWN_OCTETS);
+            RunningDnsServer.awaitUntil("all seen", () -> dns.stats().accepted() == clients.size());
+            RunningDnsServer.awaitUntil("closed", () -> dns.stats().open() <= most);
             try (var client = dns.tcp()) {
                 ask(client);
             }
@@ -295,24 +297,25 @@ class DnsTcpTest {
 
     @Test
     void drainingAnswersWhatHasBegunAndAcceptsNoMore() throws IOException, InterruptedException {
-        try (var dns = limited(new TcpLimits(10, 10, LONG, LONG, LONG));
+        try (var dns = limited(new DnsTcpLimits(10, 10, LONG, LONG, LONG));
                 var idle = dns.tcp();
                 var busy = dns.tcp()) {
-            byte[] query = TcpClient.framed(RunningDns.query(3, "www.example.test", Type.A));
+            byte[] query = TcpClient.framed(RunningDnsServer.query(3, "www.example.test", Type.A));
             busy.out.write(query, 0, 5);
-            idle.send(RunningDns.query(4, "www.example.test", Type.A));
+            idle.send(RunningDnsServer.query(4, "www.example.test", Type.A));
             assertThat(idle.receive()).isNotNull();
             // Connections are accepted and read in turn: behind an answer to a later one the first octets are read.
-            RunningDns.awaitUntil("both open", () -> dns.stats().open() == 2);
-            var drained = new java.util.concurrent.FutureTask<>(() -> dns.server.drain(RunningDns.PATIENCE));
+            RunningDnsServer.awaitUntil("both open", () -> dns.stats().open() == 2);
+            var drained = new java.util.concurrent.FutureTask<>(() -> dns.server.drain(RunningDnsServer.PATIENCE));
             Thread.ofVirtual().start(drained);
             assertThat(idle.receive()).isNull();
             busy.out.write(query, 5, query.length - 5);
             assertThat(id(Objects.requireNonNull(busy.receive()))).isEqualTo(3);
             assertThat(busy.receive()).isNull();
-            assertThat(drained).succeedsWithin(RunningDns.PATIENCE).isEqualTo(true);
+            assertThat(drained).succeedsWithin(RunningDnsServer.PATIENCE).isEqualTo(true);
             // Datagrams are answered to the last.
-            assertThat(dns.udp(RunningDns.query(1, "www.example.test", Type.A))).isNotEmpty();
+            assertThat(dns.udp(RunningDnsServer.query(1, "www.example.test", Type.A)))
+                    .isNotEmpty();
         }
     }
 }

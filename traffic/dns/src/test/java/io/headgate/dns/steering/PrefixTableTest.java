@@ -6,9 +6,9 @@ import static io.headgate.property.Generators.integers;
 import static io.headgate.property.Generators.maps;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.dns.wire.Bits;
 import io.headgate.dns.wire.IpAddress;
 import io.headgate.dns.wire.IpPrefix;
+import io.headgate.dns.wire.PrefixMasks;
 import io.headgate.property.Generator;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
@@ -61,17 +61,17 @@ class PrefixTableTest {
 
     /** Whether all addresses have one value: those where a prefix begins or has ended are enough to look at. */
     private static boolean isUniform(Map<IpPrefix, Integer> prefixes, long high, long low, int length) {
-        long fromHigh = high & ~Bits.afterPrefixHigh(-1L, length);
-        long fromLow = low & ~Bits.afterPrefixLow(-1L, length);
+        long fromHigh = high & ~PrefixMasks.afterPrefixHigh(-1L, length);
+        long fromLow = low & ~PrefixMasks.afterPrefixLow(-1L, length);
         int value = model(prefixes, fromHigh, fromLow);
         for (IpPrefix prefix : prefixes.keySet()) {
             long startHigh = high(prefix.address());
             long startLow = low(prefix.address());
             boolean v6 = prefix.address() instanceof IpAddress.V6;
-            long endLow = v6 ? (startLow | Bits.afterPrefixLow(-1L, prefix.length())) + 1 : 0;
+            long endLow = v6 ? (startLow | PrefixMasks.afterPrefixLow(-1L, prefix.length())) + 1 : 0;
             long endHigh = v6
-                    ? (startHigh | Bits.afterPrefixHigh(-1L, prefix.length())) + (endLow == 0 ? 1 : 0)
-                    : (startHigh | Bits.afterPrefixHigh(-1L, prefix.length()) | 0xFFFF_FFFFL) + 1;
+                    ? (startHigh | PrefixMasks.afterPrefixHigh(-1L, prefix.length())) + (endLow == 0 ? 1 : 0)
+                    : (startHigh | PrefixMasks.afterPrefixHigh(-1L, prefix.length()) | 0xFFFF_FFFFL) + 1;
             if (differs(prefixes, startHigh, startLow, fromHigh, fromLow, length, value)
                     || differs(prefixes, endHigh, endLow, fromHigh, fromLow, length, value)) {
                 return false;
@@ -82,8 +82,8 @@ class PrefixTableTest {
 
     private static boolean differs(
             Map<IpPrefix, Integer> prefixes, long high, long low, long fromHigh, long fromLow, int length, int value) {
-        boolean within = (high & ~Bits.afterPrefixHigh(-1L, length)) == fromHigh
-                && (low & ~Bits.afterPrefixLow(-1L, length)) == fromLow;
+        boolean within = (high & ~PrefixMasks.afterPrefixHigh(-1L, length)) == fromHigh
+                && (low & ~PrefixMasks.afterPrefixLow(-1L, length)) == fromLow;
         return within && model(prefixes, high, low) != value;
     }
 
@@ -92,8 +92,8 @@ class PrefixTableTest {
         int value = OTHERWISE;
         for (var entry : prefixes.entrySet()) {
             IpPrefix prefix = entry.getKey();
-            boolean within = (high & ~Bits.afterPrefixHigh(-1L, prefix.length())) == high(prefix.address())
-                    && (low & ~Bits.afterPrefixLow(-1L, prefix.length())) == low(prefix.address());
+            boolean within = (high & ~PrefixMasks.afterPrefixHigh(-1L, prefix.length())) == high(prefix.address())
+                    && (low & ~PrefixMasks.afterPrefixLow(-1L, prefix.length())) == low(prefix.address());
             if (within && prefix.length() > best) {
                 best = prefix.length();
                 value = entry.getValue();
@@ -123,14 +123,15 @@ class PrefixTableTest {
             if (!v6) {
                 int address = (bits & 12) << 28 | (bits & 2) << 15 | (bits & 1) | (bits == 15 ? 0x3FFE_FFFE : 0);
                 int length = tc.draw(integers(0, 32));
-                return new IpPrefix(new IpAddress.V4(address & ~Bits.afterPrefix32(-1, length)), length);
+                return new IpPrefix(new IpAddress.V4(address & ~PrefixMasks.afterPrefix32(-1, length)), length);
             }
             int length = tc.draw(integers(0, 128));
             long high = (long) (bits & 12) << 60 | (bits & 2) >> 1 | (bits == 15 ? -1L : 0);
             long low = (long) (bits & 2) << 62 | (bits & 1);
             return new IpPrefix(
                     new IpAddress.V6(
-                            high & ~Bits.afterPrefixHigh(-1L, length), low & ~Bits.afterPrefixLow(-1L, length)),
+                            high & ~PrefixMasks.afterPrefixHigh(-1L, length),
+                            low & ~PrefixMasks.afterPrefixLow(-1L, length)),
                     length);
         });
     }

@@ -5,12 +5,12 @@ import static io.headgate.property.Generators.sampledFrom;
 import static io.headgate.property.Generators.subsets;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.dns.Asked;
+import io.headgate.dns.ResponderFixture;
 import io.headgate.dns.wire.DnsName;
+import io.headgate.dns.wire.DnsRecordType;
 import io.headgate.dns.wire.IpAddress;
 import io.headgate.dns.wire.IpPrefix;
-import io.headgate.dns.wire.RecordType;
-import io.headgate.dns.wire.Zones;
+import io.headgate.dns.wire.TestZones;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import java.util.LinkedHashMap;
@@ -40,33 +40,33 @@ class SiteAddressTypeTest {
         return tc.draw(sampledFrom(List.<IpAddress>of(v4), List.<IpAddress>of(v6), List.of(v4, v6)), site);
     }
 
-    private static SitePolicy drawPolicy(TestCase tc) {
+    private static SteeringPolicy drawPolicy(TestCase tc) {
         SequencedMap<String, Integer> weights = new LinkedHashMap<>();
         SITES.forEach(site -> weights.put(site, tc.draw(integers(0, 3), "weight")));
         return tc.draw(
                 sampledFrom(
-                        new SitePolicy.Failover(SITES),
-                        new SitePolicy.All(SITES),
-                        new SitePolicy.Nearest(MAP, SITES),
-                        new SitePolicy.Weighted(weights)),
+                        new SteeringPolicy.Failover(SITES),
+                        new SteeringPolicy.All(SITES),
+                        new SteeringPolicy.Nearest(MAP, SITES),
+                        new SteeringPolicy.Weighted(weights)),
                 "policy");
     }
 
-    private static List<IpAddress> only(Map<String, List<IpAddress>> addresses, String site, RecordType type) {
+    private static List<IpAddress> only(Map<String, List<IpAddress>> addresses, String site, DnsRecordType type) {
         return addresses.getOrDefault(site, List.of()).stream()
                 .filter(address -> address.type() == type)
                 .toList();
     }
 
-    private static SitePolicy only(SitePolicy policy, List<String> sites) {
+    private static SteeringPolicy only(SteeringPolicy policy, List<String> sites) {
         return switch (policy) {
-            case SitePolicy.Failover _ -> new SitePolicy.Failover(sites);
-            case SitePolicy.All _ -> new SitePolicy.All(sites);
-            case SitePolicy.Nearest(var map, var _) -> new SitePolicy.Nearest(map, sites);
-            case SitePolicy.Weighted weighted -> {
+            case SteeringPolicy.Failover _ -> new SteeringPolicy.Failover(sites);
+            case SteeringPolicy.All _ -> new SteeringPolicy.All(sites);
+            case SteeringPolicy.Nearest(var map, var _) -> new SteeringPolicy.Nearest(map, sites);
+            case SteeringPolicy.Weighted weighted -> {
                 SequencedMap<String, Integer> weights = weighted.weights();
                 weights.keySet().retainAll(sites);
-                yield new SitePolicy.Weighted(weights);
+                yield new SteeringPolicy.Weighted(weights);
             }
         };
     }
@@ -79,8 +79,8 @@ class SiteAddressTypeTest {
     void eachTypeOfAddressHasTheSitesThatHaveOne(TestCase tc) {
         Map<String, List<IpAddress>> addresses = new LinkedHashMap<>();
         SITES.forEach(site -> addresses.put(site, drawAddresses(tc, site)));
-        var whenAllDown = tc.draw(sampledFrom(WhenAllDown.values()), "when all are down");
-        var whole = new SiteHost(DnsName.parse(HOST), 20, drawPolicy(tc), whenAllDown, addresses);
+        var whenAllDown = tc.draw(sampledFrom(AllSitesDownPolicy.values()), "when all are down");
+        var whole = new SteeredHost(DnsName.parse(HOST), 20, drawPolicy(tc), whenAllDown, addresses);
         var states = new SiteStates(
                 Set.copyOf(tc.draw(subsets(SITES), "down")),
                 tc.draw(subsets(SITES), "drained").stream()
@@ -89,7 +89,7 @@ class SiteAddressTypeTest {
         IpAddress client = IpAddress.parse(tc.draw(sampledFrom("10.1.2.3", "10.9.0.1", "192.0.2.1"), "client"));
         long random = (long) tc.draw(integers(), "random") << 32 | tc.draw(integers(0, Integer.MAX_VALUE), "random");
 
-        for (RecordType type : List.of(RecordType.A, RecordType.AAAA)) {
+        for (DnsRecordType type : List.of(DnsRecordType.A, DnsRecordType.AAAA)) {
             List<String> having = SITES.stream()
                     .filter(site -> !only(addresses, site, type).isEmpty())
                     .toList();
@@ -103,8 +103,9 @@ class SiteAddressTypeTest {
             }
             Map<String, List<IpAddress>> its =
                     having.stream().collect(Collectors.toMap(site -> site, site -> only(addresses, site, type)));
-            var alone = new SiteHost(whole.name(), 20, only(whole.policy(), having), whenAllDown, its);
-            assertThat(Asked.describe(answer)).isEqualTo(Asked.describe(answer(alone, states, client, random, type)));
+            var alone = new SteeredHost(whole.name(), 20, only(whole.policy(), having), whenAllDown, its);
+            assertThat(ResponderFixture.describe(answer))
+                    .isEqualTo(ResponderFixture.describe(answer(alone, states, client, random, type)));
             assertThat(answer.getRcode() == Rcode.SERVFAIL)
                     .isEqualTo(answer.getSection(Section.ANSWER).isEmpty());
             SiteChoice explained = SiteChoice.of(whole, states, client, type);
@@ -114,8 +115,9 @@ class SiteAddressTypeTest {
         }
     }
 
-    private static Message answer(SiteHost host, SiteStates states, IpAddress client, long random, RecordType type) {
-        Asked asked = Asked.plain(Zones.zone(host));
+    private static Message answer(
+            SteeredHost host, SiteStates states, IpAddress client, long random, DnsRecordType type) {
+        ResponderFixture asked = ResponderFixture.plain(TestZones.zone(host));
         asked.set(asked.snapshot().with(states));
         asked.client.setV4(((IpAddress.V4) client).bits());
         asked.random = random;

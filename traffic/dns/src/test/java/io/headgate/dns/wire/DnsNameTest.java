@@ -49,7 +49,7 @@ class DnsNameTest {
     /** Labels of few octets, so that names meet, letters of both cases and digits among them. */
     private static Generator<DnsName> names() {
         return composite(tc -> {
-            var sink = new ByteSink(64);
+            var sink = new WireBuffer(64);
             for (byte[] label : tc.draw(lists(binary().minSize(1).maxSize(3)).maxSize(5))) {
                 sink.u8(label.length);
                 for (byte octet : label) {

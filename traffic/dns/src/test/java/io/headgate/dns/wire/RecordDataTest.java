@@ -7,7 +7,7 @@ import static io.headgate.property.Generators.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.headgate.dns.Asked;
+import io.headgate.dns.ResponderFixture;
 import io.headgate.property.Generator;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
@@ -64,13 +64,14 @@ class RecordDataTest {
         int blank = line.indexOf(' ');
         String type = line.substring(0, blank);
         Record expected = Record.fromString(
-                Name.fromString("n." + Zones.APEX),
+                Name.fromString("n." + TestZones.APEX),
                 Type.value(type),
                 DClass.IN,
                 60,
                 line.substring(blank + 1),
                 Name.root);
-        Message answer = Asked.plain(Zones.zone("n.example.test. 60 " + line)).ask("n.example.test.", Type.value(type));
+        Message answer = ResponderFixture.plain(TestZones.zone("n.example.test. 60 " + line))
+                .ask("n.example.test.", Type.value(type));
         assertThat(answer.getSection(Section.ANSWER)).isEqualTo(List.of(expected));
     }
 
@@ -119,7 +120,7 @@ class RecordDataTest {
                     CNAME | \\# 2 0000                 | CNAME 1 octets (expected: nothing behind the data)
                     SOA   | a. b. 4294967296 1 1 1 1    | SOA serial: 4294967296 (expected: 0..4294967295)
                     """)
-    void whatIsNoDataIsRefusedWithItsPlace(RecordType type, String text, String message) {
+    void whatIsNoDataIsRefusedWithItsPlace(DnsRecordType type, String text, String message) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> RecordData.parse(type, text))
                 .withMessage(message);
@@ -128,7 +129,7 @@ class RecordDataTest {
     @Test
     void anUnknownServiceParameterIsRejectedWithTheKnownOnes() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> RecordData.parse(RecordType.HTTPS, "1 a. colour=red"))
+                .isThrownBy(() -> RecordData.parse(DnsRecordType.HTTPS, "1 a. colour=red"))
                 .withMessage("HTTPS parameter: colour (expected: mandatory, alpn, no-default-alpn, port, ipv4hint, ech,"
                         + " ipv6hint, dohpath, ohttp or key0..key65534)");
     }
@@ -136,7 +137,7 @@ class RecordDataTest {
     /** Whatever somebody writes: data that can be served, or an error that begins with the type. */
     @HegelTest(testCases = 500)
     void anyTextIsDataOrRefused(TestCase tc) {
-        RecordType type = tc.draw(sampledFrom(RecordType.named()), "type");
+        DnsRecordType type = tc.draw(sampledFrom(DnsRecordType.named()), "type");
         String piece =
                 tc.draw(sampledFrom("", "0 ", "1 a. ", "a. b. ", "1 2 3 ", "0 issue ", "1 . alpn=", "\""), "piece");
         String text = piece + tc.draw(TEXTS, "text");
@@ -171,17 +172,17 @@ class RecordDataTest {
     }
 
     private static String octets(String text) {
-        return RecordData.parse(RecordType.SVCB, text) instanceof RecordData.Raw(var _, var octets)
+        return RecordData.parse(DnsRecordType.SVCB, text) instanceof RecordData.Raw(var _, var octets)
                 ? octets.toString()
                 : "";
     }
 
     @Test
     void stringsEndAt255Octets() {
-        assertThat(RecordData.parse(RecordType.TXT, "x".repeat(255)))
-                .isEqualTo(new RecordData.Txt(List.of(Octets.ofText("x".repeat(255)))));
+        assertThat(RecordData.parse(DnsRecordType.TXT, "x".repeat(255)))
+                .isEqualTo(new RecordData.Txt(List.of(OctetString.ofText("x".repeat(255)))));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> RecordData.parse(RecordType.TXT, "x".repeat(256)))
+                .isThrownBy(() -> RecordData.parse(DnsRecordType.TXT, "x".repeat(256)))
                 .withMessage("TXT string: 256 (expected: 0..255 octets)");
     }
 

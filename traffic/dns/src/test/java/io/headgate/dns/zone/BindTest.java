@@ -2,9 +2,9 @@ package io.headgate.dns.zone;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.dns.Asked;
+import io.headgate.dns.ResponderFixture;
 import io.headgate.dns.wire.DnsName;
-import io.headgate.dns.wire.Zones;
+import io.headgate.dns.wire.TestZones;
 import io.headgate.testkit.Counterparts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -69,14 +69,14 @@ class BindTest {
         for (var file : sample.files().entrySet()) {
             Files.writeString(directory.resolve(file.getKey()), file.getValue());
         }
-        Process bind = new ProcessBuilder((COMPILE + Zones.APEX + " " + MAIN).split(" ", -1))
+        Process bind = new ProcessBuilder((COMPILE + TestZones.APEX + " " + MAIN).split(" ", -1))
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .start();
         String log = new String(bind.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         boolean bindAccepts = bind.waitFor() == 0;
         var outcome = ZoneFile.read(
-                DnsName.parse(Zones.APEX), new ZoneFileTest.Texts(MAIN, sample.files()), List.of(), List.of());
+                DnsName.parse(TestZones.APEX), new ZoneFileTest.Texts(MAIN, sample.files()), List.of(), List.of());
 
         if (bindAccepts && outcome instanceof ZoneFile.Outcome.Read read) {
             String generic = genericForm(Files.readAllBytes(directory.resolve("raw")));
@@ -129,7 +129,7 @@ class BindTest {
 
     /** The responses for every name and type that the zone has. */
     private static Set<String> answers(Zone zone) {
-        Asked asked = Asked.plain(zone);
+        ResponderFixture asked = ResponderFixture.plain(zone);
         Set<String> answers = new TreeSet<>();
         zone.forEachNode(node -> {
             var wire = new byte[DnsName.MAX_OCTETS];
@@ -137,7 +137,7 @@ class BindTest {
             String name = DnsName.ofWire(wire, 0, octets + 1).under(zone.apex()).toString();
             for (int type = 1; type <= Zone.REFERRAL; type++) {
                 if (zone.template(node, type) != Zone.NONE) {
-                    answers.add(Asked.describe(asked.ask(name, type)));
+                    answers.add(ResponderFixture.describe(asked.ask(name, type)));
                 }
             }
         });

@@ -6,12 +6,12 @@ import static io.headgate.property.Generators.sampledFrom;
 import static io.headgate.property.Generators.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.dns.Asked;
-import io.headgate.dns.KnotTest;
+import io.headgate.dns.KnotServerTest;
+import io.headgate.dns.ResponderFixture;
 import io.headgate.dns.wire.DnsName;
 import io.headgate.dns.wire.ResourceRecord;
-import io.headgate.dns.wire.WrittenZone;
-import io.headgate.dns.wire.Zones;
+import io.headgate.dns.wire.TestZones;
+import io.headgate.dns.wire.ZoneFileVariants;
 import io.headgate.dns.zone.ZoneFile.Outcome;
 import io.headgate.dns.zone.ZoneFile.Remark;
 import io.headgate.property.Generator;
@@ -60,7 +60,7 @@ public class ZoneFileTest {
     }
 
     private static Outcome read(Map<String, String> files, ResourceRecord... more) throws IOException {
-        return ZoneFile.read(DnsName.parse(Zones.APEX), new Texts("zone", files), List.of(more), List.of());
+        return ZoneFile.read(DnsName.parse(TestZones.APEX), new Texts("zone", files), List.of(more), List.of());
     }
 
     public static Outcome.Read read(String text) throws IOException {
@@ -83,7 +83,7 @@ public class ZoneFileTest {
     /** Every set of records of a name, as another implementation shows it. */
     private static List<String> answers(Outcome.Read read, String name, int type) {
         List<String> answers = new ArrayList<>();
-        Asked.plain(read.zone())
+        ResponderFixture.plain(read.zone())
                 .ask(name, type)
                 .getSection(Section.ANSWER)
                 .forEach(record -> answers.add(record.getTTL() + " " + record.rdataToString()));
@@ -93,22 +93,22 @@ public class ZoneFileTest {
     /** Records that are drawn, and written in ways that are drawn, are the zone that they are without a file. */
     @HegelTest(testCases = 100)
     void howAFileIsWrittenDoesNotMatter(TestCase tc) throws IOException {
-        List<String> records = new ArrayList<>(Zones.drawLines(tc));
-        Asked expected = Asked.plain(Zones.zone(records.toArray(String[]::new)));
-        records.addFirst(Zones.APEX + " 3600 NS ns1.other.test.");
-        records.addFirst(Zones.APEX + " 3600 SOA ns1.example.test. admin.example.test. 1 7200 900 1209600 300");
-        String text = WrittenZone.draw(tc, records);
+        List<String> records = new ArrayList<>(TestZones.drawLines(tc));
+        ResponderFixture expected = ResponderFixture.plain(TestZones.zone(records.toArray(String[]::new)));
+        records.addFirst(TestZones.APEX + " 3600 NS ns1.other.test.");
+        records.addFirst(TestZones.APEX + " 3600 SOA ns1.example.test. admin.example.test. 1 7200 900 1209600 300");
+        String text = ZoneFileVariants.draw(tc, records);
         boolean isOfWindows = tc.draw(sampledFrom(false, true), "CRLF");
         String written = isOfWindows ? "\uFEFF" + text.replace("\n", "\r\n") : text.substring(0, text.length() - 1);
         tc.note(written);
         Outcome.Read read = read(written);
         assertThat(read.warnings()).isEmpty();
-        Asked asked = Asked.plain(read.zone());
-        for (String name : KnotTest.interesting(records)) {
-            for (int type : KnotTest.TYPES) {
-                assertThat(Asked.describe(asked.ask(name, type)))
+        ResponderFixture asked = ResponderFixture.plain(read.zone());
+        for (String name : KnotServerTest.interesting(records)) {
+            for (int type : KnotServerTest.TYPES) {
+                assertThat(ResponderFixture.describe(asked.ask(name, type)))
                         .as("%s %s", name, Type.string(type))
-                        .isEqualTo(Asked.describe(expected.ask(name, type)));
+                        .isEqualTo(ResponderFixture.describe(expected.ask(name, type)));
             }
         }
     }
@@ -175,7 +175,7 @@ public class ZoneFileTest {
             case Outcome.Read(var zone, var soa, var _, var _) -> {
                 tc.classify("a zone");
                 assertThat(soa.serial()).isEqualTo(2026122001);
-                Asked.plain(zone).ask("www.example.test.", Type.A);
+                ResponderFixture.plain(zone).ask("www.example.test.", Type.A);
             }
             case Outcome.Refused(var problems) ->
                 assertThat(problems)
@@ -310,7 +310,7 @@ public class ZoneFileTest {
         assertThat(answers(read, "example.test.", Type.SOA))
                 .containsExactly("60 ns1.example.test. admin.example.test. 1 2 3 4294967295 2147483648");
         assertThat(read.soa().expireSeconds()).isEqualTo(4_294_967_295L);
-        Message denial = Asked.plain(read.zone()).ask("nothing.example.test.", Type.A);
+        Message denial = ResponderFixture.plain(read.zone()).ask("nothing.example.test.", Type.A);
         assertThat(denial.getSection(Section.AUTHORITY).getFirst().getTTL()).isEqualTo(60);
     }
 
@@ -358,9 +358,11 @@ public class ZoneFileTest {
                                 + " (expected: no names below it)",
                         "zone:8:1 deep.sub.example.test. NS: delegated (expected: only A and AAAA at and below a"
                                 + " delegation, and DS at it)");
-        assertThat(Asked.plain(read.zone()).ask("sub.example.test.", Type.A).getSection(Section.ADDITIONAL))
+        assertThat(ResponderFixture.plain(read.zone())
+                        .ask("sub.example.test.", Type.A)
+                        .getSection(Section.ADDITIONAL))
                 .isEmpty();
-        assertThat(new ZoneReview(ZoneSet.of(List.of(read.zone()))).of(read.zone()))
+        assertThat(new ZoneLinter(ZoneSet.of(List.of(read.zone()))).of(read.zone()))
                 .isEmpty();
     }
 
@@ -381,8 +383,9 @@ public class ZoneFileTest {
     @Test
     void aSetOfRecordsIsInTheFileOrElsewhere() throws IOException {
         var files = Map.of("zone", HEAD + "www A 192.0.2.1\n");
-        assertThat(problems(files, Zones.record("www.example.test. 60 TXT x"))).isEmpty();
-        assertThat(problems(files, Zones.record("WWW.example.test. 60 A 192.0.2.2")))
+        assertThat(problems(files, TestZones.record("www.example.test. 60 TXT x")))
+                .isEmpty();
+        assertThat(problems(files, TestZones.record("WWW.example.test. 60 A 192.0.2.2")))
                 .containsExactly(
                         ":0:0 www.example.test. A: in the zone's file and in the configuration (expected: all of"
                                 + " them in one of the two)");

@@ -5,11 +5,11 @@ import static io.headgate.property.Generators.sampledFrom;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.headgate.dns.Asked;
-import io.headgate.dns.Outcome;
+import io.headgate.dns.QueryOutcome;
+import io.headgate.dns.ResponderFixture;
 import io.headgate.dns.wire.DnsName;
 import io.headgate.dns.wire.ResourceRecord;
-import io.headgate.dns.wire.Zones;
+import io.headgate.dns.wire.TestZones;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import java.util.ArrayList;
@@ -26,22 +26,22 @@ import org.xbill.DNS.Type;
 class ZoneTest {
     @HegelTest(testCases = 1_500)
     void aZoneAnswersAsTheModelDoes(TestCase tc) {
-        List<String> lines = Zones.drawLines(tc);
-        var model = new Model(lines);
-        Asked asked = Asked.plain(Zones.zone(lines.toArray(String[]::new)));
-        for (String name : tc.draw(lists(Zones.names()).minSize(1).maxSize(8), "names")) {
+        List<String> lines = TestZones.drawLines(tc);
+        var model = new ReferenceResponder(lines);
+        ResponderFixture asked = ResponderFixture.plain(TestZones.zone(lines.toArray(String[]::new)));
+        for (String name : tc.draw(lists(TestZones.names()).minSize(1).maxSize(8), "names")) {
             int type = tc.draw(sampledFrom(Type.A, Type.A, Type.MX, Type.CNAME, Type.NS, Type.TXT, Type.DS), "type");
             Message answer = asked.ask(name, type);
             tc.classify(asked.responder.outcome().toString());
-            assertThat(Asked.describe(answer))
+            assertThat(ResponderFixture.describe(answer))
                     .as("%s %s of %s", name, Type.string(type), lines)
-                    .isEqualTo(Asked.describe(model.answer(name, type)));
+                    .isEqualTo(ResponderFixture.describe(model.answer(name, type)));
         }
     }
 
     @HegelTest(testCases = 500)
     void everyNameIsShownOnce(TestCase tc) {
-        Zone zone = Zones.zone(Zones.drawLines(tc).toArray(String[]::new));
+        Zone zone = TestZones.zone(TestZones.drawLines(tc).toArray(String[]::new));
         List<Integer> nodes = new ArrayList<>();
 
         zone.forEachNode(nodes::add);
@@ -52,7 +52,7 @@ class ZoneTest {
     @Test
     void aNameMayHaveAsManyTypesAsAreTaken() {
         List<Integer> types = IntStream.range(1_000, 1_255).boxed().toList();
-        Asked asked = Asked.plain(Zones.zone(types.stream()
+        ResponderFixture asked = ResponderFixture.plain(TestZones.zone(types.stream()
                 .map(type -> "many.example.test. 60 TYPE" + type + " \\# 1 2a")
                 .toArray(String[]::new)));
 
@@ -65,44 +65,44 @@ class ZoneTest {
 
     @Test
     void aNameBelongsToTheZoneWithTheLongestApex() {
-        Zone parent = Zones.zone("a.b.example.test. 60 TXT parent", "c.example.test. 60 TXT parent");
+        Zone parent = TestZones.zone("a.b.example.test. 60 TXT parent", "c.example.test. 60 TXT parent");
         List<ResourceRecord> records = new ArrayList<>();
-        records.add(Zones.record("b.example.test. 60 SOA ns1.other.test. admin.other.test. 1 1 1 1 1"));
-        records.add(Zones.record("b.example.test. 60 NS ns1.other.test."));
-        records.add(Zones.record("a.b.example.test. 60 TXT child"));
+        records.add(TestZones.record("b.example.test. 60 SOA ns1.other.test. admin.other.test. 1 1 1 1 1"));
+        records.add(TestZones.record("b.example.test. 60 NS ns1.other.test."));
+        records.add(TestZones.record("a.b.example.test. 60 TXT child"));
         Zone child = Zone.of(DnsName.parse("B.example.test"), records, List.of());
-        Asked asked = Asked.plain(parent, child);
+        ResponderFixture asked = ResponderFixture.plain(parent, child);
         assertThat(text(asked, "a.b.example.test.")).contains("child");
         assertThat(text(asked, "c.example.test.")).contains("parent");
         assertThat(asked.ask("x.test.", Type.TXT).getRcode()).isEqualTo(Rcode.REFUSED);
         assertThatThrownBy(() -> ZoneSet.of(List.of(child, child))).hasMessageContaining("zone B.example.test.: twice");
     }
 
-    private static String text(Asked asked, String name) {
+    private static String text(ResponderFixture asked, String name) {
         return asked.ask(name, Type.TXT).getSection(Section.ANSWER).toString();
     }
 
     @Test
     void theRootCanBeServed() {
         List<ResourceRecord> records = new ArrayList<>();
-        records.add(Zones.record(". 60 SOA a.root. admin.root. 1 1 1 1 1"));
-        records.add(Zones.record(". 60 NS a.root."));
-        records.add(Zones.record("a.root. 60 A 192.0.2.1"));
-        records.add(Zones.record("test. 60 NS ns.test."));
-        records.add(Zones.record("ns.test. 60 A 192.0.2.2"));
-        records.add(Zones.record("alias. 60 CNAME x.test."));
-        Asked asked = Asked.plain(Zone.of(DnsName.ROOT, records, List.of()));
-        assertThat(Asked.describe(asked.ask(".", Type.NS))).contains("an . 60 2 ");
-        assertThat(Asked.describe(asked.ask("nothing.", Type.A))).contains("NXDOMAIN aa", "au . 1 6 ");
-        assertThat(Asked.describe(asked.ask("x.test.", Type.A)))
+        records.add(TestZones.record(". 60 SOA a.root. admin.root. 1 1 1 1 1"));
+        records.add(TestZones.record(". 60 NS a.root."));
+        records.add(TestZones.record("a.root. 60 A 192.0.2.1"));
+        records.add(TestZones.record("test. 60 NS ns.test."));
+        records.add(TestZones.record("ns.test. 60 A 192.0.2.2"));
+        records.add(TestZones.record("alias. 60 CNAME x.test."));
+        ResponderFixture asked = ResponderFixture.plain(Zone.of(DnsName.ROOT, records, List.of()));
+        assertThat(ResponderFixture.describe(asked.ask(".", Type.NS))).contains("an . 60 2 ");
+        assertThat(ResponderFixture.describe(asked.ask("nothing.", Type.A))).contains("NXDOMAIN aa", "au . 1 6 ");
+        assertThat(ResponderFixture.describe(asked.ask("x.test.", Type.A)))
                 .contains("au test. 60 2 ", "ad ns.test. 60 1 c0000202");
-        assertThat(Asked.describe(asked.ask("alias.", Type.A)))
+        assertThat(ResponderFixture.describe(asked.ask("alias.", Type.A)))
                 .contains("an alias. 60 5 ", "au test. 60 2 ", "ad ns.test. 60 1 c0000202");
     }
 
     @Test
     void aCircleOfAliasesEndsWhenItComesRound() {
-        Asked asked = Asked.plain(Zones.zone(
+        ResponderFixture asked = ResponderFixture.plain(TestZones.zone(
                 "a.example.test. 60 CNAME b.example.test.",
                 "b.example.test. 60 CNAME A.example.test.",
                 "into.example.test. 60 CNAME a.example.test.",
@@ -111,7 +111,7 @@ class ZoneTest {
         Map.of("a", 2, "b", 2, "into", 3, "self", 1, "home.w", 1, "x.w", 2).forEach((name, aliases) -> {
             Message answer = asked.ask(name + ".example.test.", Type.A);
             assertThat(answer.getSection(Section.ANSWER)).as(name).hasSize(aliases);
-            assertThat(asked.responder.outcome()).isEqualTo(Outcome.ANSWER);
+            assertThat(asked.responder.outcome()).isEqualTo(QueryOutcome.ANSWER);
         });
     }
 
@@ -119,7 +119,7 @@ class ZoneTest {
     void soManyAliasesAreFollowed() {
         var lines = new String[2 * Zone.MAX_ALIASES];
         Arrays.setAll(lines, i -> "n" + i + ".example.test. 60 CNAME n" + (i + 1) + ".example.test.");
-        assertThat(Asked.plain(Zones.zone(lines))
+        assertThat(ResponderFixture.plain(TestZones.zone(lines))
                         .ask("n0.example.test.", Type.A)
                         .getSection(Section.ANSWER))
                 .hasSize(Zone.MAX_ALIASES);
@@ -127,7 +127,7 @@ class ZoneTest {
 
     @Test
     void anyIsAnsweredWithOneSetOfRecords() {
-        Asked asked = Asked.plain(Zones.zone(
+        ResponderFixture asked = ResponderFixture.plain(TestZones.zone(
                 "a.example.test. 60 TXT one",
                 "a.example.test. 60 MX 1 b.example.test.",
                 "a.example.test. 60 MX 2 c.test."));
@@ -138,7 +138,7 @@ class ZoneTest {
 
     @Test
     void everythingWrongIsToldWithItsPlace() {
-        assertThatThrownBy(() -> Zones.zone(
+        assertThatThrownBy(() -> TestZones.zone(
                         "other.test. 60 A 192.0.2.1",
                         "a.example.test. 60 CNAME b.test.",
                         "a.example.test. 60 TXT x",
@@ -174,17 +174,18 @@ class ZoneTest {
         for (int i = 0; i < lines.length; i++) {
             lines[i] = "a.example.test. 60 TXT " + "x".repeat(240) + i;
         }
-        assertThatThrownBy(() -> Zones.zone(lines)).hasMessageContaining("a.example.test. TXT: more than 60000 octets");
+        assertThatThrownBy(() -> TestZones.zone(lines))
+                .hasMessageContaining("a.example.test. TXT: more than 60000 octets");
     }
 
     @Test
     void aNameWithAnAddressTakesLessThanAHundredOctets() {
-        var records = Zones.records();
+        var records = TestZones.records();
         int names = 10_000;
         for (int i = 0; i < names; i++) {
-            records.add(Zones.record("host" + i + ".example.test. 60 A 192.0.2.1"));
+            records.add(TestZones.record("host" + i + ".example.test. 60 A 192.0.2.1"));
         }
-        Zone zone = Zone.of(DnsName.parse(Zones.APEX), records, List.of());
+        Zone zone = Zone.of(DnsName.parse(TestZones.APEX), records, List.of());
         assertThat(zone.size()).isEqualTo(names + 1);
         assertThat(zone.bytes() / names).isLessThan(100);
     }

@@ -3,9 +3,9 @@ package io.headgate.proxy.exchange;
 import io.headgate.http.RequestHead;
 import io.headgate.http.ResponseHead;
 import io.headgate.http.Trailers;
-import io.headgate.proxy.accesslog.AccessLogLines;
-import io.headgate.proxy.accesslog.EndedExchange;
-import io.headgate.proxy.accesslog.ExchangeWatch;
+import io.headgate.proxy.accesslog.AccessLogWriter;
+import io.headgate.proxy.accesslog.CompletedExchange;
+import io.headgate.proxy.accesslog.ExchangeObserver;
 import io.headgate.proxy.filter.ExchangeListener;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.filter.HttpFilter;
@@ -13,33 +13,33 @@ import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.message.RetryAfter;
-import io.headgate.proxy.route.Action;
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.Route;
+import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.stats.RouteStats;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.upstream.WorkerPool;
-import io.headgate.proxy.worker.ClientConnection;
+import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.FilterChain;
+import io.headgate.proxy.worker.HttpWorkerListener;
+import io.headgate.proxy.worker.ProxyWorker;
 import io.headgate.proxy.worker.ResponsePhase;
-import io.headgate.proxy.worker.Worker;
-import io.headgate.proxy.worker.WorkerListener;
 import io.netty.buffer.ByteBuf;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request and its response: finds the route, runs its filters, and responds locally or has a {@link Forwarding} get
- * the response from an endpoint; then counts and logs the outcome. Confined to one event loop; an HTTP/1 connection
- * uses one for all its requests.
+ * One request and its response: finds the route, runs its filters, and responds locally or has a {@link
+ * RequestForwarder} get the response from an endpoint; then counts and logs the outcome. Confined to one event loop; an
+ * HTTP/1 connection uses one for all its requests.
  *
  * <p>The request's head is read only inside {@link #start}: its bytes belong to the loop and are overwritten by the
  * next one. A suspended request keeps a copy.
  */
 public final class Exchange {
-    private final Worker worker;
-    private final Front front;
-    private final Forwarding forwarding;
+    private final ProxyWorker worker;
+    private final Downstream front;
+    private final RequestForwarder forwarding;
 
     // The request.
     private long startNanos;
@@ -61,12 +61,12 @@ public final class Exchange {
     /** Where, likewise. */
     private @Nullable HttpListener at;
     /** Null when nothing is logged. */
-    private @Nullable ExchangeLine line;
+    private @Nullable AccessLogEntry line;
 
-    public Exchange(Worker worker, Front front) {
+    public Exchange(ProxyWorker worker, Downstream front) {
         this.worker = worker;
         this.front = front;
-        forwarding = new Forwarding(worker, this, front);
+        forwarding = new RequestForwarder(worker, this, front);
     }
 
     /** Whether a request is under way. */
@@ -123,7 +123,7 @@ public final class Exchange {
      * Takes a request whose head has just been parsed; its body, if any, follows by {@link #requestData} and {@link
      * #requestEnd}. A local response may be given inside this call.
      */
-    public void start(WorkerListener at, RequestHead request, ClientConnection client, long nowNanos) {
+    public void start(HttpWorkerListener at, RequestHead request, DownstreamConnection client, long nowNanos) {
         startNanos = nowNanos;
         client.client().read(request);
         secure = client.client().isSecure();
@@ -137,30 +137,30 @@ public final class Exchange {
             from = client.client().keptAddress();
             this.at = at.listener();
         }
-        AccessLogLines log = worker.accessLog();
+        AccessLogWriter log = worker.accessLog();
         if (log == null) {
             line = null;
         } else {
-            line = line == null ? new ExchangeLine() : line;
+            line = line == null ? new AccessLogEntry() : line;
             line.begin(log, at.listener(), client, request, front.protocol(request));
         }
-        Route found = Routing.findOrReply(worker, at, request, client, this);
+        Route found = Router.findOrReply(worker, at, request, client, this);
         if (found != null) {
             follow(found, request, client);
         }
     }
 
-    private void follow(Route found, RequestHead request, ClientConnection client) {
+    private void follow(Route found, RequestHead request, DownstreamConnection client) {
         route = found;
         routeStats = worker.routeStats(found);
         responseEdits = found.responseEdits();
         Pool pool = switch (found.action()) {
-            case Action.ToPool toPool -> toPool.pool();
-            case Action.Split split -> {
+            case RouteAction.ToPool toPool -> toPool.pool();
+            case RouteAction.Split split -> {
                 Pool bound = client.boundPool(split, found, request);
                 yield bound == null ? split.choose(worker.random()) : bound;
             }
-            case Action.Respond _, Action.Redirect _ -> null;
+            case RouteAction.Respond _, RouteAction.Redirect _ -> null;
         };
         if (found.filters().length > 0) {
             FilterChain chain = worker.filterChain();
@@ -174,11 +174,14 @@ public final class Exchange {
         }
     }
 
-    private static LocalResponse localResponse(Route route, RequestHead request, ClientConnection client) {
+    private static LocalResponse localResponse(Route route, RequestHead request, DownstreamConnection client) {
         return switch (route.action()) {
-            case Action.Respond respond -> LocalResponse.fixed(respond.status(), respond.contentType(), respond.body());
-            case Action.Redirect redirect -> Redirects.answer(redirect, client, request, route.matchedPrefixLength());
-            case Action.ToPool _, Action.Split _ -> throw new IllegalArgumentException(route.name() + " has a pool");
+            case RouteAction.Respond respond ->
+                LocalResponse.fixed(respond.status(), respond.contentType(), respond.body());
+            case RouteAction.Redirect redirect ->
+                Redirects.answer(redirect, client, request, route.matchedPrefixLength());
+            case RouteAction.ToPool _, RouteAction.Split _ ->
+                throw new IllegalArgumentException(route.name() + " has a pool");
         };
     }
 
@@ -237,11 +240,11 @@ public final class Exchange {
         apply(chain.resume(step, nowNanos), chain);
     }
 
-    private void target(Pool pool, Route found, RequestHead request, ClientConnection client) {
+    private void target(Pool pool, Route found, RequestHead request, DownstreamConnection client) {
         long idHigh = worker.random();
         long idLow = worker.random();
         forwarding.target(pool, found, request, client, idHigh, idLow);
-        AccessLogLines log = worker.accessLog();
+        AccessLogWriter log = worker.accessLog();
         if (line != null && log != null) {
             line.requestId(log, client, request, idHigh, idLow);
         }
@@ -401,12 +404,12 @@ public final class Exchange {
         if (counted != null && status > 0) {
             counted.finished(status, nowNanos - startNanos);
         }
-        AccessLogLines log = worker.accessLog();
+        AccessLogWriter log = worker.accessLog();
         if (line != null && log != null) {
             line.end(log, status, reason, route, forwarding.choice(), nowNanos - startNanos, headLatencyNanos());
         }
-        ExchangeWatch watch = worker.exchangeWatch();
-        if (watch != null && (EndedExchange.isRefusedOrFailed(status, reason) || worker.isSampleDue())) {
+        ExchangeObserver watch = worker.exchangeWatch();
+        if (watch != null && (CompletedExchange.isRefusedOrFailed(status, reason) || worker.isSampleDue())) {
             tell(watch, reason, nowNanos);
         }
         ExchangeListener completed = listener;
@@ -417,13 +420,13 @@ public final class Exchange {
         worker.held().requestIsOver();
     }
 
-    private void tell(ExchangeWatch watch, @Nullable String reason, long nowNanos) {
+    private void tell(ExchangeObserver watch, @Nullable String reason, long nowNanos) {
         byte[] client = from;
         HttpListener receivedAt = at;
         if (client != null && receivedAt != null) {
             WorkerPool pool = forwarding.choice().pool();
             Pool.Endpoint last = forwarding.choice().last();
-            watch.ended(new EndedExchange(
+            watch.ended(new CompletedExchange(
                     receivedAt.name(),
                     client,
                     route,

@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.headgate.http.RequestHead;
 import io.headgate.http.RequestPath;
 import io.headgate.proxy.message.ByteSink;
-import io.headgate.proxy.message.Client;
 import io.headgate.proxy.message.LocalResponse;
-import io.headgate.proxy.route.Action;
-import io.headgate.proxy.worker.ClientConnection;
+import io.headgate.proxy.message.RequestOrigin;
+import io.headgate.proxy.route.RouteAction;
+import io.headgate.proxy.worker.DownstreamConnection;
 
 /** Where a redirect sends a client. */
 final class Redirects {
@@ -16,7 +16,7 @@ final class Redirects {
 
     /** The response that sends the client there; 400 if it named no host and the redirect names none. */
     static LocalResponse answer(
-            Action.Redirect redirect, ClientConnection client, RequestHead request, int matchedPrefixLength) {
+            RouteAction.Redirect redirect, DownstreamConnection client, RequestHead request, int matchedPrefixLength) {
         boolean namesHost = redirect.host() != null
                 || redirect.location() != null
                 || client.client().host() != null;
@@ -36,7 +36,11 @@ final class Redirects {
      * @param matchedPrefixLength bytes of the route's prefix, or -1
      */
     static String location(
-            Action.Redirect redirect, Client client, RequestHead request, RequestPath path, int matchedPrefixLength) {
+            RouteAction.Redirect redirect,
+            RequestOrigin client,
+            RequestHead request,
+            RequestPath path,
+            int matchedPrefixLength) {
         String whole = redirect.location();
         if (whole != null) {
             return whole;

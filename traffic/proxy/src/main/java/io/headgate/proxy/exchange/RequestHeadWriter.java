@@ -2,14 +2,14 @@ package io.headgate.proxy.exchange;
 
 import static io.headgate.proxy.message.ByteSink.ascii;
 
-import io.headgate.http.FieldNames;
-import io.headgate.http.Framing;
+import io.headgate.http.BodyFraming;
 import io.headgate.http.HeaderId;
+import io.headgate.http.HeaderNameAliases;
 import io.headgate.http.RequestHead;
 import io.headgate.http.RequestPath;
 import io.headgate.proxy.message.ByteSink;
-import io.headgate.proxy.message.Client;
 import io.headgate.proxy.message.HeaderEdits;
+import io.headgate.proxy.message.RequestOrigin;
 import io.headgate.proxy.route.Route;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +51,7 @@ final class RequestHeadWriter {
             RequestHead head,
             RequestPath path,
             Route route,
-            Client client,
+            RequestOrigin client,
             long requestIdHigh,
             long requestIdLow) {
         byte[] in = head.bytes();
@@ -83,7 +83,7 @@ final class RequestHeadWriter {
             out.putHex(requestIdLow);
             out.putCrlf();
         }
-        if (head.framing() == Framing.CHUNKED) {
+        if (head.framing() == BodyFraming.CHUNKED) {
             out.put(CHUNKED);
         }
         if (head.upgradeRequested()) {
@@ -159,7 +159,8 @@ final class RequestHeadWriter {
     private static boolean passes(RequestHead head, int i, boolean trusted, boolean hostReplaced) {
         return switch (head.headerId(i)) {
             case HeaderId.OTHER ->
-                !head.hopByHop(i) && !FieldNames.isForged(head.bytes(), head.nameStart(i), head.nameEnd(i), trusted);
+                !head.hopByHop(i)
+                        && !HeaderNameAliases.isForged(head.bytes(), head.nameStart(i), head.nameEnd(i), trusted);
             case HeaderId.HOST -> !hostReplaced;
             // Rewritten below: ours are appended to what a trusted proxy said.
             case HeaderId.X_FORWARDED_FOR, HeaderId.FORWARDED -> false;
@@ -182,8 +183,8 @@ final class RequestHeadWriter {
      * uses it: both say the same.
      */
     private static void writeForwarding(
-            ByteSink out, RequestHead head, HeaderEdits edits, Client client, boolean hostReplaced) {
-        boolean byForwarded = client.words() == Client.Words.FORWARDED;
+            ByteSink out, RequestHead head, HeaderEdits edits, RequestOrigin client, boolean hostReplaced) {
+        boolean byForwarded = client.words() == RequestOrigin.HeaderStyle.FORWARDED;
         if (keeps(edits, FORWARDED_FOR)) {
             out.put(FORWARDED_FOR);
             if (byForwarded) {

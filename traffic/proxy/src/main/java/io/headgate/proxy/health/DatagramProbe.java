@@ -3,9 +3,9 @@ package io.headgate.proxy.health;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.headgate.dns.wire.AddressQuery;
-import io.headgate.proxy.io.Transport;
+import io.headgate.proxy.io.IoTransport;
+import io.headgate.proxy.upstream.ConnectFailureText;
 import io.headgate.proxy.upstream.Pool.HealthCheck;
-import io.headgate.proxy.upstream.Reason;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -92,14 +92,14 @@ final class DatagramProbe extends SimpleChannelInboundHandler<DatagramPacket> {
      */
     void send(
             EventLoop loop,
-            Transport transport,
+            IoTransport transport,
             InetSocketAddress address,
             Duration timeout,
             Consumer<@Nullable String> result) {
         ChannelFuture connected = new Bootstrap()
                 .group(loop)
                 .channel(transport.datagramChannel())
-                .option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(Transport.MAX_DATAGRAM_BYTES))
+                .option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(IoTransport.MAX_DATAGRAM_BYTES))
                 .handler(this)
                 .connect(address);
         // If silence passes, the result has to be known before the health check's own deadline.
@@ -115,7 +115,7 @@ final class DatagramProbe extends SimpleChannelInboundHandler<DatagramPacket> {
                                 Unpooled.wrappedBuffer(request),
                                 connected.channel().voidPromise());
             } else {
-                failure.complete(Reason.of(connected.cause()));
+                failure.complete(ConnectFailureText.of(connected.cause()));
             }
         });
         var _ = failure.thenAcceptAsync(
@@ -136,6 +136,6 @@ final class DatagramProbe extends SimpleChannelInboundHandler<DatagramPacket> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        failure.complete(cause instanceof PortUnreachableException ? "port unreachable" : Reason.of(cause));
+        failure.complete(cause instanceof PortUnreachableException ? "port unreachable" : ConnectFailureText.of(cause));
     }
 }

@@ -1,7 +1,7 @@
 package io.headgate.proxy.health;
 
-import io.headgate.proxy.io.Transport;
-import io.headgate.proxy.resolve.AddressChoice;
+import io.headgate.proxy.io.IoTransport;
+import io.headgate.proxy.resolve.AddressSelector;
 import io.headgate.proxy.upstream.Pool;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EndpointProbe {
     private final EventLoop loop;
-    private final Transport transport;
+    private final IoTransport transport;
     private final Pool pool;
     private final Pool.HealthCheck check;
     private final long deadlineNanos;
@@ -24,7 +24,7 @@ final class EndpointProbe {
 
     private EndpointProbe(
             EventLoop loop,
-            Transport transport,
+            IoTransport transport,
             Pool pool,
             Pool.HealthCheck check,
             Duration timeout,
@@ -38,13 +38,13 @@ final class EndpointProbe {
     }
 
     /**
-     * As {@link Probe#send}.
+     * As {@link ConnectionProbe#send}.
      *
      * @param result gets null when the endpoint passed, otherwise why the last address did not; once, on {@code loop}
      */
     static void send(
             EventLoop loop,
-            Transport transport,
+            IoTransport transport,
             Pool pool,
             Pool.Endpoint endpoint,
             Pool.HealthCheck check,
@@ -62,7 +62,7 @@ final class EndpointProbe {
     private void next(List<InetSocketAddress> left) {
         long leftNanos = deadlineNanos - System.nanoTime();
         boolean isLast = left.size() == 1;
-        Duration patience = Duration.ofNanos(Math.max(0, AddressChoice.patienceNanos(leftNanos, isLast)));
+        Duration patience = Duration.ofNanos(Math.max(0, AddressSelector.patienceNanos(leftNanos, isLast)));
         probe(target(left.getFirst()), patience, failure -> {
             if (failure == null || isLast || deadlineNanos - System.nanoTime() <= 0) {
                 result.accept(failure);
@@ -80,7 +80,7 @@ final class EndpointProbe {
     private void probe(InetSocketAddress address, Duration timeout, Consumer<@Nullable String> done) {
         switch (check.probe()) {
             case Pool.HealthCheck.Probe.Stream stream ->
-                Probe.send(loop, transport, pool, address, stream, check.proxyHeader(), timeout, done);
+                ConnectionProbe.send(loop, transport, pool, address, stream, check.proxyHeader(), timeout, done);
             case Pool.HealthCheck.Probe.Udp udp -> DatagramProbe.of(udp).send(loop, transport, address, timeout, done);
             case Pool.HealthCheck.Probe.Dns dns -> DatagramProbe.of(dns).send(loop, transport, address, timeout, done);
         }

@@ -1,6 +1,6 @@
 package io.headgate.proxy.health;
 
-import io.headgate.balance.Health;
+import io.headgate.balance.EndpointHealth;
 import io.headgate.proxy.upstream.Pool;
 import java.time.Duration;
 import java.util.Collection;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * The one way on which everybody learns how endpoints stand: workers, DNS, the kernel's tables, the event log. For any
  * thread.
  *
- * <p>Guarded by {@link #lock}, under which nobody is called. {@link HealthBoard} says what is news and who has heard
+ * <p>Guarded by {@link #lock}, under which nobody is called. {@link HealthTable} says what is news and who has heard
  * it; this class calls those who have not, each on an executor of its own choice.
  *
  * <p>How the order is held: a listener is called by one thread at a time, which looks up what it has to be told just
@@ -37,7 +37,7 @@ public final class HealthFeed {
     /** Some listener has heard something, or has left. */
     private final Condition heard = lock.newCondition();
 
-    private final HealthBoard<Hearing> board = new HealthBoard<>();
+    private final HealthTable<Subscriber> board = new HealthTable<>();
 
     /** Whoever goes by the health of endpoints. */
     @FunctionalInterface
@@ -47,7 +47,7 @@ public final class HealthFeed {
          *
          * @param verdicts oldest first; at least one, and one for each endpoint
          */
-        void hear(List<Verdict> verdicts);
+        void hear(List<HealthUpdate> verdicts);
     }
 
     /** What {@link #listen} has begun; closing it ends that. */
@@ -56,11 +56,11 @@ public final class HealthFeed {
         void close();
     }
 
-    private final class Hearing implements Subscription {
+    private final class Subscriber implements Subscription {
         private final Executor executor;
         private final Listener listener;
 
-        Hearing(Executor executor, Listener listener) {
+        Subscriber(Executor executor, Listener listener) {
             this.executor = executor;
             this.listener = listener;
         }
@@ -83,7 +83,7 @@ public final class HealthFeed {
      *     listener
      */
     public Subscription listen(Executor executor, Listener listener) {
-        var hearing = new Hearing(executor, listener);
+        var hearing = new Subscriber(executor, listener);
         change(board -> board.join(hearing));
         return hearing;
     }
@@ -91,9 +91,9 @@ public final class HealthFeed {
     /**
      * How an endpoint stands now. A listener that asks on its own executor is told nothing older afterwards.
      *
-     * @return {@link Health#PENDING} if there is no verdict, or no such endpoint
+     * @return {@link EndpointHealth#PENDING} if there is no verdict, or no such endpoint
      */
-    public Health health(HealthPeers.Endpoint endpoint) {
+    public EndpointHealth health(HealthPeers.Endpoint endpoint) {
         return guarded(board -> board.health(endpoint));
     }
 
@@ -141,7 +141,7 @@ public final class HealthFeed {
      * @param from what the check said before; the same as {@code to} when it goes on from what others have found
      * @param why for people
      */
-    public void checked(HealthPeers.Endpoint endpoint, Health from, Health to, String why) {
+    public void checked(HealthPeers.Endpoint endpoint, EndpointHealth from, EndpointHealth to, String why) {
         change(board -> board.checked(endpoint, from, to, why));
     }
 
@@ -156,15 +156,15 @@ public final class HealthFeed {
 
     // -----------------------------------------------------------------------------------------------------------------
 
-    private void change(Consumer<HealthBoard<Hearing>> change) {
-        List<Hearing> called = guarded(board -> {
+    private void change(Consumer<HealthTable<Subscriber>> change) {
+        List<Subscriber> called = guarded(board -> {
             change.accept(board);
             return board.call();
         });
         called.forEach(this::call);
     }
 
-    private void call(Hearing hearing) {
+    private void call(Subscriber hearing) {
         try {
             hearing.executor.execute(() -> tell(hearing));
         } catch (RejectedExecutionException _) {
@@ -173,8 +173,8 @@ public final class HealthFeed {
     }
 
     /** On the listener's executor. */
-    private void tell(Hearing hearing) {
-        for (List<Verdict> next = take(hearing); !next.isEmpty(); next = take(hearing)) {
+    private void tell(Subscriber hearing) {
+        for (List<HealthUpdate> next = take(hearing); !next.isEmpty(); next = take(hearing)) {
             try {
                 hearing.listener.hear(next);
             } catch (RuntimeException | Error e) {
@@ -186,12 +186,12 @@ public final class HealthFeed {
         }
     }
 
-    private List<Verdict> take(Hearing hearing) {
+    private List<HealthUpdate> take(Subscriber hearing) {
         return guarded(board -> board.take(hearing));
     }
 
     /** Whoever waits looks again each time: few wait, and not for long. */
-    private <T> T guarded(Function<HealthBoard<Hearing>, T> step) {
+    private <T> T guarded(Function<HealthTable<Subscriber>, T> step) {
         lock.lock();
         try {
             return step.apply(board);

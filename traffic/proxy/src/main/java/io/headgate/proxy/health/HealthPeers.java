@@ -1,6 +1,6 @@
 package io.headgate.proxy.health;
 
-import io.headgate.balance.Health;
+import io.headgate.balance.EndpointHealth;
 import java.util.Set;
 
 /**
@@ -17,10 +17,12 @@ public interface HealthPeers {
     void checking(Set<Endpoint> endpoints);
 
     /** This node has found an endpoint so. Gives the verdict of all. */
-    Health found(Endpoint endpoint, Health found);
+    EndpointHealth found(Endpoint endpoint, EndpointHealth found);
 
-    /** The verdict on an endpoint that this node does not check; {@link Health#PENDING} if there is none yet. */
-    Health verdict(Endpoint endpoint);
+    /**
+     * The verdict on an endpoint that this node does not check; {@link EndpointHealth#PENDING} if there is none yet.
+     */
+    EndpointHealth verdict(Endpoint endpoint);
 
     /** There is nobody else. */
     HealthPeers NONE = new HealthPeers() {
@@ -33,13 +35,13 @@ public interface HealthPeers {
         public void checking(Set<Endpoint> endpoints) {}
 
         @Override
-        public Health found(Endpoint endpoint, Health found) {
+        public EndpointHealth found(Endpoint endpoint, EndpointHealth found) {
             return found;
         }
 
         @Override
-        public Health verdict(Endpoint endpoint) {
-            return Health.PENDING;
+        public EndpointHealth verdict(Endpoint endpoint) {
+            return EndpointHealth.PENDING;
         }
     };
 }

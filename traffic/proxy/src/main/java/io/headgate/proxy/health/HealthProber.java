@@ -1,12 +1,12 @@
 package io.headgate.proxy.health;
 
-import io.headgate.balance.Ejection;
-import io.headgate.balance.Health;
-import io.headgate.balance.HealthMachine;
-import io.headgate.balance.HealthMachine.Effect;
-import io.headgate.balance.HealthMachine.Input;
-import io.headgate.proxy.io.Transport;
-import io.headgate.proxy.route.Snapshot;
+import io.headgate.balance.EjectionPolicy;
+import io.headgate.balance.EndpointHealth;
+import io.headgate.balance.HealthCheckStateMachine;
+import io.headgate.balance.HealthCheckStateMachine.Effect;
+import io.headgate.balance.HealthCheckStateMachine.Input;
+import io.headgate.proxy.io.IoTransport;
+import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.upstream.Pool;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the health checks of all pools on an event loop of its own, so that a busy worker does not make endpoints look
- * slow. One {@link HealthMachine} per endpoint decides; this class sends what it asks for and tells it what came back.
+ * slow. One {@link HealthCheckStateMachine} per endpoint decides; this class sends what it asks for and tells it what
+ * came back.
  */
 public final class HealthProber implements AutoCloseable {
     /** Endpoints that start together are asked within this. */
@@ -39,28 +40,28 @@ public final class HealthProber implements AutoCloseable {
 
     /** Whoever has ejected endpoints. Called on the prober's thread. */
     @FunctionalInterface
-    public interface Ejectors {
+    public interface RecoveryListener {
         /** A check has passed of an endpoint that was ejected when it began. */
         void acquitted(HealthPeers.Endpoint endpoint, long begunNanos);
     }
 
     private final HealthFeed feed;
-    private final Ejectors ejectors;
+    private final RecoveryListener ejectors;
     private final MultiThreadIoEventLoopGroup group;
     private final EventLoop loop;
-    private final Transport transport;
+    private final IoTransport transport;
 
     /** Confined to the loop, as is what follows. */
     private final Map<HealthPeers.Endpoint, Check> checks = new LinkedHashMap<>();
 
-    private final Suspects suspects = new Suspects();
-    private final EndpointNames names;
+    private final EjectedEndpoints suspects = new EjectedEndpoints();
+    private final ResolutionHealth names;
 
     /** Where checks begin that are made for the first time. */
-    private Map<HealthPeers.Endpoint, Health> known = Map.of();
+    private Map<HealthPeers.Endpoint, EndpointHealth> known = Map.of();
 
     private HealthPeers peers = HealthPeers.NONE;
-    private @Nullable Snapshot adoptedSnapshot;
+    private @Nullable ProxySnapshot adoptedSnapshot;
 
     /** Checks whose first probe has not come back. */
     private final Set<Check> unanswered = new HashSet<>();
@@ -69,14 +70,14 @@ public final class HealthProber implements AutoCloseable {
     private final List<CountDownLatch> awaiting = new ArrayList<>();
 
     /** @param feed is told what is found */
-    public HealthProber(HealthFeed feed, Ejectors ejectors, Transport transport) {
+    public HealthProber(HealthFeed feed, RecoveryListener ejectors, IoTransport transport) {
         this.feed = feed;
         this.ejectors = ejectors;
         this.transport = transport;
         group = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("headgate-health", /* daemon= */ true), transport.ioHandlerFactory());
         loop = group.next();
-        names = new EndpointNames(loop, feed);
+        names = new ResolutionHealth(loop, feed);
     }
 
     /** Shares the checks with others from the next snapshot on. */
@@ -85,13 +86,13 @@ public final class HealthProber implements AutoCloseable {
     }
 
     /** Begins with what another process has found, from the next snapshot on. */
-    public void begin(Map<HealthPeers.Endpoint, Health> found) {
+    public void begin(Map<HealthPeers.Endpoint, EndpointHealth> found) {
         run(() -> known = Map.copyOf(found));
     }
 
     /** The verdicts as of now. Not for an event loop. */
-    public Map<HealthPeers.Endpoint, Health> found() {
-        Map<HealthPeers.Endpoint, Health> found = new HashMap<>();
+    public Map<HealthPeers.Endpoint, EndpointHealth> found() {
+        Map<HealthPeers.Endpoint, EndpointHealth> found = new HashMap<>();
         loop.submit(() -> checks.forEach((key, check) -> found.put(key, check.health())))
                 .syncUninterruptibly();
         return found;
@@ -129,7 +130,7 @@ public final class HealthProber implements AutoCloseable {
     /** Asks the others anew who checks what. */
     public void divide() {
         run(() -> {
-            Snapshot snapshot = adoptedSnapshot;
+            ProxySnapshot snapshot = adoptedSnapshot;
             if (snapshot != null) {
                 check(snapshot);
             }
@@ -137,7 +138,7 @@ public final class HealthProber implements AutoCloseable {
     }
 
     /** Checks what {@code snapshot} asks for, keeping the verdicts on endpoints that stay. Does not wait. */
-    public void adopt(Snapshot snapshot) {
+    public void adopt(ProxySnapshot snapshot) {
         run(() -> {
             adoptedSnapshot = snapshot;
             names.follow(snapshot.pools());
@@ -145,7 +146,7 @@ public final class HealthProber implements AutoCloseable {
         });
     }
 
-    private void check(Snapshot snapshot) {
+    private void check(ProxySnapshot snapshot) {
         Map<HealthPeers.Endpoint, Check> old = new HashMap<>(checks);
         checks.clear();
         long nowNanos = System.nanoTime();
@@ -160,9 +161,9 @@ public final class HealthProber implements AutoCloseable {
                 Check check = old.remove(key);
                 boolean isOwn = peers.checks(key);
                 if (check == null || check.isOwn != isOwn || !check.sameAs(pool, endpoint)) {
-                    Health before = check == null
-                            ? known.getOrDefault(key, Health.PENDING)
-                            : check.sameTarget(endpoint) ? check.health() : Health.PENDING;
+                    EndpointHealth before = check == null
+                            ? known.getOrDefault(key, EndpointHealth.PENDING)
+                            : check.sameTarget(endpoint) ? check.health() : EndpointHealth.PENDING;
                     if (check != null) {
                         check.stop();
                     }
@@ -226,7 +227,7 @@ public final class HealthProber implements AutoCloseable {
         private final Pool pool;
         private final Pool.Endpoint endpoint;
         private final Pool.HealthCheck config;
-        private final HealthMachine machine;
+        private final HealthCheckStateMachine machine;
         /** Whether this node asks the endpoint, or only hears of it. */
         private final boolean isOwn;
         /**
@@ -235,7 +236,7 @@ public final class HealthProber implements AutoCloseable {
          */
         private boolean isTold;
         /** What the workers are told: of this node alone the machine's, otherwise that of all. */
-        private Health verdict;
+        private EndpointHealth verdict;
 
         private @Nullable ScheduledFuture<?> wakeUp;
         private boolean started;
@@ -246,13 +247,13 @@ public final class HealthProber implements AutoCloseable {
                 Pool pool,
                 Pool.Endpoint endpoint,
                 Pool.HealthCheck config,
-                Health known,
+                EndpointHealth known,
                 boolean isOwn) {
             this.key = key;
             this.pool = pool;
             this.endpoint = endpoint;
             this.config = config;
-            machine = new HealthMachine(config.policy(), known);
+            machine = new HealthCheckStateMachine(config.policy(), known);
             verdict = known;
             this.isOwn = isOwn;
         }
@@ -268,7 +269,7 @@ public final class HealthProber implements AutoCloseable {
                     && Objects.equals(pool.tls(), otherPool.tls());
         }
 
-        Health health() {
+        EndpointHealth health() {
             return verdict;
         }
 
@@ -277,7 +278,7 @@ public final class HealthProber implements AutoCloseable {
                 return;
             }
             started = true;
-            if (verdict != Health.PENDING) {
+            if (verdict != EndpointHealth.PENDING) {
                 // It goes on from what was found before, by this process or by the one before it.
                 feed.checked(key, verdict, verdict, "as it was found before");
             } else if (isOwn) {
@@ -296,7 +297,7 @@ public final class HealthProber implements AutoCloseable {
          * from here that requests have failed, and there were more of them than there will be checks.
          */
         void suspect(Duration length) {
-            Ejection ejection = pool.plan().config().ejection();
+            EjectionPolicy ejection = pool.plan().config().ejection();
             if (ejection != null && length.compareTo(ejection.base()) <= 0) {
                 suspects.add(key, length, System.nanoTime());
                 if (!isOwn) {
@@ -320,15 +321,15 @@ public final class HealthProber implements AutoCloseable {
             }
         }
 
-        private void tell(Health found, String why) {
+        private void tell(EndpointHealth found, String why) {
             isTold = true;
             decide(peers.found(key, found), why);
         }
 
         /** Nobody's verdict any more changes nothing. */
-        void decide(Health next, String why) {
-            Health before = verdict;
-            if (next != before && next != Health.PENDING) {
+        void decide(EndpointHealth next, String why) {
+            EndpointHealth before = verdict;
+            if (next != before && next != EndpointHealth.PENDING) {
                 verdict = next;
                 feed.checked(key, before, next, why);
             }
@@ -357,8 +358,8 @@ public final class HealthProber implements AutoCloseable {
             }
             boolean isConfirmed = machine.health()
                     == switch (input) {
-                        case Input.ProbePassed _ -> Health.HEALTHY;
-                        case Input.ProbeFailed _ -> Health.UNHEALTHY;
+                        case Input.ProbePassed _ -> EndpointHealth.HEALTHY;
+                        case Input.ProbeFailed _ -> EndpointHealth.UNHEALTHY;
                         case Input.Start _, Input.Tick _ -> null;
                     };
             if (isConfirmed && !isTold) {

@@ -1,9 +1,9 @@
 package io.headgate.proxy.http1;
 
-import io.headgate.proxy.exchange.Front;
+import io.headgate.proxy.exchange.Downstream;
 import io.headgate.proxy.io.HalfClose;
 import io.headgate.proxy.io.TimerWheel;
-import io.headgate.proxy.worker.Worker;
+import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -36,7 +36,7 @@ final class LingeringClose extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private final Worker worker;
+    private final ProxyWorker worker;
     private final Deadline deadline = new Deadline();
     private final long silenceNanos;
     private final long writeNanos;
@@ -51,10 +51,10 @@ final class LingeringClose extends ChannelInboundHandlerAdapter {
 
     private boolean clientEnded;
 
-    private LingeringClose(Worker worker, long bodyTimeoutNanos) {
+    private LingeringClose(ProxyWorker worker, long bodyTimeoutNanos) {
         this.worker = worker;
         silenceNanos = Math.min(SILENCE_NANOS, bodyTimeoutNanos);
-        writeNanos = Front.WRITE_TIMEOUT_FACTOR * bodyTimeoutNanos;
+        writeNanos = Downstream.WRITE_TIMEOUT_FACTOR * bodyTimeoutNanos;
     }
 
     /**
@@ -63,7 +63,7 @@ final class LingeringClose extends ChannelInboundHandlerAdapter {
      *
      * @param bodyTimeoutNanos how long a body may stand still on this listener
      */
-    static void begin(ChannelHandlerContext front, Worker worker, long bodyTimeoutNanos) {
+    static void begin(ChannelHandlerContext front, ProxyWorker worker, long bodyTimeoutNanos) {
         LingeringClose end = new LingeringClose(worker, bodyTimeoutNanos);
         front.pipeline().addFirst(end);
         HalfClose.afterWrites(front).addListener(_ -> end.answerLeft());

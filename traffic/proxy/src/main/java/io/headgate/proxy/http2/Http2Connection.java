@@ -3,7 +3,7 @@ package io.headgate.proxy.http2;
 import io.headgate.http.HpackDecoder;
 import io.headgate.http.HpackEncoder;
 import io.headgate.proxy.message.ByteSink;
-import io.headgate.proxy.worker.Worker;
+import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * that the answers of one turn share a system call and a TLS record.
  *
  * <p>Nothing a peer sends makes this grow without bound: a header block is bounded in octets and frames, windows bound
- * content, a queue of acknowledgements is bounded by {@link Http2Goodwill}.
+ * content, a queue of acknowledgements is bounded by {@link Http2FloodLimiter}.
  */
 final class Http2Connection extends ChannelInboundHandlerAdapter {
     /** Content up to this size is copied behind its frame header: one buffer is cheaper than two. */
@@ -77,7 +77,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
     }
 
     /** A frame header that has been read, or what comes next. */
-    private enum Place {
+    private enum ReadState {
         PREFACE,
         FRAME,
         CONTENT,
@@ -85,19 +85,19 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         FAILED
     }
 
-    private final Worker worker;
+    private final ProxyWorker worker;
     private final Role role;
     private final boolean server;
     private final int maxBlockBytes;
     private final int streamWindow;
     private final int connectionWindow;
-    private final Http2Goodwill goodwill;
+    private final Http2FloodLimiter goodwill;
     private final HpackDecoder decoder = new HpackDecoder(HpackDecoder.DEFAULT_TABLE_BYTES);
     private final IntObjectHashMap<Http2Stream> streams = new IntObjectHashMap<>();
     private @Nullable ChannelHandlerContext context;
 
     // Receiving.
-    private Place place;
+    private ReadState place;
     private @Nullable ByteBuf pending;
     private int lastPeerStream;
     private int lastOwnStream;
@@ -128,8 +128,8 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
      */
     private long sendWindow;
 
-    private int peerInitialWindow = Http2.DEFAULT_WINDOW_BYTES;
-    private int maxSentFrame = Http2.DEFAULT_MAX_FRAME_BYTES;
+    private int peerInitialWindow = Http2Constants.DEFAULT_WINDOW_BYTES;
+    private int maxSentFrame = Http2Constants.DEFAULT_MAX_FRAME_BYTES;
     private long peerMaxStreams = Long.MAX_VALUE;
     private boolean peerAllowsExtendedConnect;
     private boolean tableSizeSaid;
@@ -141,7 +141,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
      * @param connectionWindow octets all streams together may, at least {@code streamWindow} and the RFC's 65,535
      */
     Http2Connection(
-            Worker worker, Role role, boolean server, int maxBlockBytes, int streamWindow, int connectionWindow) {
+            ProxyWorker worker, Role role, boolean server, int maxBlockBytes, int streamWindow, int connectionWindow) {
         this.worker = worker;
         this.role = role;
         this.server = server;
@@ -149,8 +149,8 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         this.streamWindow = streamWindow;
         this.connectionWindow = connectionWindow;
         receiveWindow = connectionWindow;
-        goodwill = new Http2Goodwill(System.nanoTime());
-        place = server ? Place.PREFACE : Place.FRAME;
+        goodwill = new Http2FloodLimiter(System.nanoTime());
+        place = server ? ReadState.PREFACE : ReadState.FRAME;
     }
 
     /**
@@ -160,13 +160,13 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
      */
     void start(int... settings) {
         if (!server) {
-            room(Http2.PREFACE.length).writeBytes(Http2.PREFACE);
+            room(Http2Constants.PREFACE.length).writeBytes(Http2Constants.PREFACE);
         }
-        ByteBuf to = frame(Http2.SETTINGS, 0, 0, settings.length / 2 * 6);
+        ByteBuf to = frame(Http2Constants.SETTINGS, 0, 0, settings.length / 2 * 6);
         for (int i = 0; i < settings.length; i += 2) {
             to.writeShort(settings[i]).writeInt(settings[i + 1]);
         }
-        frame(Http2.WINDOW_UPDATE, 0, 0, 4).writeInt(connectionWindow - Http2.DEFAULT_WINDOW_BYTES);
+        frame(Http2Constants.WINDOW_UPDATE, 0, 0, 4).writeInt(connectionWindow - Http2Constants.DEFAULT_WINDOW_BYTES);
         flushSoon();
     }
 
@@ -174,7 +174,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         return decoder;
     }
 
-    Http2Goodwill goodwill() {
+    Http2FloodLimiter goodwill() {
         return goodwill;
     }
 
@@ -261,7 +261,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
             in.release();
             throw e;
         }
-        if (in.isReadable() && place != Place.FAILED) {
+        if (in.isReadable() && place != ReadState.FAILED) {
             pending = in;
         } else {
             in.release();
@@ -306,7 +306,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        place = Place.FAILED;
+        place = ReadState.FAILED;
         gone = true;
         ByteBuf unread = pending;
         pending = null;
@@ -320,7 +320,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         }
         for (Http2Stream stream : List.copyOf(streams.values())) {
             forget(stream);
-            stream.lost(Http2Loss.CONNECTION);
+            stream.lost(Http2AbortReason.CONNECTION);
         }
         role.closed();
     }
@@ -354,22 +354,22 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
     }
 
     private boolean preface(ByteBuf in) {
-        int look = Math.min(in.readableBytes(), Http2.PREFACE.length);
+        int look = Math.min(in.readableBytes(), Http2Constants.PREFACE.length);
         for (int i = 0; i < look; i++) {
-            if (in.getByte(in.readerIndex() + i) != Http2.PREFACE[i]) {
-                return fail(Http2.PROTOCOL_ERROR);
+            if (in.getByte(in.readerIndex() + i) != Http2Constants.PREFACE[i]) {
+                return fail(Http2Constants.PROTOCOL_ERROR);
             }
         }
-        if (look < Http2.PREFACE.length) {
+        if (look < Http2Constants.PREFACE.length) {
             return false;
         }
         in.skipBytes(look);
-        place = Place.FRAME;
+        place = ReadState.FRAME;
         return true;
     }
 
     private boolean frame(ByteBuf in) {
-        if (in.readableBytes() < Http2.FRAME_HEADER_BYTES) {
+        if (in.readableBytes() < Http2Constants.FRAME_HEADER_BYTES) {
             return false;
         }
         int at = in.readerIndex();
@@ -377,33 +377,33 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         int type = in.getUnsignedByte(at + 3);
         int flags = in.getUnsignedByte(at + 4);
         int streamId = in.getInt(at + 5) & 0x7fff_ffff;
-        if (length > Http2.DEFAULT_MAX_FRAME_BYTES) {
-            return fail(Http2.FRAME_SIZE_ERROR);
+        if (length > Http2Constants.DEFAULT_MAX_FRAME_BYTES) {
+            return fail(Http2Constants.FRAME_SIZE_ERROR);
         }
-        if (!settingsSeen && type != Http2.SETTINGS) {
-            return fail(Http2.PROTOCOL_ERROR);
+        if (!settingsSeen && type != Http2Constants.SETTINGS) {
+            return fail(Http2Constants.PROTOCOL_ERROR);
         }
-        if (blockStream != 0 && (type != Http2.CONTINUATION || streamId != blockStream)) {
-            return fail(Http2.PROTOCOL_ERROR);
+        if (blockStream != 0 && (type != Http2Constants.CONTINUATION || streamId != blockStream)) {
+            return fail(Http2Constants.PROTOCOL_ERROR);
         }
-        if (type == Http2.DATA) {
+        if (type == Http2Constants.DATA) {
             return dataFrame(in, length, flags, streamId);
         }
-        if (in.readableBytes() < Http2.FRAME_HEADER_BYTES + length) {
+        if (in.readableBytes() < Http2Constants.FRAME_HEADER_BYTES + length) {
             return false;
         }
-        in.skipBytes(Http2.FRAME_HEADER_BYTES);
-        at += Http2.FRAME_HEADER_BYTES;
+        in.skipBytes(Http2Constants.FRAME_HEADER_BYTES);
+        at += Http2Constants.FRAME_HEADER_BYTES;
         boolean good = switch (type) {
-            case Http2.HEADERS -> headersFrame(in, at, length, flags, streamId);
-            case Http2.CONTINUATION -> continuationFrame(in, at, length, flags);
-            case Http2.RST_STREAM -> resetFrame(in, at, length, streamId);
-            case Http2.SETTINGS -> settingsFrame(in, at, length, flags, streamId);
-            case Http2.PING -> pingFrame(in, at, length, flags, streamId);
-            case Http2.GOAWAY -> goAwayFrame(in, at, length, streamId);
-            case Http2.WINDOW_UPDATE -> windowFrame(in, at, length, streamId);
-            case Http2.PRIORITY -> priorityFrame(length, streamId);
-            case Http2.PUSH_PROMISE -> fail(Http2.PROTOCOL_ERROR);
+            case Http2Constants.HEADERS -> headersFrame(in, at, length, flags, streamId);
+            case Http2Constants.CONTINUATION -> continuationFrame(in, at, length, flags);
+            case Http2Constants.RST_STREAM -> resetFrame(in, at, length, streamId);
+            case Http2Constants.SETTINGS -> settingsFrame(in, at, length, flags, streamId);
+            case Http2Constants.PING -> pingFrame(in, at, length, flags, streamId);
+            case Http2Constants.GOAWAY -> goAwayFrame(in, at, length, streamId);
+            case Http2Constants.WINDOW_UPDATE -> windowFrame(in, at, length, streamId);
+            case Http2Constants.PRIORITY -> priorityFrame(length, streamId);
+            case Http2Constants.PUSH_PROMISE -> fail(Http2Constants.PROTOCOL_ERROR);
             default -> spend();
         };
         in.skipBytes(length);
@@ -412,64 +412,64 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     /** A frame that does nothing for anybody costs goodwill. */
     private boolean spend() {
-        return !server || goodwill.take(Http2Goodwill.IDLE_TALK) || fail(Http2.ENHANCE_YOUR_CALM);
+        return !server || goodwill.take(Http2FloodLimiter.IDLE_TALK) || fail(Http2Constants.ENHANCE_YOUR_CALM);
     }
 
     private boolean priorityFrame(int length, int streamId) {
         if (streamId == 0) {
-            return fail(Http2.PROTOCOL_ERROR);
+            return fail(Http2Constants.PROTOCOL_ERROR);
         }
         Http2Stream stream = streams.get(streamId);
         if (length != 5 && stream != null) {
-            reset(stream, Http2.FRAME_SIZE_ERROR, Http2Loss.MALFORMED);
-            return place != Place.FAILED;
+            reset(stream, Http2Constants.FRAME_SIZE_ERROR, Http2AbortReason.MALFORMED);
+            return place != ReadState.FAILED;
         }
         // A stream that was never opened cannot be reset.
-        return (length != 5 && isIdle(streamId)) ? fail(Http2.FRAME_SIZE_ERROR) : spend();
+        return (length != 5 && isIdle(streamId)) ? fail(Http2Constants.FRAME_SIZE_ERROR) : spend();
     }
 
     private boolean dataFrame(ByteBuf in, int length, int flags, int streamId) {
         if (streamId == 0 || isIdle(streamId)) {
-            return fail(Http2.PROTOCOL_ERROR);
+            return fail(Http2Constants.PROTOCOL_ERROR);
         }
-        boolean padded = (flags & Http2.PADDED) != 0;
-        int prefix = Http2.FRAME_HEADER_BYTES + (padded ? 1 : 0);
+        boolean padded = (flags & Http2Constants.PADDED) != 0;
+        int prefix = Http2Constants.FRAME_HEADER_BYTES + (padded ? 1 : 0);
         if (in.readableBytes() < prefix) {
             return false;
         }
-        int padding = padded ? in.getUnsignedByte(in.readerIndex() + Http2.FRAME_HEADER_BYTES) + 1 : 0;
+        int padding = padded ? in.getUnsignedByte(in.readerIndex() + Http2Constants.FRAME_HEADER_BYTES) + 1 : 0;
         if (padding > length) {
-            return fail(Http2.PROTOCOL_ERROR);
+            return fail(Http2Constants.PROTOCOL_ERROR);
         }
         receiveWindow -= length;
         if (receiveWindow < 0) {
-            return fail(Http2.FLOW_CONTROL_ERROR);
+            return fail(Http2Constants.FLOW_CONTROL_ERROR);
         }
         in.skipBytes(prefix);
         contentLeft = length - padding;
         paddingLeft = Math.max(0, padding - 1);
-        contentEnds = (flags & Http2.END_STREAM) != 0;
+        contentEnds = (flags & Http2Constants.END_STREAM) != 0;
         Http2Stream stream = streams.get(streamId);
         if (stream == null) {
             if (!takesForClosed(streamId)) {
                 return false;
             }
         } else if (stream.remoteEnded) {
-            reset(stream, Http2.STREAM_CLOSED, Http2Loss.MALFORMED);
+            reset(stream, Http2Constants.STREAM_CLOSED, Http2AbortReason.MALFORMED);
             stream = null;
         } else {
             stream.receiveWindow -= length;
             if (stream.receiveWindow < 0) {
-                reset(stream, Http2.FLOW_CONTROL_ERROR, Http2Loss.MALFORMED);
+                reset(stream, Http2Constants.FLOW_CONTROL_ERROR, Http2AbortReason.MALFORMED);
                 stream = null;
             }
         }
         contentStream = stream;
-        if (place == Place.FAILED || (contentLeft == 0 && !contentEnds && !spend())) {
+        if (place == ReadState.FAILED || (contentLeft == 0 && !contentEnds && !spend())) {
             return false;
         }
         credit(stream, padding);
-        place = contentLeft > 0 ? Place.CONTENT : Place.PADDING;
+        place = contentLeft > 0 ? ReadState.CONTENT : ReadState.PADDING;
         return contentLeft > 0 || paddingLeft > 0 || endOfData();
     }
 
@@ -478,9 +478,9 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         if (!server || resetHere.mayHold(streamId)) {
             return true;
         }
-        refuse(streamId, Http2.STREAM_CLOSED);
+        refuse(streamId, Http2Constants.STREAM_CLOSED);
         resetHere.add(streamId);
-        return goodwill.take(Http2Goodwill.ABANDONED) || fail(Http2.ENHANCE_YOUR_CALM);
+        return goodwill.take(Http2FloodLimiter.ABANDONED) || fail(Http2Constants.ENHANCE_YOUR_CALM);
     }
 
     private boolean content(ByteBuf in) {
@@ -494,10 +494,10 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
             stream.received(in.readRetainedSlice(count));
             credit(stream.closed ? null : stream, count);
         }
-        if (contentLeft > 0 || place == Place.FAILED) {
-            return place != Place.FAILED;
+        if (contentLeft > 0 || place == ReadState.FAILED) {
+            return place != ReadState.FAILED;
         }
-        place = Place.PADDING;
+        place = ReadState.PADDING;
         return paddingLeft > 0 || endOfData();
     }
 
@@ -509,7 +509,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
     }
 
     private boolean endOfData() {
-        place = Place.FRAME;
+        place = ReadState.FRAME;
         Http2Stream stream = contentStream;
         contentStream = null;
         if (contentEnds && stream != null && !stream.closed) {
@@ -517,30 +517,30 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
             stream.receivedEnd();
             closeIfEnded(stream);
         }
-        return place == Place.FRAME;
+        return place == ReadState.FRAME;
     }
 
     private boolean headersFrame(ByteBuf in, int at, int length, int flags, int streamId) {
         if (streamId == 0) {
-            return fail(Http2.PROTOCOL_ERROR);
+            return fail(Http2Constants.PROTOCOL_ERROR);
         }
         int from = at;
         int to = at + length;
-        if ((flags & Http2.PADDED) != 0) {
+        if ((flags & Http2Constants.PADDED) != 0) {
             if (length == 0) {
-                return fail(Http2.FRAME_SIZE_ERROR);
+                return fail(Http2Constants.FRAME_SIZE_ERROR);
             }
             to -= in.getUnsignedByte(from);
             from++;
         }
-        if ((flags & Http2.WITH_PRIORITY) != 0) {
+        if ((flags & Http2Constants.WITH_PRIORITY) != 0) {
             from += 5;
         }
         if (from > to) {
-            return fail(Http2.PROTOCOL_ERROR);
+            return fail(Http2Constants.PROTOCOL_ERROR);
         }
-        blockEnds = (flags & Http2.END_STREAM) != 0;
-        if ((flags & Http2.END_HEADERS) != 0) {
+        blockEnds = (flags & Http2Constants.END_STREAM) != 0;
+        if ((flags & Http2Constants.END_HEADERS) != 0) {
             byte[] whole = worker.headBytes(to - from);
             in.getBytes(from, whole, 0, to - from);
             return block(streamId, whole, to - from);
@@ -554,16 +554,16 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     private boolean continuationFrame(ByteBuf in, int at, int length, int flags) {
         if (blockStream == 0) {
-            return fail(Http2.PROTOCOL_ERROR);
+            return fail(Http2Constants.PROTOCOL_ERROR);
         }
         continuations++;
-        if (continuations > MAX_CONTINUATIONS || (server && !goodwill.take(Http2Goodwill.IDLE_TALK))) {
-            return fail(Http2.ENHANCE_YOUR_CALM);
+        if (continuations > MAX_CONTINUATIONS || (server && !goodwill.take(Http2FloodLimiter.IDLE_TALK))) {
+            return fail(Http2Constants.ENHANCE_YOUR_CALM);
         }
         if (!appendToBlock(in, at, at + length)) {
             return false;
         }
-        if ((flags & Http2.END_HEADERS) == 0) {
+        if ((flags & Http2Constants.END_HEADERS) == 0) {
             return true;
         }
         int streamId = blockStream;
@@ -576,7 +576,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
     private boolean appendToBlock(ByteBuf in, int from, int to) {
         int count = to - from;
         if (blockLength + count > maxBlockBytes) {
-            return fail(Http2.ENHANCE_YOUR_CALM);
+            return fail(Http2Constants.ENHANCE_YOUR_CALM);
         }
         if (blockLength + count > block.length) {
             block = Arrays.copyOf(block, Math.max(blockLength + count, 2 * block.length));
@@ -588,18 +588,18 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     private boolean block(int streamId, byte[] whole, int length) {
         if (length > maxBlockBytes) {
-            return fail(Http2.ENHANCE_YOUR_CALM);
+            return fail(Http2Constants.ENHANCE_YOUR_CALM);
         }
         Http2Stream stream = streams.get(streamId);
         if (stream == null && isIdle(streamId) && (!server || !isPeers(streamId))) {
-            return fail(Http2.PROTOCOL_ERROR);
+            return fail(Http2Constants.PROTOCOL_ERROR);
         }
         if (stream != null && stream.remoteEnded) {
-            return fail(Http2.STREAM_CLOSED);
+            return fail(Http2Constants.STREAM_CLOSED);
         }
         if (stream == null && server && !isIdle(streamId) && !resetHere.mayHold(streamId)) {
             // Ids only go up (section 5.1.1): passed over or used before, this one cannot begin a request.
-            return fail(Http2.PROTOCOL_ERROR);
+            return fail(Http2Constants.PROTOCOL_ERROR);
         }
         boolean end = blockEnds;
         if (stream != null) {
@@ -611,120 +611,121 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
             now.remoteEnded = true;
             closeIfEnded(now);
         }
-        return place != Place.FAILED;
+        return place != ReadState.FAILED;
     }
 
     private boolean resetFrame(ByteBuf in, int at, int length, int streamId) {
         if (length != 4) {
-            return fail(Http2.FRAME_SIZE_ERROR);
+            return fail(Http2Constants.FRAME_SIZE_ERROR);
         }
         if (streamId == 0 || isIdle(streamId)) {
-            return fail(Http2.PROTOCOL_ERROR);
+            return fail(Http2Constants.PROTOCOL_ERROR);
         }
         Http2Stream stream = streams.get(streamId);
         // Who has its answer and does not send the rest of the request has abandoned nothing.
         boolean answered = stream != null && stream.localEnded;
-        if (server && !goodwill.take(answered ? Http2Goodwill.IDLE_TALK : Http2Goodwill.ABANDONED)) {
-            return fail(Http2.ENHANCE_YOUR_CALM);
+        if (server && !goodwill.take(answered ? Http2FloodLimiter.IDLE_TALK : Http2FloodLimiter.ABANDONED)) {
+            return fail(Http2Constants.ENHANCE_YOUR_CALM);
         }
         if (stream != null) {
             forget(stream);
-            stream.lost(in.getInt(at) == Http2.REFUSED_STREAM ? Http2Loss.REFUSED : Http2Loss.RESET);
+            stream.lost(
+                    in.getInt(at) == Http2Constants.REFUSED_STREAM ? Http2AbortReason.REFUSED : Http2AbortReason.RESET);
         }
         return true;
     }
 
     private boolean settingsFrame(ByteBuf in, int at, int length, int flags, int streamId) {
         if (streamId != 0) {
-            return fail(Http2.PROTOCOL_ERROR);
+            return fail(Http2Constants.PROTOCOL_ERROR);
         }
-        if ((flags & Http2.ACK) != 0) {
-            return length == 0 ? spend() : fail(Http2.FRAME_SIZE_ERROR);
+        if ((flags & Http2Constants.ACK) != 0) {
+            return length == 0 ? spend() : fail(Http2Constants.FRAME_SIZE_ERROR);
         }
         if (length % 6 != 0) {
-            return fail(Http2.FRAME_SIZE_ERROR);
+            return fail(Http2Constants.FRAME_SIZE_ERROR);
         }
         // Each setting may be work for every stream.
-        if (server && !goodwill.take(Http2Goodwill.IDLE_TALK * Math.max(1, length / 6))) {
-            return fail(Http2.ENHANCE_YOUR_CALM);
+        if (server && !goodwill.take(Http2FloodLimiter.IDLE_TALK * Math.max(1, length / 6))) {
+            return fail(Http2Constants.ENHANCE_YOUR_CALM);
         }
         if (!settingsSeen) {
             settingsSeen = true;
-            sendWindow = Http2.DEFAULT_WINDOW_BYTES;
+            sendWindow = Http2Constants.DEFAULT_WINDOW_BYTES;
         }
         for (int i = at; i < at + length; i += 6) {
             int error = setting(in.getUnsignedShort(i), in.getUnsignedInt(i + 2));
-            if (error != Http2.NO_ERROR) {
+            if (error != Http2Constants.NO_ERROR) {
                 return fail(error);
             }
         }
-        frame(Http2.SETTINGS, Http2.ACK, 0, 0);
+        frame(Http2Constants.SETTINGS, Http2Constants.ACK, 0, 0);
         flushSoon();
         sendLine();
         role.settings();
-        return place != Place.FAILED;
+        return place != ReadState.FAILED;
     }
 
     private int setting(int id, long value) {
         switch (id) {
-            case Http2.INITIAL_WINDOW_SIZE -> {
-                if (value > Http2.MAX_WINDOW_BYTES) {
-                    return Http2.FLOW_CONTROL_ERROR;
+            case Http2Constants.INITIAL_WINDOW_SIZE -> {
+                if (value > Http2Constants.MAX_WINDOW_BYTES) {
+                    return Http2Constants.FLOW_CONTROL_ERROR;
                 }
                 long change = value - peerInitialWindow;
                 peerInitialWindow = (int) value;
                 for (Http2Stream stream : streams.values()) {
                     stream.sendWindow += change;
-                    if (stream.sendWindow > Http2.MAX_WINDOW_BYTES) {
-                        return Http2.FLOW_CONTROL_ERROR;
+                    if (stream.sendWindow > Http2Constants.MAX_WINDOW_BYTES) {
+                        return Http2Constants.FLOW_CONTROL_ERROR;
                     }
                     standInLine(stream);
                 }
             }
-            case Http2.MAX_FRAME_SIZE -> {
-                if (value < Http2.DEFAULT_MAX_FRAME_BYTES || value > 0xff_ffff) {
-                    return Http2.PROTOCOL_ERROR;
+            case Http2Constants.MAX_FRAME_SIZE -> {
+                if (value < Http2Constants.DEFAULT_MAX_FRAME_BYTES || value > 0xff_ffff) {
+                    return Http2Constants.PROTOCOL_ERROR;
                 }
                 maxSentFrame = (int) Math.min(value, MAX_SENT_FRAME_BYTES);
             }
-            case Http2.MAX_CONCURRENT_STREAMS -> peerMaxStreams = value;
-            case Http2.ENABLE_CONNECT_PROTOCOL -> peerAllowsExtendedConnect = value == 1;
-            case Http2.ENABLE_PUSH -> {
+            case Http2Constants.MAX_CONCURRENT_STREAMS -> peerMaxStreams = value;
+            case Http2Constants.ENABLE_CONNECT_PROTOCOL -> peerAllowsExtendedConnect = value == 1;
+            case Http2Constants.ENABLE_PUSH -> {
                 if (value > 1) {
-                    return Http2.PROTOCOL_ERROR;
+                    return Http2Constants.PROTOCOL_ERROR;
                 }
             }
             // HEADER_TABLE_SIZE: no table is used. MAX_HEADER_LIST_SIZE is advice.
             default -> {}
         }
-        return Http2.NO_ERROR;
+        return Http2Constants.NO_ERROR;
     }
 
     private boolean pingFrame(ByteBuf in, int at, int length, int flags, int streamId) {
         if (length != 8) {
-            return fail(Http2.FRAME_SIZE_ERROR);
+            return fail(Http2Constants.FRAME_SIZE_ERROR);
         }
         if (streamId != 0) {
-            return fail(Http2.PROTOCOL_ERROR);
+            return fail(Http2Constants.PROTOCOL_ERROR);
         }
-        if ((flags & Http2.ACK) != 0) {
+        if ((flags & Http2Constants.ACK) != 0) {
             role.pingAcknowledged();
             return spend();
         }
         if (!spend()) {
             return false;
         }
-        frame(Http2.PING, Http2.ACK, 0, 8).writeLong(in.getLong(at));
+        frame(Http2Constants.PING, Http2Constants.ACK, 0, 8).writeLong(in.getLong(at));
         flushSoon();
         return true;
     }
 
     private boolean goAwayFrame(ByteBuf in, int at, int length, int streamId) {
         if (length < 8) {
-            return fail(Http2.FRAME_SIZE_ERROR);
+            return fail(Http2Constants.FRAME_SIZE_ERROR);
         }
         if (streamId != 0) {
-            return fail(Http2.PROTOCOL_ERROR);
+            return fail(Http2Constants.PROTOCOL_ERROR);
         }
         int last = in.getInt(at) & 0x7fff_ffff;
         // First of all, so that what is tried again is not tried here.
@@ -732,7 +733,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         for (Http2Stream stream : List.copyOf(streams.values())) {
             if (!isPeers(stream.id) && stream.id > last) {
                 forget(stream);
-                stream.lost(Http2Loss.REFUSED);
+                stream.lost(Http2AbortReason.REFUSED);
             }
         }
         return spend();
@@ -740,7 +741,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     private boolean windowFrame(ByteBuf in, int at, int length, int streamId) {
         if (length != 4) {
-            return fail(Http2.FRAME_SIZE_ERROR);
+            return fail(Http2Constants.FRAME_SIZE_ERROR);
         }
         int increment = in.getInt(at) & 0x7fff_ffff;
         if (!spend()) {
@@ -749,16 +750,16 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         if (streamId == 0) {
             sendWindow += increment;
             if (increment == 0) {
-                return fail(Http2.PROTOCOL_ERROR);
+                return fail(Http2Constants.PROTOCOL_ERROR);
             }
-            if (sendWindow > Http2.MAX_WINDOW_BYTES) {
-                return fail(Http2.FLOW_CONTROL_ERROR);
+            if (sendWindow > Http2Constants.MAX_WINDOW_BYTES) {
+                return fail(Http2Constants.FLOW_CONTROL_ERROR);
             }
             sendLine();
             return true;
         }
         if (isIdle(streamId)) {
-            return fail(Http2.PROTOCOL_ERROR);
+            return fail(Http2Constants.PROTOCOL_ERROR);
         }
         Http2Stream stream = streams.get(streamId);
         if (stream == null) {
@@ -766,9 +767,9 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         }
         stream.sendWindow += increment;
         if (increment == 0) {
-            reset(stream, Http2.PROTOCOL_ERROR, Http2Loss.MALFORMED);
-        } else if (stream.sendWindow > Http2.MAX_WINDOW_BYTES) {
-            reset(stream, Http2.FLOW_CONTROL_ERROR, Http2Loss.MALFORMED);
+            reset(stream, Http2Constants.PROTOCOL_ERROR, Http2AbortReason.MALFORMED);
+        } else if (stream.sendWindow > Http2Constants.MAX_WINDOW_BYTES) {
+            reset(stream, Http2Constants.FLOW_CONTROL_ERROR, Http2AbortReason.MALFORMED);
         } else {
             standInLine(stream);
             sendLine();
@@ -778,8 +779,8 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     /** A connection error: says so and closes. */
     boolean fail(int error) {
-        if (place != Place.FAILED) {
-            place = Place.FAILED;
+        if (place != ReadState.FAILED) {
+            place = ReadState.FAILED;
             role.failing(error);
             goAway(lastPeerStream, error);
             close();
@@ -822,7 +823,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
     void giveWindow() {
         if (!gone) {
             int given = Math.max(1, withheld);
-            frame(Http2.WINDOW_UPDATE, 0, 0, 4).writeInt(given);
+            frame(Http2Constants.WINDOW_UPDATE, 0, 0, 4).writeInt(given);
             receiveWindow += given;
             withheld -= given;
             flushSoon();
@@ -831,7 +832,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     private void creditStream(Http2Stream stream) {
         if (stream.withheld >= streamWindow / 2 && !stream.remoteEnded && !stream.closed && !gone) {
-            frame(Http2.WINDOW_UPDATE, 0, stream.id, 4).writeInt(stream.withheld);
+            frame(Http2Constants.WINDOW_UPDATE, 0, stream.id, 4).writeInt(stream.withheld);
             stream.receiveWindow += stream.withheld;
             stream.withheld = 0;
             flushSoon();
@@ -856,12 +857,12 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         if (stream.closed || stream.localEnded || gone) {
             return;
         }
-        int first = Math.min(length, Http2.DEFAULT_MAX_FRAME_BYTES);
-        int flags = (end ? Http2.END_STREAM : 0) | (first == length ? Http2.END_HEADERS : 0);
-        frame(Http2.HEADERS, flags, stream.id, first).writeBytes(encoded, 0, first);
+        int first = Math.min(length, Http2Constants.DEFAULT_MAX_FRAME_BYTES);
+        int flags = (end ? Http2Constants.END_STREAM : 0) | (first == length ? Http2Constants.END_HEADERS : 0);
+        frame(Http2Constants.HEADERS, flags, stream.id, first).writeBytes(encoded, 0, first);
         for (int at = first; at < length; ) {
-            int count = Math.min(length - at, Http2.DEFAULT_MAX_FRAME_BYTES);
-            frame(Http2.CONTINUATION, at + count == length ? Http2.END_HEADERS : 0, stream.id, count)
+            int count = Math.min(length - at, Http2Constants.DEFAULT_MAX_FRAME_BYTES);
+            frame(Http2Constants.CONTINUATION, at + count == length ? Http2Constants.END_HEADERS : 0, stream.id, count)
                     .writeBytes(encoded, at, count);
             at += count;
         }
@@ -909,10 +910,11 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
                 && !stream.closed
                 && !stream.localEnded
                 && !gone) {
-            goodwill.add(Http2Goodwill.DATA);
+            goodwill.add(Http2FloodLimiter.DATA);
             sendWindow -= count;
             stream.sendWindow -= count;
-            frame(Http2.DATA, end ? Http2.END_STREAM : 0, stream.id, count).writeBytes(in, from, count);
+            frame(Http2Constants.DATA, end ? Http2Constants.END_STREAM : 0, stream.id, count)
+                    .writeBytes(in, from, count);
             if (end) {
                 localEnd(stream);
             }
@@ -932,7 +934,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         } else if (trailers != null) {
             sendHeaders(stream, trailers, trailers.length, /* end= */ true);
         } else {
-            frame(Http2.DATA, Http2.END_STREAM, stream.id, 0);
+            frame(Http2Constants.DATA, Http2Constants.END_STREAM, stream.id, 0);
             localEnd(stream);
         }
     }
@@ -995,17 +997,17 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         sendWindow -= count;
         stream.sendWindow -= count;
         if (server) {
-            goodwill.add(Http2Goodwill.DATA);
+            goodwill.add(Http2FloodLimiter.DATA);
         }
         int left = count;
         do {
             int part = Math.min(left, maxSentFrame);
             left -= part;
-            int flags = end && left == 0 ? Http2.END_STREAM : 0;
+            int flags = end && left == 0 ? Http2Constants.END_STREAM : 0;
             if (part <= COPY_BYTES) {
-                frame(Http2.DATA, flags, stream.id, part).writeBytes(data, part);
+                frame(Http2Constants.DATA, flags, stream.id, part).writeBytes(data, part);
             } else {
-                frameHeader(Http2.DATA, flags, stream.id, part);
+                frameHeader(Http2Constants.DATA, flags, stream.id, part);
                 writeOut();
                 ChannelHandlerContext here = requireContext();
                 here.write(data.readRetainedSlice(part), here.voidPromise());
@@ -1015,12 +1017,12 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     /** A frame header, and room for the payload, which the caller writes. */
     private ByteBuf frame(int type, int flags, int streamId, int payloadBytes) {
-        room(Http2.FRAME_HEADER_BYTES + payloadBytes);
+        room(Http2Constants.FRAME_HEADER_BYTES + payloadBytes);
         return frameHeader(type, flags, streamId, payloadBytes);
     }
 
     private ByteBuf frameHeader(int type, int flags, int streamId, int payloadBytes) {
-        return room(Http2.FRAME_HEADER_BYTES)
+        return room(Http2Constants.FRAME_HEADER_BYTES)
                 .writeMedium(payloadBytes)
                 .writeByte(type)
                 .writeByte(flags)
@@ -1068,14 +1070,14 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     void ping() {
         if (!gone) {
-            frame(Http2.PING, 0, 0, 8).writeLong(0);
+            frame(Http2Constants.PING, 0, 0, 8).writeLong(0);
             flushSoon();
         }
     }
 
     void goAway(int lastStreamId, int error) {
         if (!gone) {
-            frame(Http2.GOAWAY, 0, 0, 8).writeInt(lastStreamId).writeInt(error);
+            frame(Http2Constants.GOAWAY, 0, 0, 8).writeInt(lastStreamId).writeInt(error);
             flushSoon();
         }
     }
@@ -1085,7 +1087,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         if (!gone) {
             writeOut();
             gone = true;
-            place = Place.FAILED;
+            place = ReadState.FAILED;
             ChannelHandlerContext here = requireContext();
             here.flush();
             here.close();
@@ -1108,7 +1110,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
     void abandon() {
         if (!gone) {
             gone = true;
-            place = Place.FAILED;
+            place = ReadState.FAILED;
             Channel.Unsafe transport = requireContext().channel().unsafe();
             transport.close(transport.voidPromise());
         }
@@ -1118,13 +1120,13 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
     // The end of streams.
 
     /** Resets a stream and tells its owner why. */
-    void reset(Http2Stream stream, int error, Http2Loss why) {
+    void reset(Http2Stream stream, int error, Http2AbortReason why) {
         if (!stream.closed) {
             reset(stream, error);
             stream.lost(why);
             // What a client makes us reset costs what it costs to reset it itself (CVE-2025-8671).
-            if (server && why == Http2Loss.MALFORMED && !goodwill.take(Http2Goodwill.ABANDONED)) {
-                fail(Http2.ENHANCE_YOUR_CALM);
+            if (server && why == Http2AbortReason.MALFORMED && !goodwill.take(Http2FloodLimiter.ABANDONED)) {
+                fail(Http2Constants.ENHANCE_YOUR_CALM);
             }
         }
     }
@@ -1144,7 +1146,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
     void resetAnswered() {
         for (Http2Stream stream : List.copyOf(streams.values())) {
             if (stream.localEnded) {
-                reset(stream, Http2.NO_ERROR);
+                reset(stream, Http2Constants.NO_ERROR);
             }
         }
     }
@@ -1152,7 +1154,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
     /** RST_STREAM for a stream that need not exist. */
     void refuse(int streamId, int error) {
         if (!gone) {
-            frame(Http2.RST_STREAM, 0, streamId, 4).writeInt(error);
+            frame(Http2Constants.RST_STREAM, 0, streamId, 4).writeInt(error);
             flushSoon();
         }
     }

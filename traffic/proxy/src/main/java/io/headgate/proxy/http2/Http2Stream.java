@@ -68,7 +68,7 @@ abstract class Http2Stream extends TimerWheel.Timer {
     abstract void receivedEnd();
 
     /** The peer has reset the stream, or the connection has ended; the stream is closed already. */
-    abstract void lost(Http2Loss loss);
+    abstract void lost(Http2AbortReason loss);
 
     /** More may be sent again. */
     abstract void writableAgain();

@@ -90,7 +90,7 @@ public final class SplicePipe {
             try {
                 FileDescriptor[] ends = FileDescriptor.pipe();
                 SplicePipe made = new SplicePipe(this, ends[0], ends[1]);
-                if (Libc.setPipeSize(ends[1].intValue(), BYTES)) {
+                if (TcpSyscalls.setPipeSize(ends[1].intValue(), BYTES)) {
                     open++;
                     return made;
                 }

@@ -2,10 +2,10 @@ package io.headgate.proxy.l4;
 
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.Listener;
-import io.headgate.proxy.route.Snapshot;
+import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.route.TcpListener;
 import io.headgate.proxy.route.UdpListener;
-import io.headgate.proxy.worker.Worker;
+import io.headgate.proxy.worker.ProxyWorker;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,20 +13,20 @@ import org.jspecify.annotations.Nullable;
 
 /** The TCP and UDP listeners of one worker. Confined to that worker's event loop. */
 public final class Layer4Listeners {
-    private final Worker worker;
+    private final ProxyWorker worker;
     private Map<String, TcpWorkerListener> tcp = Map.of();
     private Map<String, UdpWorkerListener> udp = Map.of();
 
-    public Layer4Listeners(Worker worker) {
+    public Layer4Listeners(ProxyWorker worker) {
         this.worker = worker;
     }
 
-    Worker worker() {
+    ProxyWorker worker() {
         return worker;
     }
 
     /** Switches to a new configuration. A listener that was removed or moved ends when its socket is closed. */
-    public void adopt(Snapshot next) {
+    public void adopt(ProxySnapshot next) {
         Map<String, TcpWorkerListener> nextTcp = new HashMap<>();
         Map<String, UdpWorkerListener> nextUdp = new HashMap<>();
         for (Listener listener : next.listeners()) {
@@ -69,7 +69,7 @@ public final class Layer4Listeners {
     }
 
     /** Stops reading datagrams from clients and endpoints, and adds the sessions to {@code all}. */
-    public void pauseDatagrams(List<UdpClient> all) {
+    public void pauseDatagrams(List<UdpSessionHandover> all) {
         for (UdpWorkerListener listener : udp.values()) {
             listener.listen(false);
             listener.addClientsTo(all);
@@ -77,7 +77,7 @@ public final class Layer4Listeners {
     }
 
     /** Takes this worker's sessions out of {@code all}, and starts reading datagrams. */
-    public void resumeDatagrams(List<UdpClient> all) {
+    public void resumeDatagrams(List<UdpSessionHandover> all) {
         for (UdpWorkerListener listener : udp.values()) {
             listener.takeClients(all);
             listener.listen(true);

@@ -1,10 +1,10 @@
 package io.headgate.proxy.l4;
 
-import io.headgate.proxy.io.Libc;
+import io.headgate.proxy.io.TcpSyscalls;
 import io.headgate.proxy.io.TimerWheel;
 import io.headgate.proxy.route.TcpListener;
-import io.headgate.proxy.worker.Entrance;
-import io.headgate.proxy.worker.Worker;
+import io.headgate.proxy.worker.ListenSocket;
+import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.channel.IoEvent;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.epoll.EpollIoHandle;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Accepts the connections of one {@link TcpListener} for one worker. Bound when it is made; then confined to that
  * worker's event loop.
  */
-public final class TcpAcceptor extends TimerWheel.Timer implements Entrance, EpollIoHandle {
+public final class TcpAcceptor extends TimerWheel.Timer implements ListenSocket, EpollIoHandle {
     /** When the process has no descriptor left, asking again at once would only keep the loop busy. */
     private static final long PAUSE_NANOS = 100_000_000L;
 
@@ -30,19 +30,19 @@ public final class TcpAcceptor extends TimerWheel.Timer implements Entrance, Epo
     private static final int PEER_BYTES = 26;
 
     private final Layer4Listeners listeners;
-    private final Worker worker;
+    private final ProxyWorker worker;
     private final String listener;
     private final Socket socket;
     private final InetSocketAddress local;
     private final byte[] peer = new byte[PEER_BYTES];
     /** Made here because that takes tens of milliseconds the first time, which no event loop has. */
-    private final Libc libc = new Libc();
+    private final TcpSyscalls libc = new TcpSyscalls();
 
     private @Nullable IoRegistration registration;
     /** From {@link #open} on, whatever is configured later. */
     private @Nullable TcpWorkerListener to;
 
-    private final Burst burst = new Burst();
+    private final AdaptiveBurst burst = new AdaptiveBurst();
 
     private TcpAcceptor(Layer4Listeners listeners, String listener, Socket socket) {
         this.listeners = listeners;
@@ -134,8 +134,8 @@ public final class TcpAcceptor extends TimerWheel.Timer implements Entrance, Epo
     }
 
     /**
-     * By the registration that {@code LastingEpoll} gave, not the one that events come with: that could not be taken up
-     * again.
+     * By the registration that {@code PersistentEpollHandler} gave, not the one that events come with: that could not
+     * be taken up again.
      */
     private void listen(EpollIoOps events) {
         if (registration != null) {

@@ -1,23 +1,23 @@
 package io.headgate.proxy.l4;
 
 import io.headgate.balance.Balancer;
+import io.headgate.balance.BalancingPolicy;
+import io.headgate.balance.EndpointOutcome;
 import io.headgate.balance.EndpointState;
-import io.headgate.balance.Outcome;
-import io.headgate.balance.Policy;
-import io.headgate.balance.Tried;
-import io.headgate.preamble.ProxyHeader;
-import io.headgate.proxy.io.KeepAlive;
-import io.headgate.proxy.io.Libc;
+import io.headgate.balance.TriedEndpoints;
+import io.headgate.preamble.ProxyProtocolHeader;
+import io.headgate.proxy.io.TcpKeepAlive;
+import io.headgate.proxy.io.TcpSyscalls;
 import io.headgate.proxy.io.TimerWheel;
-import io.headgate.proxy.resolve.AddressChoice;
-import io.headgate.proxy.resolve.AddressChoice.Place;
-import io.headgate.proxy.stats.Cut;
+import io.headgate.proxy.resolve.AddressSelector;
+import io.headgate.proxy.resolve.AddressSelector.AddressState;
+import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.EndpointStats;
+import io.headgate.proxy.upstream.ConnectionPool;
 import io.headgate.proxy.upstream.Pool;
-import io.headgate.proxy.upstream.Upstream;
 import io.headgate.proxy.upstream.WorkerPool;
-import io.headgate.proxy.worker.ClientConnection;
-import io.headgate.proxy.worker.Worker;
+import io.headgate.proxy.worker.DownstreamConnection;
+import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * one buffer or pipe at most. Ends pass singly, as on one connection; a reset passes as a reset, after everything that
  * came before it.
  */
-public final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable {
+public final class TcpRelay extends TimerWheel.Timer implements ProxyWorker.Drainable {
     /** After so many bytes in a row the others have their turn. */
     private static final int BYTES_PER_TURN = 1 << 20;
 
@@ -63,9 +63,9 @@ public final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable
         CLOSED
     }
 
-    private final Worker worker;
+    private final ProxyWorker worker;
     private final TcpWorkerListener listener;
-    private final Libc libc;
+    private final TcpSyscalls libc;
     private final TcpSocket client;
     private State state = State.CONNECTING;
     /** Who the client is: the peer, or whom a trusted peer names. */
@@ -74,22 +74,22 @@ public final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable
     private @Nullable InetSocketAddress destination;
 
     /** What has been read before there was an endpoint; null where nothing has to be. */
-    private @Nullable TcpGreeting greeting;
+    private @Nullable TcpPreambleReader greeting;
 
     private @Nullable WorkerPool pool;
     private long keyHash;
     private int tries;
     /** Endpoints that did not accept; null as long as every one did. */
-    private @Nullable Tried tried;
+    private @Nullable TriedEndpoints tried;
 
     // The endpoint; from CONNECTING on.
-    private @Nullable Upstream upstream;
+    private @Nullable ConnectionPool upstream;
     /** Its addresses, in the order in which they are tried for this client. */
-    private List<Place> addresses = List.of();
+    private List<AddressState> addresses = List.of();
     /** Of {@link #addresses}, those that have been tried. */
     private int triedAddresses;
     /** Where {@link #endpoint} leads. */
-    private @Nullable Place place;
+    private @Nullable AddressState place;
 
     private @Nullable TcpSocket endpoint;
     private @Nullable EndpointStats endpointStats;
@@ -110,7 +110,7 @@ public final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable
     private boolean passesReset;
     private long endingSinceNanos;
 
-    TcpRelay(Worker worker, TcpWorkerListener listener, Libc libc, int descriptor, InetSocketAddress peer) {
+    TcpRelay(ProxyWorker worker, TcpWorkerListener listener, TcpSyscalls libc, int descriptor, InetSocketAddress peer) {
         this.worker = worker;
         this.listener = listener;
         this.libc = libc;
@@ -181,7 +181,7 @@ public final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable
     // Before the endpoint.
 
     private void greet() {
-        TcpGreeting heard = greeting;
+        TcpPreambleReader heard = greeting;
         ByteBuf buffer = worker.relayBuffer();
         while (heard != null && client.readable()) {
             int length = client.read(buffer.memoryAddress(), Math.min(buffer.capacity(), heard.room()));
@@ -194,12 +194,12 @@ public final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable
             }
             listener.stats().received += length;
             switch (heard.add(buffer, length)) {
-                case TcpGreeting.Step.Incomplete() -> {}
-                case TcpGreeting.Step.Refused(var why) -> {
+                case TcpPreambleReader.Step.Incomplete() -> {}
+                case TcpPreambleReader.Step.Refused(var why) -> {
                     cut(why);
                     return;
                 }
-                case TcpGreeting.Step.Complete() -> {
+                case TcpPreambleReader.Step.Complete() -> {
                     greeted(heard);
                     return;
                 }
@@ -209,15 +209,15 @@ public final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable
 
     /** A silent client goes to the default pool: in protocols such as SMTP and MySQL the server sends first. */
     private void greetingTimedOut() {
-        TcpGreeting heard = greeting;
+        TcpPreambleReader heard = greeting;
         if (heard != null && heard.isSilent() && listener.pool("") != null) {
             greeted(heard);
         } else {
-            cut(Cut.HEAD_TIMEOUT);
+            cut(DisconnectReason.HEAD_TIMEOUT);
         }
     }
 
-    private void greeted(TcpGreeting heard) {
+    private void greeted(TcpPreambleReader heard) {
         listener.greeted(this);
         destination = heard.destination();
         InetSocketAddress named = heard.source();
@@ -228,12 +228,12 @@ public final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable
     private void connectTo(@Nullable Pool chosen, long nowNanos) {
         WorkerPool found = chosen == null ? null : worker.findPool(chosen.name());
         if (chosen == null || found == null) {
-            cut(Cut.SERVER_NAME);
+            cut(DisconnectReason.SERVER_NAME);
             return;
         }
         pool = found;
-        keyHash = found.pool().plan().config().policy() instanceof Policy.Maglev
-                ? ClientConnection.hashOf(
+        keyHash = found.pool().plan().config().policy() instanceof BalancingPolicy.Maglev
+                ? DownstreamConnection.hashOf(
                         source.getAddress().getAddress(), found.pool().sourceKey())
                 : 0;
         found.retryBudget().requestStarted(nowNanos);
@@ -247,10 +247,13 @@ public final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable
         int index = to.pick(keyHash, tried == null ? worker.nothingTried() : tried, nowNanos);
         if (index < 0) {
             to.publishEvents();
-            cut(index == Balancer.FULL ? Cut.OVERLOADED : tries > 1 ? Cut.CONNECT_FAILURE : Cut.NO_ENDPOINT);
+            cut(
+                    index == Balancer.FULL
+                            ? DisconnectReason.OVERLOADED
+                            : tries > 1 ? DisconnectReason.CONNECT_FAILURE : DisconnectReason.NO_ENDPOINT);
             return;
         }
-        Upstream chosen = to.upstream(index);
+        ConnectionPool chosen = to.upstream(index);
         upstream = chosen;
         addresses = chosen.addresses().order(nowNanos);
         triedAddresses = 0;
@@ -262,17 +265,17 @@ public final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable
         connectToNextAddress(chosen, nowNanos);
     }
 
-    private void connectToNextAddress(Upstream to, long nowNanos) {
+    private void connectToNextAddress(ConnectionPool to, long nowNanos) {
         long leftNanos = connectStartNanos + to.pool().timeouts().connect().toNanos() - nowNanos;
         if (triedAddresses == addresses.size() || leftNanos <= 0) {
             connectFailed(nowNanos);
             return;
         }
-        Place next = addresses.get(triedAddresses++);
+        AddressState next = addresses.get(triedAddresses++);
         place = next;
         to.addresses().opened(next);
         boolean isLast = triedAddresses == addresses.size();
-        worker.wheel().arm(this, nowNanos + AddressChoice.patienceNanos(leftNanos, isLast));
+        worker.wheel().arm(this, nowNanos + AddressSelector.patienceNanos(leftNanos, isLast));
         try {
             TcpSocket connecting = TcpSocket.connecting(next.address(), libc, this);
             endpoint = connecting;
@@ -284,8 +287,8 @@ public final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable
 
     /** Another address of the same endpoint is no other try. */
     private void addressFailed(long nowNanos) {
-        Upstream at = upstream;
-        Place refusing = place;
+        ConnectionPool at = upstream;
+        AddressState refusing = place;
         if (at == null || refusing == null) {
             throw new IllegalStateException(state + " without an address");
         }
@@ -300,17 +303,17 @@ public final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable
         if (upstream != null) {
             upstream.couldNotConnect();
         }
-        leaveEndpoint(Outcome.CONNECT_FAILURE, nowNanos);
+        leaveEndpoint(EndpointOutcome.CONNECT_FAILURE, nowNanos);
         from.publishEvents();
         if (failed != null) {
-            Tried avoided = tried == null ? new Tried() : tried;
+            TriedEndpoints avoided = tried == null ? new TriedEndpoints() : tried;
             avoided.add(failed);
             tried = avoided;
         }
         if (tries < MAX_TRIES && from.retryBudget().tryRetry(nowNanos)) {
             connect(from, nowNanos);
         } else {
-            cut(Cut.CONNECT_FAILURE);
+            cut(DisconnectReason.CONNECT_FAILURE);
         }
     }
 
@@ -327,11 +330,11 @@ public final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable
         EndpointState accepting = inFlight;
         if (accepting != null) {
             // That it accepts is known now; how long the connection lasts says nothing about it.
-            to.balancer().end(accepting, Outcome.SUCCESS, nowNanos - connectStartNanos, nowNanos);
+            to.balancer().end(accepting, EndpointOutcome.SUCCESS, nowNanos - connectStartNanos, nowNanos);
             inFlight = accepting.index() < 0 ? null : to.balancer().begin(accepting.index());
         }
         heardNanos = nowNanos;
-        worker.wheel().arm(this, nowNanos + Math.min(listener.idleNanos(), KeepAlive.LOOK_NANOS));
+        worker.wheel().arm(this, nowNanos + Math.min(listener.idleNanos(), TcpKeepAlive.LOOK_NANOS));
         tried = null;
         if (sendsFirst(to.pool().proxyHeader(), accepted)) {
             // Both may have spoken already, and no other edge will say so.
@@ -344,13 +347,13 @@ public final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable
     }
 
     /** Sends what the endpoint is to get before anything else. False when that was the end of it. */
-    private boolean sendsFirst(ProxyHeader.@Nullable Version version, TcpSocket to) {
+    private boolean sendsFirst(ProxyProtocolHeader.@Nullable Version version, TcpSocket to) {
         ByteBuf buffer = worker.relayBuffer().clear();
         if (version != null) {
             InetSocketAddress reached = destination == null ? client.localAddress() : destination;
-            buffer.writeBytes(ProxyHeader.write(version, source, reached));
+            buffer.writeBytes(ProxyProtocolHeader.write(version, source, reached));
         }
-        TcpGreeting heard = greeting;
+        TcpPreambleReader heard = greeting;
         if (heard != null) {
             buffer.writeBytes(heard.rest());
             greeting = null;
@@ -373,7 +376,7 @@ public final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable
         long leftNanos = listener.idleNanos() - (nowNanos - heardNanos);
         TcpSocket server = requireEndpoint();
         if (leftNanos <= 0) {
-            cut(Cut.IDLE);
+            cut(DisconnectReason.IDLE);
         } else if (isEndpointAsked && server.isLost()) {
             end(client, /* reset= */ true, nowNanos);
         } else {
@@ -381,7 +384,7 @@ public final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable
                 keepsAlive = true;
                 server.keepAlive();
             }
-            worker.wheel().arm(this, nowNanos + Math.min(leftNanos, KeepAlive.LOOK_NANOS));
+            worker.wheel().arm(this, nowNanos + Math.min(leftNanos, TcpKeepAlive.LOOK_NANOS));
         }
     }
 
@@ -510,7 +513,7 @@ public final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable
     }
 
     /** Sends the client away. */
-    void cut(Cut why) {
+    void cut(DisconnectReason why) {
         listener.stats().cut(why);
         close();
     }
@@ -521,7 +524,7 @@ public final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable
         }
         state = State.CLOSED;
         client.close();
-        leaveEndpoint(Outcome.CANCELLED, System.nanoTime());
+        leaveEndpoint(EndpointOutcome.CANCELLED, System.nanoTime());
         worker.wheel().remove(this);
         listener.closed(this);
         worker.closed(this);
@@ -538,7 +541,7 @@ public final class TcpRelay extends TimerWheel.Timer implements Worker.Drainable
         }
     }
 
-    private void leaveEndpoint(Outcome outcome, long nowNanos) {
+    private void leaveEndpoint(EndpointOutcome outcome, long nowNanos) {
         leaveAddress();
         if (endpointStats != null) {
             endpointStats.openConnections--;

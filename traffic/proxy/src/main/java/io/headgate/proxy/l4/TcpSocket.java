@@ -1,9 +1,9 @@
 package io.headgate.proxy.l4;
 
-import io.headgate.proxy.io.KeepAlive;
-import io.headgate.proxy.io.Libc;
 import io.headgate.proxy.io.SplicePipe;
-import io.headgate.proxy.worker.Worker;
+import io.headgate.proxy.io.TcpKeepAlive;
+import io.headgate.proxy.io.TcpSyscalls;
+import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.IoEvent;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TcpSocket implements EpollIoHandle {
     /** From {@link #read} and {@link #pour}: the connection was reset, or is otherwise beyond use. */
-    static final int BROKEN = Libc.BROKEN;
+    static final int BROKEN = TcpSyscalls.BROKEN;
 
     /** Moving pages costs less than copying them from about here. */
     private static final int POURED_BYTES = 64 * 1024;
@@ -61,7 +61,7 @@ final class TcpSocket implements EpollIoHandle {
     private static final int TCP_INFO_BYTES = 148;
 
     private final FileDescriptor descriptor;
-    private final Libc libc;
+    private final TcpSyscalls libc;
     private final TcpRelay relay;
     private @Nullable IoRegistration registration;
     /**
@@ -72,7 +72,7 @@ final class TcpSocket implements EpollIoHandle {
 
     /** Something may be there to read. */
     private boolean readable;
-    /** Nothing more will be announced: reading goes on until it says {@link Libc#END} or {@link #BROKEN}. */
+    /** Nothing more will be announced: reading goes on until it says {@link TcpSyscalls#END} or {@link #BROKEN}. */
     private boolean last;
     /** The other side has ended its direction, and everything that it said before is there. */
     private boolean complete;
@@ -90,14 +90,14 @@ final class TcpSocket implements EpollIoHandle {
     private @Nullable ByteBuf unsent;
     private @Nullable SplicePipe unsentPoured;
 
-    private TcpSocket(int descriptor, Libc libc, TcpRelay relay) {
+    private TcpSocket(int descriptor, TcpSyscalls libc, TcpRelay relay) {
         this.descriptor = new FileDescriptor(descriptor);
         this.libc = libc;
         this.relay = relay;
     }
 
     /** The socket of a connection that has been accepted. */
-    static TcpSocket accepted(int descriptor, Libc libc, TcpRelay relay) {
+    static TcpSocket accepted(int descriptor, TcpSyscalls libc, TcpRelay relay) {
         TcpSocket accepted = new TcpSocket(descriptor, libc, relay);
         // It has the options of the listening socket.
         accepted.writes = 2;
@@ -109,12 +109,12 @@ final class TcpSocket implements EpollIoHandle {
      *
      * @throws IOException if the process may have no more sockets
      */
-    static TcpSocket connecting(InetSocketAddress address, Libc libc, TcpRelay relay) throws IOException {
+    static TcpSocket connecting(InetSocketAddress address, TcpSyscalls libc, TcpRelay relay) throws IOException {
         return new TcpSocket(libc.connect(address), libc, relay);
     }
 
     /** Subscribes; from now on the relay is told what happens. */
-    void register(Worker worker) {
+    void register(ProxyWorker worker) {
         IoRegistration registered = worker.ioLoop().register(this).getNow();
         registration = registered;
         registered.submit(EDGES);
@@ -193,7 +193,7 @@ final class TcpSocket implements EpollIoHandle {
     /**
      * Reads up to {@code length} bytes to {@code address}.
      *
-     * @return how many, 0 if none are there now, {@link Libc#END} or {@link #BROKEN}
+     * @return how many, 0 if none are there now, {@link TcpSyscalls#END} or {@link #BROKEN}
      */
     int read(long address, int length) {
         int received = libc.receive(descriptor.intValue(), address, length);
@@ -336,7 +336,7 @@ final class TcpSocket implements EpollIoHandle {
     /** Has the kernel find out whether the other side is still there while it is silent. */
     void keepAlive() {
         try {
-            KeepAlive.set(options());
+            TcpKeepAlive.set(options());
         } catch (IOException _) {
             // Gone already, which reading will say.
         }
@@ -346,7 +346,7 @@ final class TcpSocket implements EpollIoHandle {
     boolean isLost() {
         try {
             ByteBuffer info = info();
-            return KeepAlive.isLost(info.getInt(UNACKNOWLEDGED_AT), info.getInt(SILENT_MILLIS_AT));
+            return TcpKeepAlive.isLost(info.getInt(UNACKNOWLEDGED_AT), info.getInt(SILENT_MILLIS_AT));
         } catch (IOException _) {
             return true;
         }

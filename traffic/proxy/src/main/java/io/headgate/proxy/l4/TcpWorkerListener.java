@@ -2,13 +2,13 @@ package io.headgate.proxy.l4;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.headgate.proxy.io.Libc;
+import io.headgate.proxy.io.TcpSyscalls;
 import io.headgate.proxy.io.TimerWheel;
 import io.headgate.proxy.route.TcpListener;
-import io.headgate.proxy.stats.Cut;
+import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.ListenerStats;
 import io.headgate.proxy.upstream.Pool;
-import io.headgate.proxy.worker.Worker;
+import io.headgate.proxy.worker.ProxyWorker;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
@@ -25,7 +25,7 @@ public final class TcpWorkerListener extends TimerWheel.Timer {
      */
     private static final int GREETING_SHARE = 4;
 
-    private final Worker worker;
+    private final ProxyWorker worker;
     private final ListenerStats stats;
     private TcpListener listener;
     private int maxConnections;
@@ -34,7 +34,7 @@ public final class TcpWorkerListener extends TimerWheel.Timer {
     /** Connections that have not said yet what they want, the oldest first. */
     private final LinkedHashSet<TcpRelay> greeting = new LinkedHashSet<>();
 
-    TcpWorkerListener(Worker worker, TcpListener listener, ListenerStats stats) {
+    TcpWorkerListener(ProxyWorker worker, TcpListener listener, ListenerStats stats) {
         this.worker = worker;
         this.stats = stats;
         this.listener = listener;
@@ -57,7 +57,7 @@ public final class TcpWorkerListener extends TimerWheel.Timer {
     }
 
     /** A connection has been accepted and admitted; {@code descriptor} is owned from now on. */
-    void accepted(int descriptor, InetSocketAddress peer, Libc libc) {
+    void accepted(int descriptor, InetSocketAddress peer, TcpSyscalls libc) {
         stats.accepted++;
         stats.open++;
         new TcpRelay(worker, this, libc, descriptor, peer).start(System.nanoTime());
@@ -65,16 +65,16 @@ public final class TcpWorkerListener extends TimerWheel.Timer {
 
     /** What has to be heard of this peer before an endpoint can be chosen, or null if nothing has. */
     @Nullable
-    TcpGreeting greeting(InetAddress peer) {
+    TcpPreambleReader greeting(InetAddress peer) {
         boolean header = listener.proxyProtocolFrom().contains(peer);
         boolean hello = listener.target() instanceof TcpListener.Target.ByServerName;
-        return header || hello ? new TcpGreeting(header, hello) : null;
+        return header || hello ? new TcpPreambleReader(header, hello) : null;
     }
 
     void greets(TcpRelay relay) {
         greeting.add(relay);
         if (greeting.size() > Math.max(1, maxConnections / GREETING_SHARE)) {
-            greeting.getFirst().cut(Cut.HEAD_TIMEOUT);
+            greeting.getFirst().cut(DisconnectReason.HEAD_TIMEOUT);
         }
     }
 
@@ -106,9 +106,9 @@ public final class TcpWorkerListener extends TimerWheel.Timer {
 
     @Override
     public void expired(long nowNanos) {
-        for (Worker.Drainable connection : worker.connections()) {
+        for (ProxyWorker.Drainable connection : worker.connections()) {
             if (connection instanceof TcpRelay relay && relay.listener() == this) {
-                relay.cut(Cut.DRAIN);
+                relay.cut(DisconnectReason.DRAIN);
             }
         }
     }

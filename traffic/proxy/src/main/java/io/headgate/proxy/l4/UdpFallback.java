@@ -1,7 +1,7 @@
 package io.headgate.proxy.l4;
 
-import io.headgate.proxy.resolve.AddressChoice.Place;
-import io.headgate.proxy.upstream.EvictionQueue;
+import io.headgate.proxy.resolve.AddressSelector.AddressState;
+import io.headgate.proxy.upstream.UdpEvictionQueue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.util.ArrayList;
@@ -21,12 +21,12 @@ final class UdpFallback {
     /** An ICMP error takes one round trip. After this, the first datagrams have arrived and must not be repeated. */
     private static final long MAX_AGE_NANOS = 1_000_000_000L;
 
-    private final Iterator<Place> untried;
+    private final Iterator<AddressState> untried;
     private final List<byte[]> datagrams = new ArrayList<>(1);
     private long firstSentNanos;
     private int bytes;
 
-    UdpFallback(List<Place> untried) {
+    UdpFallback(List<AddressState> untried) {
         this.untried = untried.iterator();
     }
 
@@ -37,7 +37,7 @@ final class UdpFallback {
         }
         bytes += length;
         if (bytes > MAX_BYTES
-                || datagrams.size() == EvictionQueue.SHORT_SESSION_DATAGRAMS
+                || datagrams.size() == UdpEvictionQueue.SHORT_SESSION_DATAGRAMS
                 || nowNanos - firstSentNanos > MAX_AGE_NANOS) {
             return false;
         }
@@ -52,9 +52,9 @@ final class UdpFallback {
 
     /** Returns each address that the endpoint still has once, and then null. */
     @Nullable
-    Place nextAddress() {
+    AddressState nextAddress() {
         while (untried.hasNext()) {
-            Place next = untried.next();
+            AddressState next = untried.next();
             if (!next.isGone()) {
                 return next;
             }

@@ -1,10 +1,10 @@
 package io.headgate.proxy.l4;
 
 import io.headgate.libc.Errno;
-import io.headgate.proxy.io.Transport;
+import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.route.UdpListener;
 import io.headgate.proxy.stats.DropReason;
-import io.headgate.proxy.worker.Worker;
+import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.IoEvent;
 import io.netty.channel.IoRegistration;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class UdpListenSocket implements EpollIoHandle {
     /** The size of the buffer that a batch is received into. The pages behind short datagrams are never touched. */
-    private static final int BATCH_BYTES = MessageBatch.SIZE * Transport.MAX_DATAGRAM_BYTES;
+    private static final int BATCH_BYTES = UdpMessageBatch.SIZE * IoTransport.MAX_DATAGRAM_BYTES;
 
     /** Holds datagrams while the loop is busy. The kernel caps it at {@code net.core.rmem_max}. */
     static final int RECEIVE_BUFFER_BYTES = 4 << 20;
@@ -43,13 +43,13 @@ final class UdpListenSocket implements EpollIoHandle {
 
     private record Reply(UdpSession.Client client, ByteBuf payload) {}
 
-    private final Worker worker;
+    private final ProxyWorker worker;
     private final Socket socket;
     private final InetSocketAddress local;
-    private final KernelDrops kernelDrops;
+    private final KernelDropMonitor kernelDrops;
     // Created here because linking the system calls takes tens of milliseconds, too long for an event loop.
-    private final MessageBatch incoming = new MessageBatch();
-    private final MessageBatch outgoing = new MessageBatch();
+    private final UdpMessageBatch incoming = new UdpMessageBatch();
+    private final UdpMessageBatch outgoing = new UdpMessageBatch();
     private final ArrayDeque<Reply> replies = new ArrayDeque<>();
     private int queuedBytes;
 
@@ -62,22 +62,22 @@ final class UdpListenSocket implements EpollIoHandle {
     /** Whether the kernel's send buffer is full. */
     private boolean isBlocked;
 
-    private UdpListenSocket(Worker worker, Socket socket) {
+    private UdpListenSocket(ProxyWorker worker, Socket socket) {
         this.worker = worker;
         this.socket = socket;
         local = socket.localAddress();
-        kernelDrops = new KernelDrops(socket, worker.wheel(), count -> dropped(DropReason.RECEIVE_BUFFER, count));
+        kernelDrops = new KernelDropMonitor(socket, worker.wheel(), count -> dropped(DropReason.RECEIVE_BUFFER, count));
     }
 
     /** Binds a socket that shares its port with the other workers. A wildcard address covers IPv4 and IPv6. */
-    static UdpListenSocket bind(Worker worker, InetSocketAddress address) throws IOException {
+    static UdpListenSocket bind(ProxyWorker worker, InetSocketAddress address) throws IOException {
         LinuxSocket socket = LinuxSocket.newSocketDgram();
         try {
             socket.setReuseAddress(true);
             socket.setReusePort(true);
             socket.setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
             if (address.getAddress().isAnyLocalAddress()) {
-                MessageBatch.reportLocalAddresses(socket);
+                UdpMessageBatch.reportLocalAddresses(socket);
             }
             socket.bind(address);
             return new UdpListenSocket(worker, socket);
@@ -88,10 +88,10 @@ final class UdpListenSocket implements EpollIoHandle {
     }
 
     /** Takes over a socket that another process has bound. */
-    static UdpListenSocket adopt(Worker worker, int descriptor) throws IOException {
+    static UdpListenSocket adopt(ProxyWorker worker, int descriptor) throws IOException {
         var adopted = new UdpListenSocket(worker, new Socket(descriptor));
         if (adopted.local.getAddress().isAnyLocalAddress()) {
-            MessageBatch.reportLocalAddresses(adopted.socket);
+            UdpMessageBatch.reportLocalAddresses(adopted.socket);
         }
         adopted.kernelDrops.skipPast();
         return adopted;
@@ -145,12 +145,12 @@ final class UdpListenSocket implements EpollIoHandle {
             return;
         }
         ByteBuf payloads = worker.datagramBuffer(BATCH_BYTES);
-        int count = MessageBatch.SIZE;
-        for (int batch = 0; batch < maxBatches && count == MessageBatch.SIZE; batch++) {
-            count = incoming.receive(socket.intValue(), payloads.memoryAddress(), Transport.MAX_DATAGRAM_BYTES);
+        int count = UdpMessageBatch.SIZE;
+        for (int batch = 0; batch < maxBatches && count == UdpMessageBatch.SIZE; batch++) {
+            count = incoming.receive(socket.intValue(), payloads.memoryAddress(), IoTransport.MAX_DATAGRAM_BYTES);
             for (int i = 0; i < count; i++) {
                 var client = new UdpSession.Client(this, incoming.sender(i), incoming.localAddress(i));
-                to.received(client, payloads, i * Transport.MAX_DATAGRAM_BYTES, incoming.length(i));
+                to.received(client, payloads, i * IoTransport.MAX_DATAGRAM_BYTES, incoming.length(i));
             }
         }
         kernelDrops.pollSoon(worker.recentNanos());
@@ -204,7 +204,7 @@ final class UdpListenSocket implements EpollIoHandle {
             ByteBuf payload = reply.payload();
             UdpSession.Client client = reply.client();
             outgoing.put(count, payload.memoryAddress(), payload.readableBytes(), client.address(), client.local());
-            if (++count == MessageBatch.SIZE) {
+            if (++count == UdpMessageBatch.SIZE) {
                 break;
             }
         }

@@ -1,18 +1,18 @@
 package io.headgate.proxy.l4;
 
+import io.headgate.balance.EndpointHealth;
+import io.headgate.balance.EndpointOutcome;
 import io.headgate.balance.EndpointState;
-import io.headgate.balance.Health;
-import io.headgate.balance.Outcome;
 import io.headgate.libc.Errno;
-import io.headgate.proxy.io.Transport;
-import io.headgate.proxy.resolve.AddressChoice.Place;
+import io.headgate.proxy.io.IoTransport;
+import io.headgate.proxy.resolve.AddressSelector.AddressState;
 import io.headgate.proxy.route.UdpListener;
 import io.headgate.proxy.stats.DropReason;
 import io.headgate.proxy.stats.EndpointStats;
-import io.headgate.proxy.upstream.EvictionQueue;
-import io.headgate.proxy.upstream.Upstream;
+import io.headgate.proxy.upstream.ConnectionPool;
+import io.headgate.proxy.upstream.UdpEvictionQueue;
 import io.headgate.proxy.upstream.WorkerPool;
-import io.headgate.proxy.worker.Worker;
+import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.IoEvent;
 import io.netty.channel.IoRegistration;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * One client of a {@link UdpListener} and its endpoint, to which it has a socket of its own: so the kernel tells whose
  * an answer is. Confined to one event loop.
  */
-final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
+final class UdpSession implements EpollIoHandle, UdpEvictionQueue.Session {
     /**
      * The key of a session.
      *
@@ -48,17 +48,17 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
     /** Exceeds what a listener's socket receives per iteration, so that replies do not pile up behind requests. */
     private static final int MAX_REPLIES_PER_ITERATION = 128;
 
-    private final Worker worker;
+    private final ProxyWorker worker;
     private final UdpWorkerListener listener;
     private final Client client;
     private final WorkerPool pool;
-    private final Upstream upstream;
+    private final ConnectionPool upstream;
     private final EndpointStats endpointStats;
 
     // These change together when the session moves to another address of its endpoint.
-    private Place place;
+    private AddressState place;
     private Socket socket;
-    private KernelDrops kernelDrops;
+    private KernelDropMonitor kernelDrops;
     private @Nullable IoRegistration registration;
 
     /** Null unless the endpoint has several addresses and the session is new and has had no reply. */
@@ -66,7 +66,7 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
     /** Counts as a request in flight; null once the session has ended. */
     private @Nullable EndpointState endpoint;
 
-    private final Burst burst = new Burst();
+    private final AdaptiveBurst burst = new AdaptiveBurst();
     /** Whether the last word was the client's. */
     private boolean asked;
 
@@ -76,12 +76,12 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
     private long lastRequestNanos = startNanos;
 
     private UdpSession(
-            Worker worker,
+            ProxyWorker worker,
             UdpWorkerListener listener,
             Client client,
             WorkerPool pool,
             int index,
-            Place place,
+            AddressState place,
             Socket socket) {
         this.worker = worker;
         this.listener = listener;
@@ -96,7 +96,7 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
         endpointStats = upstream.stats();
         endpointStats.openConnections++;
         endpointStats.connects++;
-        kernelDrops = new KernelDrops(socket, worker.wheel(), this::overflowed);
+        kernelDrops = new KernelDropMonitor(socket, worker.wheel(), this::overflowed);
     }
 
     private void overflowed(long datagrams) {
@@ -108,14 +108,14 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
      *
      * @throws IOException if the endpoint has no address, or the process no descriptor
      */
-    static UdpSession open(Worker worker, UdpWorkerListener listener, Client client, WorkerPool pool, int index)
+    static UdpSession open(ProxyWorker worker, UdpWorkerListener listener, Client client, WorkerPool pool, int index)
             throws IOException {
-        List<Place> addresses = pool.upstream(index).addresses().order(worker.recentNanos());
+        List<AddressState> addresses = pool.upstream(index).addresses().order(worker.recentNanos());
         if (addresses.isEmpty()) {
             throw new IOException(
                     "no address for " + pool.upstream(index).endpoint().label());
         }
-        Place place = addresses.getFirst();
+        AddressState place = addresses.getFirst();
         UdpSession session = new UdpSession(worker, listener, client, pool, index, place, connect(worker, place));
         if (addresses.size() > 1) {
             session.fallback = new UdpFallback(addresses.subList(1, addresses.size()));
@@ -124,7 +124,7 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
         return session;
     }
 
-    private static Socket connect(Worker worker, Place place) throws IOException {
+    private static Socket connect(ProxyWorker worker, AddressState place) throws IOException {
         InetSocketAddress address = place.address();
         LinuxSocket socket = LinuxSocket.newSocketDgram(address.getAddress() instanceof Inet6Address);
         if (!worker.descriptors().admits(socket.intValue())) {
@@ -147,12 +147,12 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
      * @param asked whether an answer is awaited
      */
     static UdpSession adopt(
-            Worker worker,
+            ProxyWorker worker,
             UdpWorkerListener listener,
             Client client,
             WorkerPool pool,
             int index,
-            Place place,
+            AddressState place,
             Socket socket,
             boolean asked) {
         UdpSession session = new UdpSession(worker, listener, client, pool, index, place, socket);
@@ -197,7 +197,7 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
 
     /** Whether a reply is awaited. A stub resolver sends its A and AAAA queries together and awaits both. */
     boolean asked() {
-        return asked || (requests > replies && requests <= EvictionQueue.SHORT_SESSION_DATAGRAMS);
+        return asked || (requests > replies && requests <= UdpEvictionQueue.SHORT_SESSION_DATAGRAMS);
     }
 
     long startNanos() {
@@ -235,7 +235,9 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
      */
     boolean shouldMove(long keyHash, long nowNanos) {
         EndpointState at = endpoint;
-        if (at == null || at.index() < 0 || (at.health() != Health.UNHEALTHY && !at.ejected() && !place.isGone())) {
+        if (at == null
+                || at.index() < 0
+                || (at.health() != EndpointHealth.UNHEALTHY && !at.ejected() && !place.isGone())) {
             return false;
         }
         if (!place.isGone() && pool.balancer().accepts(at.index(), /* persisted= */ false)) {
@@ -262,7 +264,7 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
         }
         asked = true;
         lastRequestNanos = worker.recentNanos();
-        if (++requests == EvictionQueue.SHORT_SESSION_DATAGRAMS + 1) {
+        if (++requests == UdpEvictionQueue.SHORT_SESSION_DATAGRAMS + 1) {
             enlargeBuffers();
         }
         upstream.evictionQueue().update(this);
@@ -289,7 +291,7 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
     private boolean recoverFromUnreachable() {
         UdpFallback kept = fallback;
         if (kept != null) {
-            for (Place next = kept.nextAddress(); next != null; next = kept.nextAddress()) {
+            for (AddressState next = kept.nextAddress(); next != null; next = kept.nextAddress()) {
                 if (moveTo(next) && resend(kept.datagrams())) {
                     return true;
                 }
@@ -303,7 +305,7 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
     }
 
     /** Returns false if no socket can be opened. */
-    private boolean moveTo(Place next) {
+    private boolean moveTo(AddressState next) {
         Socket opened;
         try {
             opened = connect(worker, next);
@@ -315,7 +317,7 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
         closeSocket();
         place = next;
         socket = opened;
-        kernelDrops = new KernelDrops(opened, worker.wheel(), this::overflowed);
+        kernelDrops = new KernelDropMonitor(opened, worker.wheel(), this::overflowed);
         upstream.addresses().opened(next);
         listen();
         return true;
@@ -376,7 +378,7 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
         for (int i = 0; i < max; i++) {
             int length;
             try {
-                length = isOpen() ? socket.recvAddress(buffer.memoryAddress(), 0, Transport.MAX_DATAGRAM_BYTES) : 0;
+                length = isOpen() ? socket.recvAddress(buffer.memoryAddress(), 0, IoTransport.MAX_DATAGRAM_BYTES) : 0;
             } catch (IOException e) {
                 DropReason reason = reasonOf(e);
                 if (reason != DropReason.UNREACHABLE) {
@@ -415,13 +417,13 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
         EndpointState at = endpoint;
         if (at != null && at.index() >= 0) {
             long nowNanos = System.nanoTime();
-            pool.balancer().end(at, Outcome.SUCCESS, nowNanos - startNanos, nowNanos);
+            pool.balancer().end(at, EndpointOutcome.SUCCESS, nowNanos - startNanos, nowNanos);
             endpoint = pool.balancer().begin(at.index());
         }
     }
 
     /** Ends it. */
-    void end(Outcome outcome, long nowNanos) {
+    void end(EndpointOutcome outcome, long nowNanos) {
         EndpointState counted = endpoint;
         if (counted == null) {
             return;
@@ -431,7 +433,7 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
         endpointStats.openConnections--;
         upstream.evictionQueue().remove(this);
         closeSocket();
-        if (outcome == Outcome.CONNECT_FAILURE) {
+        if (outcome == EndpointOutcome.CONNECT_FAILURE) {
             upstream.addresses().refused(place, nowNanos);
             upstream.couldNotConnect();
             pool.publishEvents();
@@ -455,6 +457,6 @@ final class UdpSession implements EpollIoHandle, EvictionQueue.Session {
     /** The loop ends. */
     @Override
     public void close() {
-        end(Outcome.CANCELLED, System.nanoTime());
+        end(EndpointOutcome.CANCELLED, System.nanoTime());
     }
 }

@@ -1,21 +1,21 @@
 package io.headgate.proxy.l4;
 
 import io.headgate.balance.Balancer;
-import io.headgate.balance.Outcome;
-import io.headgate.balance.Policy;
-import io.headgate.balance.Tried;
-import io.headgate.handover.BoundSockets;
+import io.headgate.balance.BalancingPolicy;
+import io.headgate.balance.EndpointOutcome;
+import io.headgate.balance.TriedEndpoints;
+import io.headgate.handover.InheritedSockets;
 import io.headgate.proxy.io.TimerWheel;
-import io.headgate.proxy.resolve.AddressChoice.Place;
+import io.headgate.proxy.resolve.AddressSelector.AddressState;
 import io.headgate.proxy.route.UdpListener;
-import io.headgate.proxy.stats.Cut;
+import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.DropReason;
 import io.headgate.proxy.stats.ListenerStats;
 import io.headgate.proxy.stats.ProxyEvent;
-import io.headgate.proxy.upstream.EvictionQueue;
+import io.headgate.proxy.upstream.UdpEvictionQueue;
 import io.headgate.proxy.upstream.WorkerPool;
-import io.headgate.proxy.worker.ClientConnection;
-import io.headgate.proxy.worker.Worker;
+import io.headgate.proxy.worker.DownstreamConnection;
+import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.unix.Socket;
 import java.io.IOException;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * One worker's part of a {@link UdpListener}: its sockets and the sessions of its clients. Confined to that worker's
  * event loop. When it is no longer configured it passes on what its sessions still say, and ends with the last of them.
  */
-public final class UdpWorkerListener extends TimerWheel.Timer implements Worker.Drainable {
+public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWorker.Drainable {
     /** While ending, how often it is looked which sessions have been answered. */
     private static final long ENDING_CHECK_NANOS = 100_000_000L;
 
@@ -41,9 +41,9 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements Worker.
     /** Keeps a flood of drops away from the event sink, which all workers share and which limits the rate further. */
     private static final long DROP_EVENT_INTERVAL_NANOS = 1_000_000_000L;
 
-    private final Worker worker;
+    private final ProxyWorker worker;
     private final ListenerStats stats;
-    private final SessionTable<UdpSession.Client, UdpSession> sessions = new SessionTable<>();
+    private final UdpSessionTable<UdpSession.Client, UdpSession> sessions = new UdpSessionTable<>();
     private UdpListener listener;
     private int maxSessions;
     /** The listener's sockets; set once, when they open. */
@@ -57,7 +57,7 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements Worker.
     /** Meaningful while {@link #ending}. */
     private long endNanos;
 
-    UdpWorkerListener(Worker worker, UdpListener listener, ListenerStats stats) {
+    UdpWorkerListener(ProxyWorker worker, UdpListener listener, ListenerStats stats) {
         this.worker = worker;
         this.stats = stats;
         this.listener = listener;
@@ -97,20 +97,20 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements Worker.
 
     private static String name(UdpListenSocket socket) {
         try {
-            return BoundSockets.name(socket.fd().intValue());
+            return InheritedSockets.name(socket.fd().intValue());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     /** Its clients, the one longest silent first, for another process. */
-    void addClientsTo(List<UdpClient> all) {
+    void addClientsTo(List<UdpSessionHandover> all) {
         long nowNanos = System.nanoTime();
         Map<UdpListenSocket, String> names = new HashMap<>();
         sockets.forEach(socket -> names.put(socket, name(socket)));
         sessions.forEach((session, heardNanos) -> session.endpoint()
                 .filter(endpoint -> endpoint.index() >= 0)
-                .ifPresent(endpoint -> all.add(new UdpClient(
+                .ifPresent(endpoint -> all.add(new UdpSessionHandover(
                         listener.name(),
                         names.getOrDefault(session.client().socket(), ""),
                         session.client().local(),
@@ -125,7 +125,7 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements Worker.
      * Goes on with those clients of another process that have asked a socket of this listener, and whose endpoint is
      * still there. They are removed from {@code all}.
      */
-    void takeClients(List<UdpClient> all) {
+    void takeClients(List<UdpSessionHandover> all) {
         WorkerPool pool = worker.findPool(listener.pool().name());
         long nowNanos = System.nanoTime();
         for (UdpListenSocket socket : sockets) {
@@ -137,10 +137,10 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements Worker.
         }
     }
 
-    private boolean take(UdpClient its, UdpListenSocket listenSocket, WorkerPool pool, long nowNanos) {
+    private boolean take(UdpSessionHandover its, UdpListenSocket listenSocket, WorkerPool pool, long nowNanos) {
         int index = pool.balancer().indexOf(its.endpoint());
         Socket socket = new Socket(its.descriptor());
-        Place place = index < 0
+        AddressState place = index < 0
                 ? null
                 : pool.upstream(index).addresses().find(socket.remoteAddress()).orElse(null);
         if (place == null || !worker.descriptors().admits(its.descriptor())) {
@@ -164,14 +164,14 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements Worker.
         stats.received += length;
         UdpSession session = sessions.heard(client, nowNanos);
         if (session != null && session.shouldMove(keyHash(client, session.pool()), nowNanos)) {
-            forget(session, Outcome.CANCELLED);
+            forget(session, EndpointOutcome.CANCELLED);
         }
         if (session == null || !session.isOpen()) {
             session = begin(client, worker.nothingTried(), nowNanos);
         }
         if (session != null && !session.send(buffer, index, length)) {
             // This datagram has not been sent, so another endpoint can have it.
-            Tried tried = new Tried();
+            TriedEndpoints tried = new TriedEndpoints();
             session.endpoint().ifPresent(tried::add);
             failed(session);
             session = begin(client, tried, nowNanos);
@@ -183,7 +183,7 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements Worker.
     }
 
     /** Opens a session for a datagram, or counts the datagram as dropped and returns null. */
-    private @Nullable UdpSession begin(UdpSession.Client client, Tried tried, long nowNanos) {
+    private @Nullable UdpSession begin(UdpSession.Client client, TriedEndpoints tried, long nowNanos) {
         WorkerPool pool = worker.findPool(listener.pool().name());
         if (ending || pool == null) {
             dropped(DropReason.DRAIN, 1);
@@ -192,7 +192,7 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements Worker.
         int index = pool.pick(keyHash(client, pool), tried, nowNanos);
         if (index < 0) {
             pool.publishEvents();
-            stats.cut(index == Balancer.FULL ? Cut.OVERLOADED : Cut.NO_ENDPOINT);
+            stats.cut(index == Balancer.FULL ? DisconnectReason.OVERLOADED : DisconnectReason.NO_ENDPOINT);
             dropped(index == Balancer.FULL ? DropReason.OVERLOADED : DropReason.NO_ENDPOINT, 1);
             return null;
         }
@@ -218,8 +218,8 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements Worker.
     }
 
     private static long keyHash(UdpSession.Client client, WorkerPool pool) {
-        return pool.pool().plan().config().policy() instanceof Policy.Maglev
-                ? ClientConnection.hashOf(
+        return pool.pool().plan().config().policy() instanceof BalancingPolicy.Maglev
+                ? DownstreamConnection.hashOf(
                         client.address().getAddress().getAddress(), pool.pool().sourceKey())
                 : 0;
     }
@@ -249,26 +249,26 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements Worker.
             session.receiveBacklog();
         }
         if (session.isOpen()) {
-            stats.cut(Cut.EVICTED);
+            stats.cut(DisconnectReason.EVICTED);
             countLostReply(session, DropReason.EVICTED);
-            forget(session, Outcome.CANCELLED);
+            forget(session, EndpointOutcome.CANCELLED);
         }
     }
 
     /** Counts the reply that a closing session still expects: it will arrive at a closed port. */
     private void countLostReply(UdpSession session, DropReason reason) {
         long waitedNanos = worker.recentNanos() - session.lastRequestNanos();
-        if (!isOneWay && session.asked() && waitedNanos < EvictionQueue.REPLY_TIMEOUT_NANOS) {
+        if (!isOneWay && session.asked() && waitedNanos < UdpEvictionQueue.REPLY_TIMEOUT_NANOS) {
             dropped(reason, 1);
         }
     }
 
     /** The endpoint of a session has told that nobody listens there. */
     void failed(UdpSession session) {
-        forget(session, Outcome.CONNECT_FAILURE);
+        forget(session, EndpointOutcome.CONNECT_FAILURE);
     }
 
-    private void forget(UdpSession session, Outcome outcome) {
+    private void forget(UdpSession session, EndpointOutcome outcome) {
         if (session.isOpen()) {
             sessions.remove(session.client());
             session.end(outcome, System.nanoTime());
@@ -286,7 +286,7 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements Worker.
             return;
         }
         long idleNanos = listener.idle().toNanos();
-        sessions.expire(nowNanos, idleNanos, session -> forget(session, Outcome.CANCELLED));
+        sessions.expire(nowNanos, idleNanos, session -> forget(session, EndpointOutcome.CANCELLED));
         if (sessions.size() > 0) {
             worker.wheel().arm(this, sessions.eldestNanos() + idleNanos);
         }
@@ -306,11 +306,11 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements Worker.
             boolean awaitsReply =
                     session.asked() && !(isOneWay && nowNanos - session.startNanos() >= ONE_WAY_DRAIN_NANOS);
             if (over) {
-                stats.cut(Cut.DRAIN);
+                stats.cut(DisconnectReason.DRAIN);
                 countLostReply(session, DropReason.DRAIN);
             }
             if (over || !awaitsReply) {
-                forget(session, Outcome.CANCELLED);
+                forget(session, EndpointOutcome.CANCELLED);
             }
         }
         if (sessions.size() == 0) {
@@ -327,7 +327,7 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements Worker.
     @Override
     public void disconnect() {
         for (UdpSession session : sessions.all()) {
-            forget(session, Outcome.CANCELLED);
+            forget(session, EndpointOutcome.CANCELLED);
         }
         sockets.forEach(UdpListenSocket::close);
         worker.wheel().remove(this);

@@ -1,6 +1,6 @@
 package io.headgate.proxy.message;
 
-import io.headgate.http.FieldNames;
+import io.headgate.http.HeaderNameAliases;
 import io.headgate.http.Trailers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
  * remove} takes every line of that name away, behind the body too. Removal comes first, so that setting and removing
  * one name sets it.
  *
- * <p>A line goes if an endpoint may take its name for the one that is meant ({@link FieldNames}): who removes {@code
- * X-Role} is rid of {@code X_Role}. Who removes {@code X_Role} means that spelling alone, perhaps because {@code
+ * <p>A line goes if an endpoint may take its name for the one that is meant ({@link HeaderNameAliases}): who removes
+ * {@code X-Role} is rid of {@code X_Role}. Who removes {@code X_Role} means that spelling alone, perhaps because {@code
  * X-Role} is his own. What is set has to be the only one, however it is written.
  */
 public final class HeaderEdits {
@@ -26,7 +26,7 @@ public final class HeaderEdits {
 
     public static final HeaderEdits NONE = new HeaderEdits(Map.of(), List.of(), List.of());
 
-    /** Names whose lines do not pass, removed or replaced, as {@link FieldNames#isTakenFor} has them. */
+    /** Names whose lines do not pass, removed or replaced, as {@link HeaderNameAliases#isTakenFor} has them. */
     private final byte[][] dropped;
     /** Complete lines {@code name: value CRLF} to append. */
     private final byte[] appended;
@@ -134,7 +134,7 @@ public final class HeaderEdits {
     /** Whether lines of this name do not pass. */
     public boolean drops(byte[] bytes, int from, int to) {
         for (byte[] name : dropped) {
-            if (FieldNames.isTakenFor(name, bytes, from, to)) {
+            if (HeaderNameAliases.isTakenFor(name, bytes, from, to)) {
                 return true;
             }
         }

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.headgate.http.HeaderId;
 import io.headgate.http.MessageHead;
-import io.headgate.http.Method;
 import io.headgate.http.RequestHead;
+import io.headgate.http.RequestMethod;
 import io.headgate.http.ResponseHead;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -31,7 +31,7 @@ public final class WebSocketHandshake {
 
     /** Whether a request without a body opens a WebSocket. */
     public static boolean isRequested(RequestHead request) {
-        return request.upgradeRequested() && request.method() == Method.GET && upgradesToWebSocket(request);
+        return request.upgradeRequested() && request.method() == RequestMethod.GET && upgradesToWebSocket(request);
     }
 
     /** Whether the first Upgrade header, which is the one that is forwarded, lists {@code websocket}. */

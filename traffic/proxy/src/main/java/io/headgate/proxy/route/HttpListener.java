@@ -2,7 +2,7 @@ package io.headgate.proxy.route;
 
 import io.headgate.http.HeadLimits;
 import io.headgate.http.HostTable;
-import io.headgate.proxy.message.Networks;
+import io.headgate.proxy.message.CidrSet;
 import io.headgate.proxy.tls.ServerTls;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -30,9 +30,9 @@ public record HttpListener(
         int maxConnections,
         int http2Streams,
         Timeouts timeouts,
-        Networks trusted,
+        CidrSet trusted,
         boolean proxyProtocol,
-        Action.@Nullable Redirect redirect,
+        RouteAction.@Nullable Redirect redirect,
         HostTable<VirtualHost> hosts)
         implements Listener {
 

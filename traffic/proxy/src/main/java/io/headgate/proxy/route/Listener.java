@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /** One address that clients reach, compiled. Immutable; shared by all workers. */
 public sealed interface Listener permits HttpListener, TcpListener, UdpListener {
-    /** The operator's name for it, unique in a {@link Snapshot}. */
+    /** The operator's name for it, unique in a {@link ProxySnapshot}. */
     String name();
 
     /** Identity together with name and kind: a listener of which one changes is closed and opened anew. */

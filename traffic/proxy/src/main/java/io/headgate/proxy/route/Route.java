@@ -1,6 +1,6 @@
 package io.headgate.proxy.route;
 
-import io.headgate.http.Method;
+import io.headgate.http.RequestMethod;
 import io.headgate.http.RequestPath;
 import io.headgate.proxy.filter.HttpFilter;
 import io.headgate.proxy.message.HeaderEdits;
@@ -19,7 +19,7 @@ public final class Route {
 
     private final String host;
     private final String name;
-    private final Action action;
+    private final RouteAction action;
     private final @Nullable Rewrite rewrite;
     private final HeaderEdits requestEdits;
     private final HeaderEdits responseEdits;
@@ -40,7 +40,7 @@ public final class Route {
     public Route(
             String host,
             String name,
-            Action action,
+            RouteAction action,
             int matchedPrefixLength,
             @Nullable Rewrite rewrite,
             HeaderEdits requestEdits,
@@ -101,7 +101,7 @@ public final class Route {
         return name;
     }
 
-    public Action action() {
+    public RouteAction action() {
         return action;
     }
 
@@ -176,7 +176,11 @@ public final class Route {
      * @param statuses response statuses to repeat on
      */
     public record RetryPolicy(
-            int attempts, Set<Method> methods, boolean onConnectFailure, boolean onReset, Set<Integer> statuses) {
+            int attempts,
+            Set<RequestMethod> methods,
+            boolean onConnectFailure,
+            boolean onReset,
+            Set<Integer> statuses) {
         public static final RetryPolicy DEFAULT = new RetryPolicy(1, idempotent(), true, true, Set.of());
 
         public RetryPolicy {
@@ -188,9 +192,9 @@ public final class Route {
         }
 
         /** The idempotent methods of RFC 9110 section 9.2.2. */
-        public static Set<Method> idempotent() {
-            Set<Method> methods = EnumSet.noneOf(Method.class);
-            for (Method method : Method.values()) {
+        public static Set<RequestMethod> idempotent() {
+            Set<RequestMethod> methods = EnumSet.noneOf(RequestMethod.class);
+            for (RequestMethod method : RequestMethod.values()) {
                 if (method.idempotent()) {
                     methods.add(method);
                 }

@@ -1,7 +1,7 @@
 package io.headgate.proxy.route;
 
 import io.headgate.http.HostTable;
-import io.headgate.proxy.message.Networks;
+import io.headgate.proxy.message.CidrSet;
 import io.headgate.proxy.upstream.Pool;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -21,7 +21,7 @@ public record TcpListener(
         String name,
         InetSocketAddress bind,
         Target target,
-        Networks proxyProtocolFrom,
+        CidrSet proxyProtocolFrom,
         Duration head,
         Duration idle,
         int maxConnections,

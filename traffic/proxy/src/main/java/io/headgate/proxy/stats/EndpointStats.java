@@ -11,7 +11,7 @@ public final class EndpointStats {
     public int boundClients;
     public int inFlight;
     public int pending;
-    /** Whether the snapshot in force names the endpoint; written by {@code Worker.adopt}. */
+    /** Whether the snapshot in force names the endpoint; written by {@code ProxyWorker.adopt}. */
     public boolean configured = true;
 
     /** Nothing will be counted here any more. */

@@ -19,18 +19,18 @@ public final class ListenerStats {
     public long sent;
     public long spliced;
     public int open;
-    /** Whether the snapshot in force names the listener; written by {@code Worker.adopt}. */
+    /** Whether the snapshot in force names the listener; written by {@code ProxyWorker.adopt}. */
     public boolean configured = true;
 
     private final Map<HeadError, Long> refusedHeads = new EnumMap<>(HeadError.class);
-    private final Map<Cut, Long> cuts = new EnumMap<>(Cut.class);
+    private final Map<DisconnectReason, Long> cuts = new EnumMap<>(DisconnectReason.class);
     private final Map<DropReason, Long> drops = new EnumMap<>(DropReason.class);
 
     public void refusedHead(HeadError error) {
         refusedHeads.merge(error, 1L, Long::sum);
     }
 
-    public void cut(Cut why) {
+    public void cut(DisconnectReason why) {
         cuts.merge(why, 1L, Long::sum);
     }
 
@@ -132,7 +132,7 @@ public final class ListenerStats {
     }
 
     /** Clients that were sent away, by reason. */
-    public Map<Cut, Long> cuts() {
+    public Map<DisconnectReason, Long> cuts() {
         return Map.copyOf(cuts);
     }
 

@@ -18,7 +18,7 @@ public sealed interface ProxyEvent {
     /**
      * Clients are refused, as the process has nearly all of the descriptors that it may have. Once a minute at most.
      */
-    record Crowded(int descriptors) implements ProxyEvent {}
+    record DescriptorsLow(int descriptors) implements ProxyEvent {}
 
     /** A UDP listener has lost datagrams. At most once a minute for each listener and reason. */
     record DatagramsDropped(String listener, DropReason reason) implements ProxyEvent {}

@@ -25,7 +25,7 @@ public final class ClientHelloHandler extends AbstractSniHandler<Integer> {
 
     private final ServerTls tls;
     private final IntConsumer shown;
-    private ClientOffer offer = ClientOffer.UNKNOWN;
+    private ClientHelloOffer offer = ClientHelloOffer.UNKNOWN;
     private boolean refused;
 
     /** @param shown is told the certificate that a client is shown who names a host */
@@ -37,7 +37,7 @@ public final class ClientHelloHandler extends AbstractSniHandler<Integer> {
 
     @Override
     protected Future<Integer> lookup(ChannelHandlerContext context, @Nullable ByteBuf hello) throws Exception {
-        offer = ClientOffer.read(hello);
+        offer = ClientHelloOffer.read(hello);
         return super.lookup(context, hello);
     }
 

@@ -61,7 +61,7 @@ public final class ServerTls {
     private final List<CertifiedKey> keys;
     private final MinVersion minVersion;
     private final List<String> protocols;
-    private final CertificateChoice certificates;
+    private final CertificateSelector certificates;
 
     /**
      * One for each of {@link #keys}, null until a client is shown it: hosters have thousands of certificates, and few
@@ -70,7 +70,7 @@ public final class ServerTls {
     private final AtomicReferenceArray<@Nullable SslContext> contexts;
 
     private ServerTls(
-            List<CertifiedKey> keys, MinVersion minVersion, List<String> protocols, CertificateChoice certificates) {
+            List<CertifiedKey> keys, MinVersion minVersion, List<String> protocols, CertificateSelector certificates) {
         this.keys = List.copyOf(keys);
         this.minVersion = minVersion;
         this.protocols = protocols;
@@ -81,7 +81,7 @@ public final class ServerTls {
     /**
      * Prepares what clients are shown.
      *
-     * @param keys at least one, in the order of preference; see {@link CertificateChoice}
+     * @param keys at least one, in the order of preference; see {@link CertificateSelector}
      * @param http2 whether HTTP/2 is agreed on with clients that know it
      * @param before what the listener showed until now; what is the same goes on, and so do the sessions of clients who
      *     come back
@@ -100,7 +100,7 @@ public final class ServerTls {
         }
         try {
             var choice =
-                    CertificateChoice.of(keys.stream().map(CertifiedKey::leaf).toList());
+                    CertificateSelector.of(keys.stream().map(CertifiedKey::leaf).toList());
             var tls = new ServerTls(keys, minVersion, protocols, choice);
             if (before != null && isAlike) {
                 tls.keepContexts(before);
@@ -126,7 +126,7 @@ public final class ServerTls {
         }
     }
 
-    public CertificateChoice certificates() {
+    public CertificateSelector certificates() {
         return certificates;
     }
 

@@ -1,6 +1,6 @@
 package io.headgate.proxy.tls;
 
-import io.headgate.proxy.io.Transport;
+import io.headgate.proxy.io.IoTransport;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslProvider;
 import java.security.GeneralSecurityException;
@@ -42,7 +42,7 @@ public final class TlsLibrary {
     }
 
     public static SslProvider provider() {
-        synchronized (Transport.BEGINNING) {
+        synchronized (IoTransport.BEGINNING) {
             return Loaded.PROVIDER;
         }
     }

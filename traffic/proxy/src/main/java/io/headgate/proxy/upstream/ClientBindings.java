@@ -1,9 +1,9 @@
 package io.headgate.proxy.upstream;
 
 import io.headgate.http.ResponseHead;
-import io.headgate.proxy.message.Client;
 import io.headgate.proxy.message.ConnectionAuth;
 import io.headgate.proxy.message.HeaderEdits;
+import io.headgate.proxy.message.RequestOrigin;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>NTLM and Negotiate authenticate the connection, not the request (RFC 4559, section 6): the endpoint serves every
  * later request on it as the same user, and a handshake has to stay on one connection. So a request with such
- * credentials gets an {@link Upstream} of its own, which also takes the client's later requests to that pool, and whose
- * connections close with the client's.
+ * credentials gets a {@link ConnectionPool} of its own, which also takes the client's later requests to that pool, and
+ * whose connections close with the client's.
  *
  * <p>A binding begins before the credentials are sent, whatever the response: only the endpoint knows whether it has
  * accepted them. A challenge alone authenticates nothing and binds nothing. {@code Proxy-Authorization} is hop-by-hop
@@ -52,8 +52,8 @@ public final class ClientBindings {
         }
 
         /** Returns the client's own connections to an endpoint of the pool, or null if it has none. */
-        public @Nullable Upstream upstream() {
-            Upstream own = upstreams.get(key);
+        public @Nullable ConnectionPool upstream() {
+            ConnectionPool own = upstreams.get(key);
             boolean isUsable = own != null && !own.retired() && (!key.isHandshakeOnly() || challenged.contains(own));
             return isUsable ? own : null;
         }
@@ -62,9 +62,9 @@ public final class ClientBindings {
          * Begins a try at the endpoint of {@code shared}, and returns the upstream for it. Credentials bind the client
          * to that endpoint, in place of any other endpoint of the pool.
          */
-        public Upstream beginTry(Upstream shared) {
+        public ConnectionPool beginTry(ConnectionPool shared) {
             isChallenged = false;
-            Upstream own = upstream();
+            ConnectionPool own = upstream();
             if (own != null && own.endpoint().equals(shared.endpoint())) {
                 challenged.remove(own);
                 return own;
@@ -72,16 +72,16 @@ public final class ClientBindings {
             return hasCredentials ? bindTo(shared) : shared;
         }
 
-        private Upstream bindTo(Upstream shared) {
-            Upstream bound = shared.bind(this::forget);
-            Upstream replaced = upstreams.put(key, bound);
+        private ConnectionPool bindTo(ConnectionPool shared) {
+            ConnectionPool bound = shared.bind(this::forget);
+            ConnectionPool replaced = upstreams.put(key, bound);
             if (replaced != null) {
                 replaced.unbind();
             }
             return bound;
         }
 
-        private void forget(Upstream bound) {
+        private void forget(ConnectionPool bound) {
             upstreams.remove(key, bound);
             challenged.remove(bound);
         }
@@ -91,7 +91,7 @@ public final class ClientBindings {
         }
 
         /** Ends the try for which {@link #beginTry} returned {@code used}. */
-        public void endTry(Upstream used) {
+        public void endTry(ConnectionPool used) {
             if (isChallenged && used.equals(upstreams.get(key))) {
                 challenged.add(used);
             } else if (key.isHandshakeOnly()) {
@@ -102,9 +102,9 @@ public final class ClientBindings {
     }
 
     /** Each entry has a connection or a pending request, so the pools' limits bound the size. */
-    private final Map<Key, Upstream> upstreams = new HashMap<>();
+    private final Map<Key, ConnectionPool> upstreams = new HashMap<>();
     /** The handshake-only upstreams that await the next message of their handshake. */
-    private final Set<Upstream> challenged = new HashSet<>();
+    private final Set<ConnectionPool> challenged = new HashSet<>();
 
     /**
      * Returns the binding to {@code pool} of the client whose request was read last.
@@ -112,7 +112,7 @@ public final class ClientBindings {
      * @param edits the route's rules for request headers
      * @param hasClientCredentials see {@link ConnectionAuth#isForwarded}
      */
-    public Binding binding(Pool pool, Client client, HeaderEdits edits, boolean hasClientCredentials) {
+    public Binding binding(Pool pool, RequestOrigin client, HeaderEdits edits, boolean hasClientCredentials) {
         Key key = new Key(
                 pool.name(),
                 ByteBuffer.wrap(client.keptAddress()),
@@ -123,6 +123,6 @@ public final class ClientBindings {
 
     /** Ends every binding, because the client connection has closed. */
     public void close() {
-        List.copyOf(upstreams.values()).forEach(Upstream::unbind);
+        List.copyOf(upstreams.values()).forEach(ConnectionPool::unbind);
     }
 }

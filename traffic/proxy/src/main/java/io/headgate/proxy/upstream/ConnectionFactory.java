@@ -2,7 +2,7 @@ package io.headgate.proxy.upstream;
 
 /** Creates the protocol handlers of one worker's upstream connections. They are not connected yet. */
 public interface ConnectionFactory {
-    ExclusiveConnection exclusive(Upstream upstream);
+    ExclusiveConnection exclusive(ConnectionPool upstream);
 
-    MultiplexedConnection multiplexed(Upstream upstream);
+    MultiplexedConnection multiplexed(ConnectionPool upstream);
 }

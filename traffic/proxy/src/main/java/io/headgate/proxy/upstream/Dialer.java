@@ -1,7 +1,7 @@
 package io.headgate.proxy.upstream;
 
-import io.headgate.proxy.resolve.AddressChoice;
-import io.headgate.proxy.resolve.AddressChoice.Place;
+import io.headgate.proxy.resolve.AddressSelector;
+import io.headgate.proxy.resolve.AddressSelector.AddressState;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
@@ -15,7 +15,7 @@ final class Dialer {
     /** Told once how it ended. */
     interface Outcome {
         /** Bytes can be sent. The place counts a connection, which whoever is told gives back when it ends. */
-        void connected(Channel channel, Place place);
+        void connected(Channel channel, AddressState place);
 
         /** No address has accepted, or the one that did refused TLS. */
         void failed();
@@ -23,15 +23,15 @@ final class Dialer {
 
     private final WorkerPools pools;
     private final Pool pool;
-    private final AddressChoice addresses;
+    private final AddressSelector addresses;
     private final ChannelHandler handler;
     private final Outcome outcome;
-    private final List<Place> order;
+    private final List<AddressState> order;
     private final long deadlineNanos;
     /** Places of {@link #order} that have been tried. */
     private int tried;
 
-    private Dialer(WorkerPools pools, Pool pool, AddressChoice addresses, ChannelHandler handler, Outcome outcome) {
+    private Dialer(WorkerPools pools, Pool pool, AddressSelector addresses, ChannelHandler handler, Outcome outcome) {
         this.pools = pools;
         this.pool = pool;
         this.addresses = addresses;
@@ -44,7 +44,7 @@ final class Dialer {
 
     /** @param handler gets the connection; added when there is one */
     static void connect(
-            WorkerPools pools, Pool pool, AddressChoice addresses, ChannelHandler handler, Outcome outcome) {
+            WorkerPools pools, Pool pool, AddressSelector addresses, ChannelHandler handler, Outcome outcome) {
         new Dialer(pools, pool, addresses, handler, outcome).next();
     }
 
@@ -54,10 +54,10 @@ final class Dialer {
             outcome.failed();
             return;
         }
-        Place place = order.get(tried++);
+        AddressState place = order.get(tried++);
         addresses.opened(place);
         ChannelFuture connected =
-                pools.connect(place.address(), AddressChoice.patienceNanos(leftNanos, tried == order.size()));
+                pools.connect(place.address(), AddressSelector.patienceNanos(leftNanos, tried == order.size()));
         connected.addListener(_ -> {
             if (connected.isSuccess()) {
                 addresses.accepted(place);
@@ -70,11 +70,11 @@ final class Dialer {
         });
     }
 
-    private void accepted(ChannelFuture connected, Place place) {
+    private void accepted(ChannelFuture connected, AddressState place) {
         Channel channel = connected.channel();
         pools.lostHosts().watch(channel);
-        channel.pipeline().addLast(new BackInitializer(handler, pool, place.address()));
-        ChannelFuture ready = pool.tls() == null ? connected : BackInitializer.afterHandshake(connected);
+        channel.pipeline().addLast(new UpstreamChannelInitializer(handler, pool, place.address()));
+        ChannelFuture ready = pool.tls() == null ? connected : UpstreamChannelInitializer.afterHandshake(connected);
         ready.addListener(_ -> {
             if (ready.isSuccess()) {
                 outcome.connected(channel, place);

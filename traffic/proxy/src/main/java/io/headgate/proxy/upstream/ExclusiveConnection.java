@@ -4,12 +4,12 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 
 /**
- * An upstream connection that carries one request at a time, as in HTTP/1. It reports to its {@link Upstream} when it
- * is free again and when it has closed. Confined to one event loop.
+ * An upstream connection that carries one request at a time, as in HTTP/1. It reports to its {@link ConnectionPool}
+ * when it is free again and when it has closed. Confined to one event loop.
  */
-public interface ExclusiveConnection extends Back, ChannelHandler {
+public interface ExclusiveConnection extends UpstreamStream, ChannelHandler {
     /** Sets the request that the connection is being opened for. */
-    void reserve(Caller caller);
+    void reserve(UpstreamCallback caller);
 
     /** Called when the connection is established, TLS included. */
     void connected(Channel channel);
@@ -18,7 +18,7 @@ public interface ExclusiveConnection extends Back, ChannelHandler {
     void connectFailed();
 
     /** Starts the next request. */
-    void begin(Caller caller);
+    void begin(UpstreamCallback caller);
 
     /** Called when the connection is kept for reuse; starts its idle timeout. */
     void becameIdle();

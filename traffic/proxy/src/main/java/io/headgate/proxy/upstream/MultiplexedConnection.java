@@ -3,8 +3,9 @@ package io.headgate.proxy.upstream;
 import io.netty.channel.ChannelHandler;
 
 /**
- * An upstream connection that carries concurrent requests as streams, as in HTTP/2. It reports to its {@link Upstream}
- * when it can take more streams, when it takes no more and when it has closed. Confined to one event loop.
+ * An upstream connection that carries concurrent requests as streams, as in HTTP/2. It reports to its {@link
+ * ConnectionPool} when it can take more streams, when it takes no more and when it has closed. Confined to one event
+ * loop.
  */
 public interface MultiplexedConnection {
     /** The stream limit until an endpoint has sent its own: the minimum that RFC 9113, section 6.5.2 recommends. */
@@ -22,10 +23,10 @@ public interface MultiplexedConnection {
     boolean isIdle();
 
     /** Returns false while {@code caller} has to wait for the endpoint's settings, which may allow WebSockets. */
-    boolean isReadyFor(Caller caller);
+    boolean isReadyFor(UpstreamCallback caller);
 
     /** Opens a stream for {@code caller}, or fails its attempt if the endpoint does not support it. */
-    void begin(Caller caller);
+    void begin(UpstreamCallback caller);
 
     /** Takes no more streams, and closes after the last one. */
     void retire();

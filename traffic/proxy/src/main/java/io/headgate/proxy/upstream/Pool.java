@@ -4,8 +4,8 @@ import io.headgate.balance.BalancerPlan;
 import io.headgate.balance.CookieSecret;
 import io.headgate.balance.HealthPolicy;
 import io.headgate.pki.AddressText;
-import io.headgate.preamble.ProxyHeader;
-import io.headgate.proxy.resolve.Destination;
+import io.headgate.preamble.ProxyProtocolHeader;
+import io.headgate.proxy.resolve.EndpointDestination;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A set of endpoints that can serve the same requests, and how one is chosen and spoken to. Immutable; shared by all
  * workers.
  *
- * @param name unique in a {@code Snapshot}; state carries over from one snapshot to the next by name
+ * @param name unique in a {@code ProxySnapshot}; state carries over from one snapshot to the next by name
  * @param plan how an endpoint is chosen; its endpoints are those of {@code endpoints}, in the same order
  * @param hashKey what a consistent hash and header persistence are computed from
  * @param protocol what endpoints speak
@@ -32,8 +32,8 @@ public record Pool(
         List<Endpoint> endpoints,
         HashKey hashKey,
         Protocol protocol,
-        @Nullable ClientTls tls,
-        ProxyHeader.@Nullable Version proxyHeader,
+        @Nullable UpstreamTls tls,
+        ProxyProtocolHeader.@Nullable Version proxyHeader,
         @Nullable Persistence persistence,
         @Nullable HealthCheck health,
         Timeouts timeouts,
@@ -56,25 +56,25 @@ public record Pool(
      * @param id the same as in the plan: {@code site/address:port}
      * @param label the id as logs show it, with an IPv6 address in canonical form
      */
-    public record Endpoint(String id, String label, String site, Destination destination) {
-        public Endpoint(String id, String site, Destination destination) {
+    public record Endpoint(String id, String label, String site, EndpointDestination destination) {
+        public Endpoint(String id, String site, EndpointDestination destination) {
             this(id, AddressText.canonical(id), site, destination);
         }
 
         public Endpoint(String id, String site, InetSocketAddress address) {
-            this(id, site, new Destination.Fixed(address));
+            this(id, site, new EndpointDestination.Fixed(address));
         }
 
         /** For people: what the name stands for, or why for nothing. */
         public String whereabouts() {
-            return destination instanceof Destination.Named(var name, var _) ? name.whereabouts() : label;
+            return destination instanceof EndpointDestination.Named(var name, var _) ? name.whereabouts() : label;
         }
 
         /** The address to use now, the first one of several; where a name has none, one that takes no connections. */
         public InetSocketAddress address() {
             return switch (destination) {
-                case Destination.Fixed(var address) -> address;
-                case Destination.Named named -> {
+                case EndpointDestination.Fixed(var address) -> address;
+                case EndpointDestination.Named named -> {
                     List<InetSocketAddress> addresses = named.addresses();
                     yield addresses.isEmpty() ? named.nobody() : addresses.getFirst();
                 }
@@ -131,7 +131,10 @@ public record Pool(
      * @param proxyHeader the PROXY header that starts each probe's connection; null for none
      */
     public record HealthCheck(
-            HealthPolicy policy, Probe probe, @Nullable Integer port, ProxyHeader.@Nullable Version proxyHeader) {
+            HealthPolicy policy,
+            Probe probe,
+            @Nullable Integer port,
+            ProxyProtocolHeader.@Nullable Version proxyHeader) {
         /** Creates a check of the endpoint's own port, without a PROXY header. */
         public HealthCheck(HealthPolicy policy, Probe probe) {
             this(policy, probe, null, null);

@@ -3,9 +3,9 @@ package io.headgate.proxy.upstream;
 import io.headgate.balance.BalanceEvent;
 import io.headgate.balance.Balancer;
 import io.headgate.balance.CookieSecret;
-import io.headgate.balance.PersistenceCookies;
 import io.headgate.balance.RetryBudget;
-import io.headgate.balance.Tried;
+import io.headgate.balance.StickyCookies;
+import io.headgate.balance.TriedEndpoints;
 import io.headgate.proxy.stats.ProxyEvent;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
@@ -23,10 +23,10 @@ public final class WorkerPool {
     private final WorkerPools pools;
     private Pool pool;
     private Balancer balancer;
-    private Upstream[] upstreams;
+    private ConnectionPool[] upstreams;
     private RetryBudget retryBudget;
     /** Null before they are asked for. */
-    private @Nullable PersistenceCookies cookies;
+    private @Nullable StickyCookies cookies;
 
     private boolean hasUdpSessions;
 
@@ -34,7 +34,7 @@ public final class WorkerPool {
         this.pools = pools;
         this.pool = pool;
         balancer = new Balancer(pool.plan(), nowNanos);
-        upstreams = new Upstream[0];
+        upstreams = new ConnectionPool[0];
         retryBudget = newBudget(pool, nowNanos);
         connectUpstreams(Map.of());
     }
@@ -48,9 +48,9 @@ public final class WorkerPool {
         if (next.equals(pool)) {
             return false;
         }
-        Map<String, Upstream> old = new HashMap<>();
+        Map<String, ConnectionPool> old = new HashMap<>();
         boolean sameWire = Objects.equals(next.tls(), pool.tls()) && next.protocol() == pool.protocol();
-        for (Upstream upstream : upstreams) {
+        for (ConnectionPool upstream : upstreams) {
             old.put(upstream.endpoint().id(), upstream);
         }
         if (!next.retryBudget().equals(pool.retryBudget())) {
@@ -58,32 +58,32 @@ public final class WorkerPool {
         }
         balancer = balancer.successor(next.plan(), nowNanos);
         pool = next;
-        Map<String, Upstream> kept = new HashMap<>();
+        Map<String, ConnectionPool> kept = new HashMap<>();
         for (Pool.Endpoint endpoint : next.endpoints()) {
-            Upstream upstream = old.get(endpoint.id());
+            ConnectionPool upstream = old.get(endpoint.id());
             if (upstream != null && sameWire && upstream.endpoint().address().equals(endpoint.address())) {
                 kept.put(endpoint.id(), upstream);
                 old.remove(endpoint.id());
             }
         }
         connectUpstreams(kept);
-        for (Upstream removed : old.values()) {
+        for (ConnectionPool removed : old.values()) {
             removed.retire();
         }
         return true;
     }
 
-    private void connectUpstreams(Map<String, Upstream> kept) {
+    private void connectUpstreams(Map<String, ConnectionPool> kept) {
         int perWorkerConnections =
                 Math.max(1, -Math.floorDiv(-pool.plan().config().limits().connections(), pools.workerCount()));
         int perWorkerPending =
                 Math.max(1, -Math.floorDiv(-pool.plan().config().limits().pending(), pools.workerCount()));
-        Upstream[] next = new Upstream[pool.endpoints().size()];
+        ConnectionPool[] next = new ConnectionPool[pool.endpoints().size()];
         for (int i = 0; i < next.length; i++) {
             Pool.Endpoint endpoint = pool.endpoints().get(i);
-            Upstream upstream = kept.get(endpoint.id());
+            ConnectionPool upstream = kept.get(endpoint.id());
             if (upstream == null) {
-                upstream = new Upstream(pools, pool, endpoint, pools.endpointStats(pool.name(), endpoint.id()));
+                upstream = new ConnectionPool(pools, pool, endpoint, pools.endpointStats(pool.name(), endpoint.id()));
             }
             upstream.configure(pool, perWorkerConnections, perWorkerPending);
             next[i] = upstream;
@@ -104,7 +104,7 @@ public final class WorkerPool {
      * connections do not.
      */
     void retire() {
-        for (Upstream upstream : upstreams) {
+        for (ConnectionPool upstream : upstreams) {
             upstream.retire();
         }
     }
@@ -124,7 +124,7 @@ public final class WorkerPool {
      * @param tried endpoints to avoid if there are others; those that are full are added
      * @return an index, {@link Balancer#NONE} or {@link Balancer#FULL}
      */
-    public int pick(long keyHash, Tried tried, long nowNanos) {
+    public int pick(long keyHash, TriedEndpoints tried, long nowNanos) {
         if (hasUdpSessions) {
             evictUdpSessions(nowNanos);
         }
@@ -149,7 +149,7 @@ public final class WorkerPool {
 
     private void makeRoom(int index, boolean isPoolFull, long nowNanos) {
         while (isFull(index)) {
-            EvictionQueue.Session session = upstreams[index].evictionQueue().next(isPoolFull, nowNanos);
+            UdpEvictionQueue.Session session = upstreams[index].evictionQueue().next(isPoolFull, nowNanos);
             if (session == null) {
                 return;
             }
@@ -163,7 +163,7 @@ public final class WorkerPool {
                         >= pool.plan().config().limits().requests();
     }
 
-    private int pickWithRoom(long keyHash, Tried tried, long nowNanos) {
+    private int pickWithRoom(long keyHash, TriedEndpoints tried, long nowNanos) {
         boolean hasFailed = tried.count() > 0;
         for (int full = 0; full <= upstreams.length; full++) {
             int index = balancer.pick(keyHash, pools.random(), tried, nowNanos);
@@ -182,7 +182,7 @@ public final class WorkerPool {
         return Balancer.FULL;
     }
 
-    public Upstream upstream(int index) {
+    public ConnectionPool upstream(int index) {
         return upstreams[index];
     }
 
@@ -195,15 +195,15 @@ public final class WorkerPool {
     }
 
     /** What reads and writes the clients' cookies, under the secrets that are good now; null if the pool has none. */
-    public @Nullable PersistenceCookies cookies() {
+    public @Nullable StickyCookies cookies() {
         if (!(pool.persistence() instanceof Pool.Persistence.SignedCookie signed)) {
             return null;
         }
         List<CookieSecret> secrets = signed.secrets().get();
-        PersistenceCookies known = cookies;
+        StickyCookies known = cookies;
         if (known == null || !known.areUnder(secrets)) {
             List<String> ids = pool.endpoints().stream().map(Pool.Endpoint::id).toList();
-            known = new PersistenceCookies(secrets, pool.name(), ids);
+            known = new StickyCookies(secrets, pool.name(), ids);
             cookies = known;
         }
         return known;
@@ -223,8 +223,8 @@ public final class WorkerPool {
         for (BalanceEvent event : balancer.takeEvents()) {
             pools.publish(new ProxyEvent.Balance(pool.name(), pools.workerIndex(), event));
         }
-        ClientTls tls = pool.tls();
-        ClientTls.Failure failure = tls == null ? null : tls.takeFailure();
+        UpstreamTls tls = pool.tls();
+        UpstreamTls.Failure failure = tls == null ? null : tls.takeFailure();
         if (failure != null) {
             pools.publish(new ProxyEvent.TlsFailed(pool.name(), idOf(failure.address()), failure.why()));
         }

@@ -1,10 +1,10 @@
 package io.headgate.proxy.upstream;
 
 import io.headgate.balance.Balancer;
-import io.headgate.balance.Health;
-import io.headgate.proxy.io.LostHosts;
+import io.headgate.balance.EndpointHealth;
+import io.headgate.proxy.io.DeadPeerDetector;
+import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.io.TimerWheel;
-import io.headgate.proxy.io.Transport;
 import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.stats.ProxyEvent;
 import io.headgate.proxy.stats.ProxyStats;
@@ -39,10 +39,10 @@ public final class WorkerPools {
     private final int workerIndex;
     private final int workerCount;
     private final EventLoop loop;
-    private final Transport transport;
+    private final IoTransport transport;
     private final Map<ChannelOption<?>, Integer> keepAlive;
     private final TimerWheel wheel;
-    private final LostHosts lostHosts;
+    private final DeadPeerDetector lostHosts;
     private final ProxyEvent.Sink events;
     private final SplittableRandom random;
     private final ConnectionFactory connections;
@@ -57,7 +57,7 @@ public final class WorkerPools {
             int workerIndex,
             int workerCount,
             EventLoop loop,
-            Transport transport,
+            IoTransport transport,
             TimerWheel wheel,
             ProxyEvent.Sink events,
             SplittableRandom random,
@@ -68,7 +68,7 @@ public final class WorkerPools {
         this.transport = transport;
         keepAlive = transport.keepAlive();
         this.wheel = wheel;
-        lostHosts = new LostHosts(wheel);
+        lostHosts = new DeadPeerDetector(wheel);
         this.events = events;
         this.random = random;
         this.connections = connections;
@@ -124,7 +124,7 @@ public final class WorkerPools {
     }
 
     /** Applies the result of active health checks. An endpoint that is no longer configured is ignored. */
-    public void healthChecked(String poolName, String endpoint, Health health) {
+    public void healthChecked(String poolName, String endpoint, EndpointHealth health) {
         WorkerPool pool = pools.get(poolName);
         int index = pool == null ? -1 : pool.balancer().indexOf(endpoint);
         if (pool != null && index >= 0) {
@@ -134,7 +134,7 @@ public final class WorkerPools {
     }
 
     /** Called when an endpoint's name is first resolved or its addresses change. Does not wait for a health check. */
-    void addressesChanged(Upstream upstream) {
+    void addressesChanged(ConnectionPool upstream) {
         WorkerPool pool = pools.get(upstream.pool().name());
         int index =
                 pool == null ? -1 : pool.balancer().indexOf(upstream.endpoint().id());
@@ -144,7 +144,7 @@ public final class WorkerPools {
     }
 
     private static void updateHealth(WorkerPool pool, int index) {
-        Health known = pool.balancer().endpoint(index).health();
+        EndpointHealth known = pool.balancer().endpoint(index).health();
         pool.balancer().health(index, pool.upstream(index).health(known), System.nanoTime());
         pool.publishEvents();
     }
@@ -194,7 +194,7 @@ public final class WorkerPools {
         return bootstrap.connect(address);
     }
 
-    LostHosts lostHosts() {
+    DeadPeerDetector lostHosts() {
         return lostHosts;
     }
 

@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 public final class FilterChain implements FilterContext {
     private static final FilterResult FAILED = new FilterResult.Respond(LocalResponse.error(500, "filter-error"));
 
-    private final Worker worker;
+    private final ProxyWorker worker;
 
     // Null before the first request.
     private @Nullable Route route;
     private @Nullable RouteStats stats;
     private @Nullable RequestHead head;
-    private @Nullable ClientConnection client;
+    private @Nullable DownstreamConnection client;
 
     private @Nullable Pool pool;
     private long nowNanos;
@@ -44,7 +44,7 @@ public final class FilterChain implements FilterContext {
     /** The path of a suspended request. */
     private @Nullable RequestPath savedPath;
 
-    FilterChain(Worker worker) {
+    FilterChain(ProxyWorker worker) {
         this.worker = worker;
     }
 
@@ -58,7 +58,7 @@ public final class FilterChain implements FilterContext {
             RouteStats stats,
             @Nullable Pool pool,
             RequestHead head,
-            ClientConnection client,
+            DownstreamConnection client,
             long nowNanos) {
         this.route = route;
         this.stats = stats;
@@ -157,7 +157,7 @@ public final class FilterChain implements FilterContext {
         return pool;
     }
 
-    public ClientConnection client() {
+    public DownstreamConnection client() {
         return Objects.requireNonNull(client);
     }
 
@@ -215,11 +215,11 @@ public final class FilterChain implements FilterContext {
     }
 
     private static final class Handle implements Resumer {
-        private final Worker worker;
+        private final ProxyWorker worker;
         /** Null unless the request is suspended by this handle's filter. Confined to the event loop. */
         private @Nullable Consumer<HttpFilter> onResume;
 
-        private Handle(Worker worker) {
+        private Handle(ProxyWorker worker) {
             this.worker = worker;
         }
 

@@ -16,7 +16,7 @@ public final class HeldRequests {
     /** How long a place may be free that another loop has made: one tick of the wheel. */
     private static final long LOOK_NANOS = TimerWheel.TICK_MILLIS * 1_000_000L;
 
-    private final Worker worker;
+    private final ProxyWorker worker;
     private final Map<String, TimedQueue> queues = new HashMap<>();
     /** Queues whose requests have turns: those that somebody waits in. */
     private int turnQueues;
@@ -106,7 +106,7 @@ public final class HeldRequests {
         }
     }
 
-    HeldRequests(Worker worker) {
+    HeldRequests(ProxyWorker worker) {
         this.worker = worker;
     }
 

@@ -2,10 +2,10 @@ package io.headgate.proxy.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
-import io.headgate.proxy.testing.Wire;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import java.util.concurrent.ExecutorService;
@@ -53,7 +53,8 @@ class BackPressureTest {
                     }
                     wire.send(ScriptedEndpoint.ok("all"));
                 });
-                Wire upload = proxy.serve(SnapshotBuilder.to(slow)).connect()) {
+                RawHttp1Connection upload =
+                        proxy.serve(SnapshotBuilder.to(slow)).connect()) {
             long before = directBytes();
             Future<?> sending = client.submit(() -> {
                 byte[] block = new byte[64 * 1024];
@@ -95,7 +96,7 @@ class BackPressureTest {
                         sent.addAndGet(block.length);
                     }
                 });
-                Wire slow = proxy.serve(SnapshotBuilder.to(eager)).connect()) {
+                RawHttp1Connection slow = proxy.serve(SnapshotBuilder.to(eager)).connect()) {
             long before = directBytes();
             slow.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n").readHead();
             long received = 0;

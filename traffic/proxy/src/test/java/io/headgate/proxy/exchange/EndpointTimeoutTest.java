@@ -3,10 +3,10 @@ package io.headgate.proxy.exchange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.balance.EndpointLimits;
+import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
-import io.headgate.proxy.testing.Wire;
 import io.headgate.proxy.upstream.Pool;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -46,7 +46,7 @@ class EndpointTimeoutTest {
     @Test
     void aRequestThatTakesTooLongAsAWholeGets504AndTheConnectionStays() throws Exception {
         try (ScriptedEndpoint silent = new ScriptedEndpoint(SILENT);
-                Wire client =
+                RawHttp1Connection client =
                         proxy.serve(SnapshotBuilder.to(silent).timeout(SHORT)).connect()) {
             for (int i = 0; i < 2; i++) {
                 assertThat(client.send(GET).read().status()).isEqualTo(504);
@@ -64,7 +64,7 @@ class EndpointTimeoutTest {
                     wire.send("HTTP/1.1 200 OK\r\ncontent-length: 100\r\n\r\nhalf");
                     wire.readRest();
                 });
-                Wire client =
+                RawHttp1Connection client =
                         proxy.serve(SnapshotBuilder.to(slow).timeout(SHORT)).connect()) {
             client.send(GET);
             assertThat(client.readHead()).startsWith("HTTP/1.1 200");
@@ -83,7 +83,7 @@ class EndpointTimeoutTest {
                     assertThat(go.await(20, TimeUnit.SECONDS)).isTrue();
                     wire.send("half");
                 });
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)
+                RawHttp1Connection client = proxy.serve(SnapshotBuilder.to(endpoint)
                                 .poolTimeouts(new Pool.Timeouts(Duration.ofSeconds(2), Duration.ofMinutes(1), SHORT)))
                         .connect()) {
             client.send(GET);
@@ -115,15 +115,16 @@ class EndpointTimeoutTest {
                         wire.send(ScriptedEndpoint.ok("served"));
                     }
                 });
-                Wire first = proxy.serve(SnapshotBuilder.to(endpoint).endpointLimits(new EndpointLimits(1, 1, 100)))
+                RawHttp1Connection first = proxy.serve(
+                                SnapshotBuilder.to(endpoint).endpointLimits(new EndpointLimits(1, 1, 100)))
                         .connect();
-                Wire second = proxy.connect()) {
+                RawHttp1Connection second = proxy.connect()) {
             first.send(GET);
             endpoint.awaitRequest();
             second.send(GET);
             RunningProxy.await(
                     "the second to wait", () -> proxy.endpointStats(endpoint).pending() == 1);
-            Wire.Message refused = proxy.get("/");
+            RawHttp1Connection.Message refused = proxy.get("/");
             assertThat(refused.status()).isEqualTo(503);
             assertThat(refused.body()).contains("overloaded");
             go.countDown();

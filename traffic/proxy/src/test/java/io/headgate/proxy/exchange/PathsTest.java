@@ -2,10 +2,10 @@ package io.headgate.proxy.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
-import io.headgate.proxy.testing.Wire;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,7 +48,8 @@ class PathsTest {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.saying("x")) {
             proxy.serve(SnapshotBuilder.to(endpoint));
             String hops = target.equals("*") ? "" : "Max-Forwards: 0\r\n";
-            Wire.Message answer = proxy.exchange("OPTIONS " + target + " HTTP/1.1\r\nHost: a\r\n" + hops + "\r\n");
+            RawHttp1Connection.Message answer =
+                    proxy.exchange("OPTIONS " + target + " HTTP/1.1\r\nHost: a\r\n" + hops + "\r\n");
             assertThat(answer.status()).isEqualTo(200);
             assertThat(endpoint.requests()).isEmpty();
         }

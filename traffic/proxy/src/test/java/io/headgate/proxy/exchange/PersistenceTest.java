@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.balance.CookieSecret;
+import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
 import io.headgate.proxy.testing.TestCertificate;
-import io.headgate.proxy.testing.Wire;
 import io.headgate.proxy.upstream.Pool;
 import java.time.Duration;
 import java.util.HashSet;
@@ -51,10 +51,10 @@ class PersistenceTest {
         proxy.serve(SnapshotBuilder.to(one, two, three).persistence(COOKIE));
         Set<String> met = new HashSet<>();
         for (int client = 0; client < 6; client++) {
-            Wire.Message first = proxy.get("/");
+            RawHttp1Connection.Message first = proxy.get("/");
             met.add(first.body());
             for (int i = 0; i < 5; i++) {
-                Wire.Message next = get(cookie(first));
+                RawHttp1Connection.Message next = get(cookie(first));
                 assertThat(next.body()).isEqualTo(first.body());
                 assertThat(next.field("set-cookie")).as("it has one").isEmpty();
             }
@@ -84,7 +84,7 @@ class PersistenceTest {
         for (String cookie : List.of(forged, "hg=", "hg=x", "hg=" + "A".repeat(40), "other=" + genuine.substring(3))) {
             Set<String> met = new HashSet<>();
             for (int i = 0; i < 12; i++) {
-                Wire.Message response = get(cookie);
+                RawHttp1Connection.Message response = get(cookie);
                 met.add(response.body());
                 assertThat(response.field("set-cookie")).as(cookie).isPresent();
             }
@@ -97,7 +97,7 @@ class PersistenceTest {
         proxy.serve(SnapshotBuilder.to(one, two).persistence(COOKIE));
         String cookie = cookieFor("one");
         proxy.serve(SnapshotBuilder.to(two, three).persistence(COOKIE));
-        Wire.Message moved = get(cookie);
+        RawHttp1Connection.Message moved = get(cookie);
         assertThat(moved.body()).isIn("two", "three");
         assertThat(get(cookie(moved)).body()).isEqualTo(moved.body());
     }
@@ -112,13 +112,13 @@ class PersistenceTest {
                         wire.send(ScriptedEndpoint.ok("slow"));
                     }
                 });
-                Wire client = proxy.serve(SnapshotBuilder.to(slow).persistence(COOKIE))
+                RawHttp1Connection client = proxy.serve(SnapshotBuilder.to(slow).persistence(COOKIE))
                         .connect()) {
             client.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
             slow.awaitRequest();
             proxy.serve(SnapshotBuilder.to(one, two, slow).persistence(COOKIE));
             swapped.countDown();
-            Wire.Message first = client.read();
+            RawHttp1Connection.Message first = client.read();
             assertThat(first.body()).isEqualTo("slow");
             assertThat(get(cookie(first)).body()).isEqualTo("slow");
         }
@@ -136,7 +136,7 @@ class PersistenceTest {
         secrets.set(List.of(old, next));
         assertThat(get(cookie).field("set-cookie")).as("it has one").isEmpty();
         secrets.set(List.of(next, old));
-        Wire.Message renewed = get(cookie);
+        RawHttp1Connection.Message renewed = get(cookie);
         assertThat(renewed.body()).isEqualTo("two");
         assertThat(get(cookie).body()).as("who did not take the new one").isEqualTo("two");
         String newer = cookie(renewed);
@@ -160,7 +160,7 @@ class PersistenceTest {
                 .persistence(new Pool.Persistence.SignedCookie("hg", Duration.ofHours(1), () -> SECRETS))
                 .tls(certificate.server()));
         var address = proxy.proxy().localAddress(SnapshotBuilder.LISTENER);
-        try (Wire client = new Wire(TestCertificate.trusting(certificate)
+        try (RawHttp1Connection client = new RawHttp1Connection(TestCertificate.trusting(certificate)
                 .getSocketFactory()
                 .createSocket(address.getAddress(), address.getPort()))) {
             assertThat(client.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n").read().field("set-cookie"))
@@ -169,13 +169,13 @@ class PersistenceTest {
         }
     }
 
-    private Wire.Message get(String cookie) throws Exception {
+    private RawHttp1Connection.Message get(String cookie) throws Exception {
         return proxy.exchange("GET / HTTP/1.1\r\nHost: a\r\nCookie: a=b; " + cookie + "; c=d\r\n\r\n");
     }
 
     private String cookieFor(String endpoint) throws Exception {
         for (int i = 0; i < 50; i++) {
-            Wire.Message response = proxy.get("/");
+            RawHttp1Connection.Message response = proxy.get("/");
             if (response.body().equals(endpoint)) {
                 return cookie(response);
             }
@@ -183,7 +183,7 @@ class PersistenceTest {
         throw new AssertionError("50 requests never met " + endpoint);
     }
 
-    private static String cookie(Wire.Message response) {
+    private static String cookie(RawHttp1Connection.Message response) {
         return response.field("set-cookie").orElseThrow().split(";", 2)[0];
     }
 }

@@ -2,11 +2,11 @@ package io.headgate.proxy.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.proxy.route.Action;
+import io.headgate.proxy.route.RouteAction;
+import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
-import io.headgate.proxy.testing.Wire;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -27,10 +27,12 @@ class RedirectTest {
     })
     void aListenerThatRedirectsToHttpsNamesTheSamePlaceThere(int port, String host, String target, String location)
             throws Exception {
-        proxy.serve(new SnapshotBuilder().redirect(new Action.Redirect(308, null, "https", null, port, null, null)));
-        try (Wire client = proxy.connect()) {
+        proxy.serve(
+                new SnapshotBuilder().redirect(new RouteAction.Redirect(308, null, "https", null, port, null, null)));
+        try (RawHttp1Connection client = proxy.connect()) {
             for (int i = 0; i < 2; i++) {
-                Wire.Message response = client.send("GET " + target + " HTTP/1.1\r\nHost: " + host + "\r\n\r\n")
+                RawHttp1Connection.Message response = client.send(
+                                "GET " + target + " HTTP/1.1\r\nHost: " + host + "\r\n\r\n")
                         .read();
                 assertThat(response.status()).isEqualTo(308);
                 assertThat(response.field("location")).contains(location);
@@ -55,8 +57,9 @@ class RedirectTest {
             @Nullable String prefix,
             String location)
             throws Exception {
-        proxy.serve(new SnapshotBuilder().action(new Action.Redirect(302, null, scheme, host, port, path, prefix)));
-        Wire.Message response = proxy.exchange("GET /x?q HTTP/1.1\r\nHost: a.example:81\r\n\r\n");
+        proxy.serve(
+                new SnapshotBuilder().action(new RouteAction.Redirect(302, null, scheme, host, port, path, prefix)));
+        RawHttp1Connection.Message response = proxy.exchange("GET /x?q HTTP/1.1\r\nHost: a.example:81\r\n\r\n");
         assertThat(response.status()).isEqualTo(302);
         assertThat(response.field("location")).contains(location);
     }
@@ -67,7 +70,7 @@ class RedirectTest {
     void whoCameToATrustedPeerByHttpsIsNotSentThereAgain(String field) throws Exception {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.saying("here")) {
             SnapshotBuilder redirecting = SnapshotBuilder.to(endpoint)
-                    .redirect(new Action.Redirect(308, null, "https", null, 443, null, null));
+                    .redirect(new RouteAction.Redirect(308, null, "https", null, 443, null, null));
             String request = "GET / HTTP/1.1\r\nHost: a\r\n" + field + "\r\n\r\n";
             proxy.serve(redirecting);
             assertThat(proxy.exchange(request).status()).as("of a stranger").isEqualTo(308);
@@ -82,7 +85,7 @@ class RedirectTest {
     void aRouteSendsTheClientOfATrustedPeerToTheHostThatItAskedFor() throws Exception {
         proxy.serve(new SnapshotBuilder()
                 .trusted("127.0.0.0/8")
-                .action(new Action.Redirect(302, null, null, null, -1, "/new", null)));
+                .action(new RouteAction.Redirect(302, null, null, null, -1, "/new", null)));
         String request = "GET /x HTTP/1.1\r\nHost: inside:8080\r\nX-Forwarded-Proto: https\r\n";
         assertThat(proxy.exchange(request + "X-Forwarded-Host: a.example\r\n\r\n")
                         .field("location"))
@@ -94,16 +97,18 @@ class RedirectTest {
 
     @Test
     void aClientThatNamesNoHostIsSentNowhereUnlessTheRedirectNamesOne() throws Exception {
-        proxy.serve(new SnapshotBuilder().redirect(new Action.Redirect(308, null, "https", null, 443, null, null)));
+        proxy.serve(
+                new SnapshotBuilder().redirect(new RouteAction.Redirect(308, null, "https", null, 443, null, null)));
         assertThat(proxy.exchange("GET /p HTTP/1.0\r\n\r\n").status()).isEqualTo(400);
-        proxy.serve(new SnapshotBuilder().redirect(new Action.Redirect(308, null, "https", "b", 443, null, null)));
+        proxy.serve(new SnapshotBuilder().redirect(new RouteAction.Redirect(308, null, "https", "b", 443, null, null)));
         assertThat(proxy.exchange("GET /p HTTP/1.0\r\n\r\n").field("location")).contains("https://b/p");
     }
 
     @Test
     void aRedirectOfAnUploadIsAnsweredBeforeTheBodyAndTheConnectionClosed() throws Exception {
-        proxy.serve(new SnapshotBuilder().redirect(new Action.Redirect(308, null, "https", null, 443, null, null)));
-        try (Wire client = proxy.connect()) {
+        proxy.serve(
+                new SnapshotBuilder().redirect(new RouteAction.Redirect(308, null, "https", null, 443, null, null)));
+        try (RawHttp1Connection client = proxy.connect()) {
             client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 1000\r\n\r\n");
             assertThat(client.read().field("connection")).contains("close");
             assertThat(client.ended()).isTrue();

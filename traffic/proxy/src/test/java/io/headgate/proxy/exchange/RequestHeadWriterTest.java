@@ -16,11 +16,11 @@ import io.headgate.property.Generator;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import io.headgate.proxy.message.ByteSink;
-import io.headgate.proxy.message.Client;
+import io.headgate.proxy.message.CidrSet;
 import io.headgate.proxy.message.HeaderEdits;
-import io.headgate.proxy.message.Networks;
-import io.headgate.proxy.route.Action;
+import io.headgate.proxy.message.RequestOrigin;
 import io.headgate.proxy.route.Route;
+import io.headgate.proxy.route.RouteAction;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,8 +34,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RequestHeadWriterTest {
-    private static final Client STRANGER = client("192.0.2.7", "http", /* trusted= */ false);
-    private static final Client PROXY = client("10.0.0.1", "https", /* trusted= */ true);
+    private static final RequestOrigin STRANGER = client("192.0.2.7", "http", /* trusted= */ false);
+    private static final RequestOrigin PROXY = client("10.0.0.1", "https", /* trusted= */ true);
 
     /** Names that a stranger may send but that are not for the endpoint. */
     private static final List<String> HOP_BY_HOP =
@@ -202,7 +202,7 @@ class RequestHeadWriterTest {
                 Map.of("X-Forwarded-Proto", "https"),
                 List.of(),
                 List.of("X-Forwarded-For", "X-Request-Id", "Forwarded"));
-        for (Client client : List.of(STRANGER, PROXY)) {
+        for (RequestOrigin client : List.of(STRANGER, PROXY)) {
             assertThat(lines(write(
                             "GET / HTTP/1.1\r\nHost: a\r\nX-Forwarded-Proto: http\r\nForwarded: for=b\r\n\r\n",
                             client)))
@@ -261,11 +261,11 @@ class RequestHeadWriterTest {
                 .contains("Content-Length: 5");
     }
 
-    private static Client client(String address, String scheme, boolean trusted) {
-        return new Client(
+    private static RequestOrigin client(String address, String scheme, boolean trusted) {
+        return new RequestOrigin(
                 InetAddress.ofLiteral(address),
                 scheme.equals("https"),
-                trusted ? Networks.of(List.of("10.0.0.0/8", "fd00::/8")) : Networks.NONE);
+                trusted ? CidrSet.of(List.of("10.0.0.0/8", "fd00::/8")) : CidrSet.NONE);
     }
 
     /** The field lines of a head. */
@@ -275,14 +275,14 @@ class RequestHeadWriterTest {
         return lines.subList(1, lines.size());
     }
 
-    private String write(String head, Client client) {
+    private String write(String head, RequestOrigin client) {
         RequestHead parsed = new RequestHead(HeadLimits.DEFAULT);
         byte[] bytes = head.getBytes(ISO_8859_1);
         assertThat(parsed.parse(bytes, 0, bytes.length)).as(head).isEqualTo(bytes.length);
         Route route = new Route(
                 "*",
                 "test",
-                new Action.Respond(200, "text/plain", new byte[0]),
+                new RouteAction.Respond(200, "text/plain", new byte[0]),
                 matchedPrefixLength,
                 rewrite,
                 edits,

@@ -2,18 +2,18 @@ package io.headgate.proxy.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.balance.BalancingPolicy;
 import io.headgate.balance.EndpointLimits;
-import io.headgate.balance.Policy;
+import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.route.Route;
-import io.headgate.proxy.route.Snapshot;
 import io.headgate.proxy.testing.Http2Endpoint;
+import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
 import io.headgate.proxy.testing.TestCertificate;
-import io.headgate.proxy.testing.Wire;
-import io.headgate.proxy.upstream.ClientContexts;
 import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.upstream.UpstreamTlsLoader;
 import io.headgate.testkit.FreePorts;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +43,8 @@ class RetryTest {
         try (ScriptedEndpoint alive = ScriptedEndpoint.answering(request -> ScriptedEndpoint.ok(request.body()))) {
             proxy.serve(SnapshotBuilder.to(alive).endpoint(FreePorts.nextAddress(), /* draining= */ false));
             for (int i = 0; i < 6; i++) {
-                Wire.Message response = proxy.exchange("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\nhello");
+                RawHttp1Connection.Message response =
+                        proxy.exchange("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\nhello");
                 assertThat(response.status()).isEqualTo(200);
                 assertThat(response.body()).isEqualTo("hello");
             }
@@ -81,8 +82,9 @@ class RetryTest {
             }
         };
         try (ScriptedEndpoint endpoint = new ScriptedEndpoint(script);
-                Wire one = proxy.serve(SnapshotBuilder.to(endpoint)).connect();
-                Wire other = proxy.connect()) {
+                RawHttp1Connection one =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect();
+                RawHttp1Connection other = proxy.connect()) {
             one.send("GET /1 HTTP/1.1\r\nHost: a\r\n\r\n");
             other.send("GET /2 HTTP/1.1\r\nHost: a\r\n\r\n");
             assertThat(one.read().status()).isEqualTo(200);
@@ -99,7 +101,8 @@ class RetryTest {
     void aRequestThatIsNotIdempotentIsNotRepeatedAfterItWasSent(String method) throws Exception {
         try (ScriptedEndpoint broken = new ScriptedEndpoint(RESETS_BEFORE_A_HEAD)) {
             proxy.serve(SnapshotBuilder.to(broken));
-            Wire.Message response = proxy.exchange(method + " / HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n");
+            RawHttp1Connection.Message response =
+                    proxy.exchange(method + " / HTTP/1.1\r\nHost: a\r\nContent-Length: 0\r\n\r\n");
             assertThat(response.status()).isEqualTo(502);
             assertThat(broken.requests()).hasSize(1);
         }
@@ -123,7 +126,7 @@ class RetryTest {
         try (ScriptedEndpoint failing = ScriptedEndpoint.answering(
                 _ -> "HTTP/1.1 503 Busy\r\ncontent-length: 1\r\n\r\n" + asked.incrementAndGet())) {
             proxy.serve(SnapshotBuilder.to(failing).retries(on503));
-            Wire.Message response = proxy.get("/");
+            RawHttp1Connection.Message response = proxy.get("/");
             assertThat(response.status()).isEqualTo(503);
             assertThat(response.body()).isEqualTo("3");
         }
@@ -170,7 +173,7 @@ class RetryTest {
                         ScriptedEndpoint.answers(request -> ScriptedEndpoint.ok(request.head())))) {
             proxy.serve(SnapshotBuilder.to(broken, alive)
                     .perTryTimeout(Duration.ofSeconds(5))
-                    .tlsToEndpoints(new ClientContexts()
+                    .tlsToEndpoints(new UpstreamTlsLoader()
                             .load(certificate.certificateFile(), null, /* verify= */ true, Pool.Protocol.HTTP1)));
             for (int i = 0; i < 4; i++) {
                 assertThat(proxy.get("/same").body()).startsWith("GET /same HTTP/1.1\r\n");
@@ -188,11 +191,12 @@ class RetryTest {
                     wire.reset();
                 });
                 ScriptedEndpoint next = ScriptedEndpoint.saying("next");
-                Wire client = proxy.serve(SnapshotBuilder.to(broken).policy(new Policy.Random()))
+                RawHttp1Connection client = proxy.serve(
+                                SnapshotBuilder.to(broken).policy(new BalancingPolicy.Random()))
                         .connect()) {
             client.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
             broken.awaitRequest();
-            Snapshot other = SnapshotBuilder.to(next).pool("another").build();
+            ProxySnapshot other = SnapshotBuilder.to(next).pool("another").build();
             proxy.proxy().swap(other);
             swapped.countDown();
             assertThat(client.read().status()).isEqualTo(502);
@@ -209,9 +213,10 @@ class RetryTest {
                     over.await();
                 });
                 Http2Endpoint next = Http2Endpoint.clearText();
-                Wire first = proxy.serve(SnapshotBuilder.to(busy).endpointLimits(new EndpointLimits(1, 1, 100)))
+                RawHttp1Connection first = proxy.serve(
+                                SnapshotBuilder.to(busy).endpointLimits(new EndpointLimits(1, 1, 100)))
                         .connect();
-                Wire second = proxy.connect()) {
+                RawHttp1Connection second = proxy.connect()) {
             first.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
             busy.awaitRequest();
             second.send("POST /echo HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nhello\r\n0\r\n\r\n");

@@ -12,11 +12,11 @@ import io.headgate.property.Hegel;
 import io.headgate.property.Settings;
 import io.headgate.property.TestCase;
 import io.headgate.proxy.message.HeaderEdits;
-import io.headgate.proxy.testing.Http2Wire;
+import io.headgate.proxy.testing.RawHttp1Connection;
+import io.headgate.proxy.testing.RawHttp2Connection;
 import io.headgate.proxy.testing.RealEndpoint;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.SnapshotBuilder;
-import io.headgate.proxy.testing.Wire;
 import io.headgate.testkit.TestLevel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -246,25 +246,26 @@ class SpellingsTest {
     }
 
     private static String exchange(InetSocketAddress to, String request) throws IOException {
-        try (Wire wire = Wire.to(to)) {
-            Wire.Message answer = wire.send(request).read();
+        try (RawHttp1Connection wire = RawHttp1Connection.to(to)) {
+            RawHttp1Connection.Message answer = wire.send(request).read();
             return answer.status() + " " + answer.body();
         }
     }
 
     private static String getByHttp2(InetSocketAddress to, String path, String field) throws IOException {
-        try (Http2Wire wire = Http2Wire.client(to)) {
-            wire.headers(1, /* end= */ true, Http2Wire.request("GET", path, field.toLowerCase(Locale.ROOT)));
+        try (RawHttp2Connection wire = RawHttp2Connection.client(to)) {
+            wire.headers(1, /* end= */ true, RawHttp2Connection.request("GET", path, field.toLowerCase(Locale.ROOT)));
             return answer(wire);
         }
     }
 
     private static String postByHttp2(InetSocketAddress to, List<String> fields, List<String> trailers)
             throws IOException {
-        try (Http2Wire wire = Http2Wire.client(to)) {
+        try (RawHttp2Connection wire = RawHttp2Connection.client(to)) {
             List<String> more = new ArrayList<>(List.of("x_ordinary: kept"));
             more.addAll(forgedInLowerCase(fields));
-            wire.headers(1, /* end= */ false, Http2Wire.request("POST", "/fields", more.toArray(String[]::new)));
+            wire.headers(
+                    1, /* end= */ false, RawHttp2Connection.request("POST", "/fields", more.toArray(String[]::new)));
             wire.data(1, trailers.isEmpty(), (byte) 'a');
             if (!trailers.isEmpty()) {
                 wire.headers(1, /* end= */ true, forgedInLowerCase(trailers).toArray(String[]::new));
@@ -280,8 +281,8 @@ class SpellingsTest {
     }
 
     /** A request that is malformed is answered by a reset, which counts as 400. */
-    private static String answer(Http2Wire wire) throws IOException {
-        Http2Wire.Seen seen = wire.over(1);
+    private static String answer(RawHttp2Connection wire) throws IOException {
+        RawHttp2Connection.Seen seen = wire.over(1);
         return seen.blocks.isEmpty()
                 ? "400 "
                 : seen.blocks.getFirst().getFirst().substring(":status: ".length()) + " " + seen.text();

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
-import io.headgate.proxy.route.Action;
+import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.testing.SnapshotBuilder;
 import io.headgate.proxy.upstream.Pool;
 import java.util.HashMap;
@@ -28,7 +28,7 @@ class SplitTest {
         List<Integer> weights = tc.draw(lists(integers(0, 30)).minSize(1).maxSize(4), "weights");
         int sum = weights.stream().mapToInt(Integer::intValue).sum();
         tc.assume(sum > 0);
-        Action.Split split = split(weights);
+        RouteAction.Split split = split(weights);
         // The lowest bit of a number says nothing, so a round has twice the sum.
         long first = 2 * tc.draw(longs(0, Long.MAX_VALUE / 4), "half");
         Map<Pool, Integer> chosen = new HashMap<>();
@@ -55,14 +55,14 @@ class SplitTest {
     /** The sum was an int once: it overflowed, and a request failed instead of going to either pool. */
     @Test
     void weightsWhoseSumIsBeyondAnIntAreSharedAsAnyOthers() {
-        Action.Split split = split(List.of(Integer.MAX_VALUE - 1, 2));
+        RouteAction.Split split = split(List.of(Integer.MAX_VALUE - 1, 2));
         assertThat(split.choose(2L * (Integer.MAX_VALUE - 2))).isEqualTo(POOLS.get(0));
         assertThat(split.choose(2L * (Integer.MAX_VALUE - 1))).isEqualTo(POOLS.get(1));
         assertThat(split.choose(2L * Integer.MAX_VALUE)).isEqualTo(POOLS.get(1));
         assertThat(split.choose(2L * (Integer.MAX_VALUE + 1L))).isEqualTo(POOLS.get(0));
     }
 
-    private static Action.Split split(List<Integer> weights) {
-        return new Action.Split(POOLS.subList(0, weights.size()), weights);
+    private static RouteAction.Split split(List<Integer> weights) {
+        return new RouteAction.Split(POOLS.subList(0, weights.size()), weights);
     }
 }

@@ -3,8 +3,8 @@ package io.headgate.proxy.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.balance.BalanceEvent;
-import io.headgate.balance.Ejection;
-import io.headgate.balance.Health;
+import io.headgate.balance.EjectionPolicy;
+import io.headgate.balance.EndpointHealth;
 import io.headgate.balance.HealthPolicy;
 import io.headgate.proxy.stats.ProxyEvent;
 import io.headgate.proxy.testing.RunningProxy;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Requests take endpoints out of use, and a check that passes later brings them back. */
 class EjectionTest {
     /** Longer than any test. */
-    private static final Ejection FOR_AN_HOUR = new Ejection(2, Duration.ofHours(1), 50);
+    private static final EjectionPolicy FOR_AN_HOUR = new EjectionPolicy(2, Duration.ofHours(1), 50);
 
     /** One failure of a check says nothing yet. */
     private static final Pool.HealthCheck PATIENT = new Pool.HealthCheck(
@@ -52,13 +52,13 @@ class EjectionTest {
             }
 
             @Override
-            public Health found(Endpoint endpoint, Health found) {
+            public EndpointHealth found(Endpoint endpoint, EndpointHealth found) {
                 throw new AssertionError("this node checks nothing");
             }
 
             @Override
-            public Health verdict(Endpoint endpoint) {
-                return Health.HEALTHY;
+            public EndpointHealth verdict(Endpoint endpoint) {
+                return EndpointHealth.HEALTHY;
             }
         });
         restart();
@@ -71,7 +71,8 @@ class EjectionTest {
             String id = SnapshotBuilder.idOf(address);
             proxy.serve(SnapshotBuilder.to(steady, mortal).ejection(FOR_AN_HOUR).health(PATIENT));
             RunningProxy.await(
-                    "both to be healthy", () -> proxy.verdicts(address, Health.PENDING, Health.HEALTHY) == 1);
+                    "both to be healthy",
+                    () -> proxy.verdicts(address, EndpointHealth.PENDING, EndpointHealth.HEALTHY) == 1);
             mortal.close();
             RunningProxy.await("the ejection", () -> {
                 serves("steady");

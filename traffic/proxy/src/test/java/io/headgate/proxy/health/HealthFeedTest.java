@@ -2,7 +2,7 @@ package io.headgate.proxy.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.balance.Health;
+import io.headgate.balance.EndpointHealth;
 import io.headgate.balance.HealthPolicy;
 import io.headgate.proxy.testing.SnapshotBuilder;
 import io.headgate.proxy.upstream.Pool;
@@ -47,8 +47,8 @@ class HealthFeedTest {
 
     /** The verdict with this number, of which each one contradicts the one before. */
     private void find(int endpoint, int number) {
-        Health to = number % 2 == 0 ? Health.HEALTHY : Health.UNHEALTHY;
-        Health from = number % 2 == 0 ? Health.UNHEALTHY : Health.HEALTHY;
+        EndpointHealth to = number % 2 == 0 ? EndpointHealth.HEALTHY : EndpointHealth.UNHEALTHY;
+        EndpointHealth from = number % 2 == 0 ? EndpointHealth.UNHEALTHY : EndpointHealth.HEALTHY;
         feed.checked(endpoint(endpoint), from, to, Integer.toString(number));
     }
 
@@ -64,7 +64,7 @@ class HealthFeedTest {
                 if (inside.incrementAndGet() != 1) {
                     mistakes.add("two threads at once");
                 }
-                for (Verdict verdict : heard) {
+                for (HealthUpdate verdict : heard) {
                     int number = Integer.parseInt(verdict.why());
                     Integer before = last.put(verdict.endpoint(), number);
                     if (before != null && before >= number) {
@@ -120,7 +120,7 @@ class HealthFeedTest {
                     Thread.currentThread().interrupt();
                 }
             });
-            List<Verdict> heard = new ArrayList<>();
+            List<HealthUpdate> heard = new ArrayList<>();
             HealthFeed.Subscription subscription = feed.listen(slow, heard::addAll);
             HealthFeed.Subscription deaf = feed.listen(_ -> {}, _ -> {});
             find(0, 1);
@@ -140,7 +140,7 @@ class HealthFeedTest {
     /** It may ask how things stand, or listen itself: nobody is called under the lock. */
     @Test
     void aListenerMayUseTheFeed() throws Exception {
-        List<Health> seen = new ArrayList<>();
+        List<EndpointHealth> seen = new ArrayList<>();
         feed.listen(Runnable::run, heard -> {
             try (var other = Executors.newSingleThreadExecutor()) {
                 seen.add(other.submit(() -> feed.health(heard.getFirst().endpoint()))
@@ -150,6 +150,6 @@ class HealthFeedTest {
             }
         });
         find(0, 1);
-        assertThat(seen).containsExactly(Health.UNHEALTHY);
+        assertThat(seen).containsExactly(EndpointHealth.UNHEALTHY);
     }
 }

@@ -3,7 +3,7 @@ package io.headgate.proxy.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.balance.BalanceEvent;
-import io.headgate.balance.Health;
+import io.headgate.balance.EndpointHealth;
 import io.headgate.balance.HealthPolicy;
 import io.headgate.proxy.stats.ProxyEvent;
 import io.headgate.proxy.testing.RunningProxy;
@@ -67,10 +67,10 @@ class HealthTest {
             int port = mortal.address().getPort();
             proxy.serve(SnapshotBuilder.to(steady, mortal).health(TCP));
             assertThat(proxy.proxy().awaitFirstHealth(Duration.ofSeconds(20))).isTrue();
-            awaitVerdict(mortal.address(), Health.PENDING, Health.HEALTHY);
-            awaitVerdict(steady.address(), Health.PENDING, Health.HEALTHY);
+            awaitVerdict(mortal.address(), EndpointHealth.PENDING, EndpointHealth.HEALTHY);
+            awaitVerdict(steady.address(), EndpointHealth.PENDING, EndpointHealth.HEALTHY);
             mortal.close();
-            awaitVerdict(mortal.address(), Health.HEALTHY, Health.UNHEALTHY);
+            awaitVerdict(mortal.address(), EndpointHealth.HEALTHY, EndpointHealth.UNHEALTHY);
             for (int i = 0; i < 10; i++) {
                 assertThat(proxy.get("/").body()).isEqualTo("steady");
             }
@@ -78,7 +78,7 @@ class HealthTest {
                     ServerSocketFactory.getDefault(),
                     port,
                     ScriptedEndpoint.answers(_ -> ScriptedEndpoint.ok("revived")))) {
-                awaitVerdict(revived.address(), Health.UNHEALTHY, Health.HEALTHY);
+                awaitVerdict(revived.address(), EndpointHealth.UNHEALTHY, EndpointHealth.HEALTHY);
                 RunningProxy.await("the revived endpoint to be used", () -> says("revived"));
             }
         }
@@ -90,19 +90,19 @@ class HealthTest {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.answering(
                 request -> request.head().startsWith("GET /health ") ? answer.get() : ScriptedEndpoint.ok("served"))) {
             proxy.serve(SnapshotBuilder.to(endpoint).health(http("well")));
-            awaitVerdict(endpoint.address(), Health.PENDING, Health.HEALTHY);
+            awaitVerdict(endpoint.address(), EndpointHealth.PENDING, EndpointHealth.HEALTHY);
             assertThat(endpoint.requests().getFirst().head())
                     .startsWith("GET /health HTTP/1.1\r\n")
                     .containsIgnoringCase("host: checked.example\r\n");
             assertThat(proxy.get("/").body()).isEqualTo("served");
             answer.set(ScriptedEndpoint.ok("ill"));
-            awaitVerdict(endpoint.address(), Health.HEALTHY, Health.UNHEALTHY);
+            awaitVerdict(endpoint.address(), EndpointHealth.HEALTHY, EndpointHealth.UNHEALTHY);
             answer.set(ScriptedEndpoint.ok("well again"));
-            awaitVerdict(endpoint.address(), Health.UNHEALTHY, Health.HEALTHY);
+            awaitVerdict(endpoint.address(), EndpointHealth.UNHEALTHY, EndpointHealth.HEALTHY);
             answer.set("HTTP/1.1 503 Well\r\ncontent-length: 4\r\n\r\nwell");
             RunningProxy.await(
                     "the status to count",
-                    () -> proxy.verdicts(endpoint.address(), Health.HEALTHY, Health.UNHEALTHY) == 2);
+                    () -> proxy.verdicts(endpoint.address(), EndpointHealth.HEALTHY, EndpointHealth.UNHEALTHY) == 2);
         }
     }
 
@@ -111,15 +111,15 @@ class HealthTest {
         String large = ScriptedEndpoint.ok("well" + "x".repeat(200_000));
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.answering(_ -> large)) {
             proxy.serve(SnapshotBuilder.to(endpoint).health(http("well")));
-            awaitVerdict(endpoint.address(), Health.PENDING, Health.HEALTHY);
+            awaitVerdict(endpoint.address(), EndpointHealth.PENDING, EndpointHealth.HEALTHY);
         }
     }
 
     /** Others who check the endpoints: they say what this node is to check, and have the last word. */
     private static final class Others implements HealthPeers {
-        private final Map<Endpoint, Health> found = new ConcurrentHashMap<>();
+        private final Map<Endpoint, EndpointHealth> found = new ConcurrentHashMap<>();
         private volatile boolean leavesChecksToUs;
-        private volatile Health verdict = Health.PENDING;
+        private volatile EndpointHealth verdict = EndpointHealth.PENDING;
 
         @Override
         public boolean checks(Endpoint endpoint) {
@@ -132,13 +132,13 @@ class HealthTest {
         }
 
         @Override
-        public Health found(Endpoint endpoint, Health health) {
+        public EndpointHealth found(Endpoint endpoint, EndpointHealth health) {
             found.put(endpoint, health);
             return verdict;
         }
 
         @Override
-        public Health verdict(Endpoint endpoint) {
+        public EndpointHealth verdict(Endpoint endpoint) {
             return verdict;
         }
     }
@@ -154,23 +154,24 @@ class HealthTest {
         assertThat(proxy.proxy().awaitFirstHealth(Duration.ofSeconds(20))).isTrue();
         assertThat(proxy.get("/").body()).as("without any verdict").isEqualTo("served");
 
-        others.verdict = Health.HEALTHY;
+        others.verdict = EndpointHealth.HEALTHY;
         proxy.proxy().hearOfHealth(Set.of(id));
-        awaitVerdict(endpoint.address(), Health.PENDING, Health.HEALTHY);
+        awaitVerdict(endpoint.address(), EndpointHealth.PENDING, EndpointHealth.HEALTHY);
         assertThat(proxy.get("/").body()).isEqualTo("served");
         assertThat(others.found).isEmpty();
 
         others.leavesChecksToUs = true;
         proxy.proxy().divideHealthChecks();
-        RunningProxy.await("to confirm what the others had found", () -> others.found.get(id) == Health.HEALTHY);
+        RunningProxy.await(
+                "to confirm what the others had found", () -> others.found.get(id) == EndpointHealth.HEALTHY);
         endpoint.close();
-        RunningProxy.await("our own finding", () -> others.found.get(id) == Health.UNHEALTHY);
-        assertThat(proxy.verdicts(endpoint.address(), Health.HEALTHY, Health.UNHEALTHY))
+        RunningProxy.await("our own finding", () -> others.found.get(id) == EndpointHealth.UNHEALTHY);
+        assertThat(proxy.verdicts(endpoint.address(), EndpointHealth.HEALTHY, EndpointHealth.UNHEALTHY))
                 .as("most others say that it is healthy")
                 .isZero();
-        others.verdict = Health.UNHEALTHY;
+        others.verdict = EndpointHealth.UNHEALTHY;
         proxy.proxy().hearOfHealth(Set.of(id));
-        awaitVerdict(endpoint.address(), Health.HEALTHY, Health.UNHEALTHY);
+        awaitVerdict(endpoint.address(), EndpointHealth.HEALTHY, EndpointHealth.UNHEALTHY);
     }
 
     @Test
@@ -185,7 +186,7 @@ class HealthTest {
                     return ScriptedEndpoint.ok("fresh");
                 })) {
             proxy.serve(SnapshotBuilder.to(old).health(http(null)));
-            awaitVerdict(old.address(), Health.PENDING, Health.HEALTHY);
+            awaitVerdict(old.address(), EndpointHealth.PENDING, EndpointHealth.HEALTHY);
             proxy.serve(SnapshotBuilder.to(old, fresh).health(http(null)));
             assertThat(proxy.proxy().awaitFirstHealth(Duration.ofSeconds(20))).isTrue();
             for (int i = 0; i < 20; i++) {
@@ -205,7 +206,7 @@ class HealthTest {
                         : ScriptedEndpoint.ok("served"))) {
             proxy.serve(SnapshotBuilder.to(endpoint).health(http(null)));
             assertThat(proxy.get("/").body()).isEqualTo("served");
-            awaitVerdict(endpoint.address(), Health.PENDING, Health.UNHEALTHY);
+            awaitVerdict(endpoint.address(), EndpointHealth.PENDING, EndpointHealth.UNHEALTHY);
             RunningProxy.await(
                     "the workers to say so",
                     () -> proxy.events().stream()
@@ -226,8 +227,8 @@ class HealthTest {
                         : ScriptedEndpoint.ok("served"))) {
             proxy.serve(SnapshotBuilder.to(healthy, unhealthy)
                     .health(new Pool.HealthCheck(onceAnHour, http(null).probe())));
-            awaitVerdict(healthy.address(), Health.PENDING, Health.HEALTHY);
-            awaitVerdict(unhealthy.address(), Health.PENDING, Health.UNHEALTHY);
+            awaitVerdict(healthy.address(), EndpointHealth.PENDING, EndpointHealth.HEALTHY);
+            awaitVerdict(unhealthy.address(), EndpointHealth.PENDING, EndpointHealth.UNHEALTHY);
             assertThat(proxy.get("/").body()).isEqualTo("healthy");
             healthy.close();
             assertThat(proxy.get("/").body()).isEqualTo("served");
@@ -240,7 +241,7 @@ class HealthTest {
                 + ("x-policy: " + "x".repeat(10_000) + "\r\n").repeat(6) + "\r\nwell";
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.answering(_ -> large)) {
             proxy.serve(SnapshotBuilder.to(endpoint).health(http("well")));
-            awaitVerdict(endpoint.address(), Health.PENDING, Health.HEALTHY);
+            awaitVerdict(endpoint.address(), EndpointHealth.PENDING, EndpointHealth.HEALTHY);
             assertThat(proxy.get("/").body()).isEqualTo("well");
         }
     }
@@ -252,15 +253,15 @@ class HealthTest {
             proxy.serve(new SnapshotBuilder()
                     .endpoint(server.address(), /* draining= */ false)
                     .health(new Pool.HealthCheck(QUICK, new Pool.HealthCheck.Probe.Grpc("shop.Api"))));
-            awaitVerdict(server.address(), Health.PENDING, Health.HEALTHY);
+            awaitVerdict(server.address(), EndpointHealth.PENDING, EndpointHealth.HEALTHY);
             serving.set(false);
-            awaitVerdict(server.address(), Health.HEALTHY, Health.UNHEALTHY);
+            awaitVerdict(server.address(), EndpointHealth.HEALTHY, EndpointHealth.UNHEALTHY);
             serving.set(true);
-            awaitVerdict(server.address(), Health.UNHEALTHY, Health.HEALTHY);
+            awaitVerdict(server.address(), EndpointHealth.UNHEALTHY, EndpointHealth.HEALTHY);
         }
     }
 
-    private void awaitVerdict(InetSocketAddress endpoint, Health from, Health to) {
+    private void awaitVerdict(InetSocketAddress endpoint, EndpointHealth from, EndpointHealth to) {
         RunningProxy.await(endpoint + " to become " + to, () -> proxy.verdicts(endpoint, from, to) > 0);
     }
 

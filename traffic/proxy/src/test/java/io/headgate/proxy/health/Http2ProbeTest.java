@@ -4,17 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.headgate.balance.HealthPolicy;
-import io.headgate.proxy.io.Transport;
+import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.testing.GrpcEndpoint;
 import io.headgate.proxy.testing.Http2Endpoint;
-import io.headgate.proxy.testing.Http2Gate;
-import io.headgate.proxy.testing.Http2PlainEndpoint;
+import io.headgate.proxy.testing.Http2ProxyFixture;
+import io.headgate.proxy.testing.NettyHttp1Endpoint;
 import io.headgate.proxy.testing.TestCertificate;
 import io.headgate.proxy.tls.Alpn;
-import io.headgate.proxy.upstream.ClientTls;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.upstream.Pool.HealthCheck;
 import io.headgate.proxy.upstream.Pool.HealthCheck.StatusRange;
+import io.headgate.proxy.upstream.UpstreamTls;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -42,18 +42,18 @@ class Http2ProbeTest {
     }
 
     /** What a probe says: empty when the endpoint passed. */
-    private String probe(InetSocketAddress address, HealthCheck.Probe.Stream kind, @Nullable ClientTls tls)
+    private String probe(InetSocketAddress address, HealthCheck.Probe.Stream kind, @Nullable UpstreamTls tls)
             throws Exception {
-        Http2Gate gate = new Http2Gate();
+        Http2ProxyFixture gate = new Http2ProxyFixture();
         gate.clientTls = tls;
         gate.health = new HealthCheck(new HealthPolicy(Duration.ofSeconds(1), Duration.ofSeconds(1), 1, 1, 0), kind);
         try (gate) {
             Pool pool = gate.pool(address);
             EventLoop loop = group.next();
             CompletableFuture<String> said = new CompletableFuture<>();
-            loop.execute(() -> Probe.send(
+            loop.execute(() -> ConnectionProbe.send(
                     loop,
-                    Transport.NIO,
+                    IoTransport.NIO,
                     pool,
                     address,
                     kind,
@@ -102,7 +102,7 @@ class Http2ProbeTest {
 
     @Test
     void anEndpointThatSpeaksHttp1OnlyDoesNotPass() throws Exception {
-        try (Http2PlainEndpoint endpoint = new Http2PlainEndpoint()) {
+        try (NettyHttp1Endpoint endpoint = new NettyHttp1Endpoint()) {
             assertThat(probe(endpoint.address(), http("/status/204", null, null), null))
                     .isNotEmpty();
         }

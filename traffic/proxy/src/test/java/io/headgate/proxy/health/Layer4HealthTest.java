@@ -3,13 +3,13 @@ package io.headgate.proxy.health;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.balance.Health;
+import io.headgate.balance.EndpointHealth;
 import io.headgate.balance.HealthPolicy;
 import io.headgate.proxy.testing.Layer4Snapshot;
+import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
-import io.headgate.proxy.testing.Wire;
 import io.headgate.proxy.upstream.Pool;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -40,7 +40,8 @@ class Layer4HealthTest {
                             .tcp());
             awaitUnhealthy(endpoint.address());
             InetSocketAddress address = proxy.proxy().localAddress(SnapshotBuilder.LISTENER);
-            try (Wire wire = new Wire(new Socket(address.getAddress(), address.getPort()))) {
+            try (RawHttp1Connection wire =
+                    new RawHttp1Connection(new Socket(address.getAddress(), address.getPort()))) {
                 assertThat(wire.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n").read().body())
                         .isEqualTo("served");
             }
@@ -68,6 +69,8 @@ class Layer4HealthTest {
     }
 
     private void awaitUnhealthy(InetSocketAddress endpoint) {
-        RunningProxy.await("the check to fail", () -> proxy.verdicts(endpoint, Health.PENDING, Health.UNHEALTHY) == 1);
+        RunningProxy.await(
+                "the check to fail",
+                () -> proxy.verdicts(endpoint, EndpointHealth.PENDING, EndpointHealth.UNHEALTHY) == 1);
     }
 }

@@ -3,11 +3,11 @@ package io.headgate.proxy.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.balance.HealthPolicy;
-import io.headgate.preamble.ProxyHeader;
-import io.headgate.proxy.io.Transport;
+import io.headgate.preamble.ProxyProtocolHeader;
+import io.headgate.proxy.io.IoTransport;
+import io.headgate.proxy.testing.ExternalServer;
 import io.headgate.proxy.testing.Layer4Snapshot;
-import io.headgate.proxy.testing.NameServer;
-import io.headgate.proxy.testing.StartedProgram;
+import io.headgate.proxy.testing.LoopbackDnsServer;
 import io.headgate.proxy.testing.TcpEndpoint;
 import io.headgate.proxy.testing.UdpEcho;
 import io.headgate.proxy.upstream.Pool;
@@ -39,7 +39,7 @@ class Layer4ProbeTest {
     private static final HealthPolicy POLICY = new HealthPolicy(LONG, LONG, 1, 1, /* jitterPercent= */ 0);
 
     private final MultiThreadIoEventLoopGroup group =
-            new MultiThreadIoEventLoopGroup(1, Transport.AUTO.ioHandlerFactory());
+            new MultiThreadIoEventLoopGroup(1, IoTransport.AUTO.ioHandlerFactory());
 
     @AfterEach
     void stop() {
@@ -56,7 +56,7 @@ class Layer4ProbeTest {
         var result = new CompletableFuture<String>();
         loop.execute(() -> EndpointProbe.send(
                 loop,
-                Transport.AUTO,
+                IoTransport.AUTO,
                 pool,
                 pool.endpoints().getFirst(),
                 check,
@@ -68,7 +68,7 @@ class Layer4ProbeTest {
     @Test
     @Tag("system-proxy")
     void nginxAcceptsAnHttpCheckWithEitherVersionOfTheHeader(@TempDir Path directory) throws Exception {
-        try (var nginx = StartedProgram.start("nginx", directory, port -> {
+        try (var nginx = ExternalServer.start("nginx", directory, port -> {
             Path configuration = Files.writeString(directory.resolve("nginx.conf"), """
                     user root; # Ignored without root. The default names a group that Debian lacks.
                     daemon off; master_process off; pid nginx.pid; events {}
@@ -82,7 +82,7 @@ class Layer4ProbeTest {
         })) {
             var http = new HealthCheck.Probe.Http("/", List.of(new HealthCheck.StatusRange(200, 200)), null, null);
             assertThat(probe(nginx.address(), http, LONG)).isNotEqualTo(PASSED);
-            for (ProxyHeader.Version version : ProxyHeader.Version.values()) {
+            for (ProxyProtocolHeader.Version version : ProxyProtocolHeader.Version.values()) {
                 assertThat(probe(nginx.address(), new HealthCheck(POLICY, http, null, version), LONG))
                         .isEqualTo(PASSED);
             }
@@ -93,11 +93,12 @@ class Layer4ProbeTest {
     void aTcpCheckSendsTheHeaderToItsOwnPort() throws Exception {
         try (var status = new TcpEndpoint()) {
             var check = new HealthCheck(
-                    POLICY, new HealthCheck.Probe.Tcp(), status.address().getPort(), ProxyHeader.Version.V2);
+                    POLICY, new HealthCheck.Probe.Tcp(), status.address().getPort(), ProxyProtocolHeader.Version.V2);
             assertThat(probe(FreePorts.nextAddress(), check, LONG)).isEqualTo(PASSED);
             try (Socket accepted = status.take()) {
                 byte[] sent = accepted.getInputStream().readAllBytes();
-                assertThat(ProxyHeader.read(sent, 0, sent.length)).isEqualTo(new ProxyHeader.Own(sent.length));
+                assertThat(ProxyProtocolHeader.read(sent, 0, sent.length))
+                        .isEqualTo(new ProxyProtocolHeader.Own(sent.length));
             }
         }
     }
@@ -128,13 +129,13 @@ class Layer4ProbeTest {
 
     @Test
     void aDnsCheckPassesOnNoErrorOnly() throws Exception {
-        try (var server = new NameServer().knows("example.com", "192.0.2.1")) {
+        try (var server = new LoopbackDnsServer().knows("example.com", "192.0.2.1")) {
             var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port());
             var dns = new HealthCheck.Probe.Dns("example.com");
             assertThat(probe(address, dns, LONG)).isEqualTo(PASSED);
             assertThat(probe(address, new HealthCheck.Probe.Dns("other.example"), LONG))
                     .isEqualTo("NXDOMAIN for other.example (expected: NOERROR)");
-            server.turns(NameServer.Mood.CANNOT_SAY);
+            server.turns(LoopbackDnsServer.Mood.CANNOT_SAY);
             assertThat(probe(address, dns, LONG)).isEqualTo("SERVFAIL for example.com (expected: NOERROR)");
         }
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** What a health check without a host of its own says in Host and {@code :authority}. */
 class ProbeAuthorityTest {
     private static String authority(InetAddress address) {
-        return Probe.authority(new InetSocketAddress(address, 9000));
+        return ConnectionProbe.authority(new InetSocketAddress(address, 9000));
     }
 
     @Test

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.http.HeadError;
 import io.headgate.http.HeadLimits;
+import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
-import io.headgate.proxy.testing.Wire;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,10 +29,10 @@ class ClientLimitsTest {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.saying("x")) {
             proxy.serve(SnapshotBuilder.to(endpoint).headLimits(new HeadLimits(128, 1024, 100)));
             String large = "GET / HTTP/1.1\r\nHost: a\r\nx: " + "y".repeat(2000) + "\r\n\r\n";
-            Wire.Message refusal = proxy.exchange(large);
+            RawHttp1Connection.Message refusal = proxy.exchange(large);
             assertThat(refusal.status()).isEqualTo(431);
             assertThat(refusal.field("connection")).contains("close");
-            try (Wire client = proxy.connect()) {
+            try (RawHttp1Connection client = proxy.connect()) {
                 client.sendByteByByte(large.substring(0, 1100));
                 assertThat(client.read().status()).isEqualTo(431);
             }
@@ -67,20 +67,20 @@ class ClientLimitsTest {
     void connectionsBeyondTheLimitAreClosedAndOthersServedAgainOnceThereIsRoom() throws Exception {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.saying("x")) {
             proxy.serve(SnapshotBuilder.to(endpoint).maxConnections(3));
-            List<Wire> within = new ArrayList<>();
+            List<RawHttp1Connection> within = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
-                Wire client = proxy.connect();
+                RawHttp1Connection client = proxy.connect();
                 assertThat(client.send(GET).read().status()).isEqualTo(200);
                 within.add(client);
             }
-            try (Wire beyond = proxy.connect()) {
+            try (RawHttp1Connection beyond = proxy.connect()) {
                 assertThat(beyond.ended()).isTrue();
             }
             assertThat(proxy.listenerStats().refused()).isEqualTo(1);
             within.removeFirst().close();
             RunningProxy.await("room", () -> proxy.listenerStats().open() == 2);
             assertThat(proxy.get("/").status()).isEqualTo(200);
-            for (Wire client : within) {
+            for (RawHttp1Connection client : within) {
                 assertThat(client.send(GET).read().status()).isEqualTo(200);
                 client.close();
             }
@@ -90,11 +90,12 @@ class ClientLimitsTest {
     @Test
     void aSlowHeadGets408() throws Exception {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.saying("x");
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint).listenerTimeouts(SHORT, LONG, LONG))
+                RawHttp1Connection client = proxy.serve(
+                                SnapshotBuilder.to(endpoint).listenerTimeouts(SHORT, LONG, LONG))
                         .connect()) {
             assertThat(client.send(GET).read().status()).isEqualTo(200);
             client.send("GET / HTTP/1.1\r\nHo");
-            Wire.Message refusal = client.read();
+            RawHttp1Connection.Message refusal = client.read();
             assertThat(refusal.status()).isEqualTo(408);
             assertThat(refusal.field("connection")).contains("close");
             assertThat(client.ended()).isTrue();
@@ -108,7 +109,8 @@ class ClientLimitsTest {
                     self.receiveHead(wire);
                     self.arrived(wire.readRest());
                 });
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint).listenerTimeouts(LONG, LONG, SHORT))
+                RawHttp1Connection client = proxy.serve(
+                                SnapshotBuilder.to(endpoint).listenerTimeouts(LONG, LONG, SHORT))
                         .connect()) {
             client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 100\r\n\r\nhalf");
             assertThat(client.read().status()).isEqualTo(408);
@@ -122,7 +124,8 @@ class ClientLimitsTest {
     @Test
     void anIdleConnectionIsClosedWithoutAWord() throws Exception {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.saying("x");
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint).listenerTimeouts(LONG, SHORT, LONG))
+                RawHttp1Connection client = proxy.serve(
+                                SnapshotBuilder.to(endpoint).listenerTimeouts(LONG, SHORT, LONG))
                         .connect()) {
             assertThat(client.send(GET).read().status()).isEqualTo(200);
             assertThat(client.readRest()).isEmpty();
@@ -135,9 +138,11 @@ class ClientLimitsTest {
         Duration longerThanARest = Duration.ofMillis(1_200);
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.saying("x");
                 var clock = new RunningProxy(1);
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint).listenerTimeouts(LONG, LONG, LONG))
+                RawHttp1Connection client = proxy.serve(
+                                SnapshotBuilder.to(endpoint).listenerTimeouts(LONG, LONG, LONG))
                         .connect();
-                Wire other = clock.serve(SnapshotBuilder.to(endpoint).listenerTimeouts(LONG, longerThanARest, LONG))
+                RawHttp1Connection other = clock.serve(
+                                SnapshotBuilder.to(endpoint).listenerTimeouts(LONG, longerThanARest, LONG))
                         .connect()) {
             assertThat(client.send(GET).read().status()).isEqualTo(200);
             assertThat(other.send(GET).read().status()).isEqualTo(200);

@@ -3,10 +3,10 @@ package io.headgate.proxy.http1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.proxy.message.HeaderEdits;
+import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
-import io.headgate.proxy.testing.Wire;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +29,8 @@ class FramingTest {
                     wire.send("HTTP/1.1 100 Continue\r\n\r\n");
                     wire.send(ScriptedEndpoint.ok(wire.readBody(head)));
                 });
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             client.send("POST / HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 5\r\n\r\n");
             assertThat(client.readHead()).startsWith("HTTP/1.1 100 Continue\r\n");
             client.send("hello");
@@ -42,7 +43,8 @@ class FramingTest {
         try (ScriptedEndpoint endpoint =
                         ScriptedEndpoint.answering(_ -> "HTTP/1.1 103 Early Hints\r\nlink: </a>\r\n\r\n"
                                 + "HTTP/1.1 103 Early Hints\r\nlink: </b>\r\n\r\n" + ScriptedEndpoint.ok("done"));
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             client.send(GET);
             assertThat(client.readHead()).contains("103", "</a>");
             assertThat(client.readHead()).contains("103", "</b>");
@@ -58,7 +60,8 @@ class FramingTest {
     @ValueSource(strings = {"content-length: 400", "transfer-encoding: chunked", "x: no framing at all"})
     void aResponseToHeadEndsWithItsHead(String framing) throws Exception {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.answering(_ -> "HTTP/1.1 200 OK\r\n" + framing + "\r\n\r\n");
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             for (int i = 0; i < 2; i++) {
                 client.send("HEAD / HTTP/1.1\r\nHost: a\r\n\r\n");
                 assertThat(client.readHead()).startsWith("HTTP/1.1 200");
@@ -71,7 +74,8 @@ class FramingTest {
             strings = {"204 No Content\r\n", "304 Not Modified\r\ncontent-length: 400\r\n", "304 Not Modified\r\n"})
     void aResponseThatHasNoContentEndsWithItsHead(String start) throws Exception {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.answering(_ -> "HTTP/1.1 " + start + "\r\n");
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             for (int i = 0; i < 2; i++) {
                 client.send(GET);
                 assertThat(client.readHead()).startsWith("HTTP/1.1 " + start.substring(0, 3));
@@ -82,10 +86,12 @@ class FramingTest {
     @Test
     void an_HTTP_1_0_clientGetsAHostlessRequestThroughAndItsConnectionClosed() throws Exception {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.echoingHeads();
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
-            Wire.Message response = client.send("GET /old HTTP/1.0\r\n\r\n").read();
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+            RawHttp1Connection.Message response =
+                    client.send("GET /old HTTP/1.0\r\n\r\n").read();
             assertThat(response.body()).startsWith("GET /old HTTP/1.1\r\n");
-            assertThat(Wire.field(response.body(), "host"))
+            assertThat(RawHttp1Connection.field(response.body(), "host"))
                     .as("HTTP/1.1 requires one")
                     .isPresent();
             assertThat(response.field("connection")).contains("close");
@@ -96,7 +102,8 @@ class FramingTest {
     @Test
     void an_HTTP_1_0_clientThatAsksForItKeepsItsConnection() throws Exception {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.saying("x");
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             for (int i = 0; i < 3; i++) {
                 client.send("GET / HTTP/1.0\r\nHost: a\r\nConnection: keep-alive\r\n\r\n");
                 assertThat(client.read().field("connection")).contains("keep-alive");
@@ -108,7 +115,8 @@ class FramingTest {
     void an_HTTP_1_0_clientGetsAChunkedBodyPlainAndEndedByTheClose() throws Exception {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.answering(
                         _ -> "HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n3\r\nabc\r\n3\r\ndef\r\n0\r\n\r\n");
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             client.send("GET / HTTP/1.0\r\nHost: a\r\nConnection: keep-alive\r\n\r\n");
             String head = client.readHead();
             assertThat(head).doesNotContain("chunked").contains("connection: close");
@@ -129,7 +137,8 @@ class FramingTest {
                         wire.sendByteByByte(body.toString());
                     }
                 });
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             String body = "5\r\nhello\r\n1\r\n!\r\n0\r\nx-sum: 1\r\nx-other: 2\r\n\r\n";
             for (int i = 0; i < 2; i++) {
                 client.send("POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n");
@@ -149,7 +158,8 @@ class FramingTest {
                     self.receiveHead(wire);
                     self.arrived(wire.readRest());
                 });
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             client.send("POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n");
             endpoint.awaitRequest();
             client.send("zz\r\nabc\r\n0\r\n\r\n");
@@ -165,9 +175,10 @@ class FramingTest {
                     wire.send("HTTP/1.1 200 OK\r\nConnection: close\r\n\r\nuntil ")
                             .send("the end");
                 });
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             for (int i = 0; i < 2; i++) {
-                Wire.Message response = client.send(GET).read();
+                RawHttp1Connection.Message response = client.send(GET).read();
                 assertThat(response.field("transfer-encoding")).contains("chunked");
                 assertThat(response.body()).isEqualTo("until the end");
             }
@@ -180,7 +191,8 @@ class FramingTest {
                     self.receive(wire);
                     wire.send("HTTP/1.0 200 OK\r\n\r\nuntil ").send("the end");
                 });
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             client.send("GET / HTTP/1.0\r\nHost: a\r\nConnection: keep-alive\r\n\r\n");
             assertThat(client.readHead()).contains("connection: close").doesNotContain("chunked");
             assertThat(client.readRest()).isEqualTo("until the end");
@@ -197,7 +209,8 @@ class FramingTest {
                         wire.send("HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n" + chunks);
                     }
                 });
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             for (int i = 0; i < 2; i++) {
                 client.send("POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n" + chunks);
                 endpoint.awaitRequest();
@@ -215,7 +228,8 @@ class FramingTest {
                     self.receive(wire);
                     wire.send("HTTP/1.1 200 OK\r\n" + rest);
                 });
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             client.send(GET);
             assertThat(client.readHead()).startsWith("HTTP/1.1 200");
             assertThat(client.readRest()).endsWith("abc");
@@ -233,9 +247,10 @@ class FramingTest {
                     wire.readRest();
                     self.arrived("the end");
                 });
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 100000000\r\n\r\nfirst");
-            Wire.Message response = client.read();
+            RawHttp1Connection.Message response = client.read();
             assertThat(response.status()).isEqualTo(413);
             assertThat(response.body()).isEqualTo("big");
             assertThat(response.field("connection")).contains("close");
@@ -249,7 +264,8 @@ class FramingTest {
     void aClientThatEndsItsSideAfterPipelinedRequestsGetsAllAnswers() throws Exception {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.answering(request ->
                         ScriptedEndpoint.ok(request.head().lines().findFirst().orElseThrow()));
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             client.send("GET /1 HTTP/1.1\r\nHost: a\r\n\r\nGET /2 HTTP/1.1\r\nHost: a\r\n\r\n"
                     + "GET /3 HTTP/1.1\r\nHost: a\r\n\r\n");
             client.halfClose();
@@ -267,7 +283,8 @@ class FramingTest {
                     ended.await();
                     wire.send(ScriptedEndpoint.ok(large));
                 });
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             client.send(GET);
             endpoint.awaitRequest();
             client.halfClose();
@@ -281,10 +298,11 @@ class FramingTest {
     void aMalformedRequestOnAUsedConnectionGetsItsAnswerToo() throws Exception {
         HeaderEdits mark = new HeaderEdits(Map.of("x-route", "all"), java.util.List.of(), java.util.List.of());
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.saying("x");
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint).edits(HeaderEdits.NONE, mark))
+                RawHttp1Connection client = proxy.serve(
+                                SnapshotBuilder.to(endpoint).edits(HeaderEdits.NONE, mark))
                         .connect()) {
             assertThat(client.send(GET).read().field("x-route")).contains("all");
-            Wire.Message refusal =
+            RawHttp1Connection.Message refusal =
                     client.send("GET / HTTP/1.1\r\nHost : a\r\n\r\n").read();
             assertThat(refusal.status()).isEqualTo(400);
             assertThat(refusal.field("x-route"))
@@ -298,7 +316,8 @@ class FramingTest {
     void bytesBehindAResponsePoisonTheEndpointsConnection() throws Exception {
         try (ScriptedEndpoint endpoint =
                         ScriptedEndpoint.answering(_ -> ScriptedEndpoint.ok("mine") + ScriptedEndpoint.ok("smuggled"));
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             for (int i = 0; i < 3; i++) {
                 assertThat(client.send(GET).read().body()).isEqualTo("mine");
             }
@@ -314,7 +333,8 @@ class FramingTest {
                     wire.sendByteByByte(ScriptedEndpoint.ok("slow"));
                     done.countDown();
                 });
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             assertThat(client.send(GET).read().body()).isEqualTo("slow");
             assertThat(done.await(20, TimeUnit.SECONDS)).isTrue();
         }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.http.HeadLimits;
-import io.headgate.http.Method;
+import io.headgate.http.RequestMethod;
 import io.headgate.http.ResponseHead;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
@@ -135,7 +135,7 @@ class ResponseHeadWriterTest {
             String head, HeaderEdits edits, @Nullable ByteSink cookie, ResponseHeadWriter.Connection connection) {
         ResponseHead parsed = new ResponseHead(HeadLimits.DEFAULT);
         byte[] bytes = head.getBytes(ISO_8859_1);
-        assertThat(parsed.parse(bytes, 0, bytes.length, Method.GET)).isEqualTo(bytes.length);
+        assertThat(parsed.parse(bytes, 0, bytes.length, RequestMethod.GET)).isEqualTo(bytes.length);
         ByteSink out = new ByteSink(8);
         ResponseHeadWriter.write(out, parsed, edits, /* chunked= */ false, cookie, connection);
         return out.asLatin1();

@@ -3,10 +3,10 @@ package io.headgate.proxy.http1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.proxy.message.HeaderEdits;
+import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
-import io.headgate.proxy.testing.Wire;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,7 @@ class TrailersTest {
         return ScriptedEndpoint.answering(_ -> "HTTP/1.1 200 OK\r\n" + CHUNKED + "1\r\na\r\n0\r\n" + trailers + "\r\n");
     }
 
-    private static void getsTrailers(Wire client, String trailers) throws IOException {
+    private static void getsTrailers(RawHttp1Connection client, String trailers) throws IOException {
         client.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n").readHead();
         String body = "1\r\na\r\n0\r\n" + trailers + "\r\n";
         assertThat(client.read(body.length())).isEqualTo(body);
@@ -35,7 +35,8 @@ class TrailersTest {
         String sent = "grpc-status: 8\r\nx-request-id: 1\r\nretry-after: 5\r\nlocation: /\r\ngrpc-status-details-bin: "
                 + "A".repeat(50_000) + "\r\n";
         try (ScriptedEndpoint endpoint = ending(sent);
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             for (int i = 0; i < 2; i++) {
                 getsTrailers(client, sent);
             }
@@ -46,7 +47,8 @@ class TrailersTest {
     @Test
     void aTrailerThatMustNotBeOneIsLeftOutAndTheRestArrives() throws Exception {
         try (ScriptedEndpoint endpoint = ending("x-a: 1\r\nContent-Length: 5\r\nSet-Cookie: a=b\r\nx-b: 2\r\n");
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             getsTrailers(client, "x-a: 1\r\nx-b: 2\r\n");
             getsTrailers(client, "x-a: 1\r\nx-b: 2\r\n");
             assertThat(proxy.endpointStats(endpoint).failures()).isZero();
@@ -57,7 +59,8 @@ class TrailersTest {
     void whatARouteRemovesOrSetsInResponsesIsNoTrailerEither() throws Exception {
         HeaderEdits edits = new HeaderEdits(Map.of("X-Set", "ours"), List.of(), List.of("X-Secret"));
         try (ScriptedEndpoint endpoint = ending("x-a: 1\r\nx-secret: 2\r\nX-SET: 3\r\n");
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint).edits(HeaderEdits.NONE, edits))
+                RawHttp1Connection client = proxy.serve(
+                                SnapshotBuilder.to(endpoint).edits(HeaderEdits.NONE, edits))
                         .connect()) {
             getsTrailers(client, "x-a: 1\r\n");
         }
@@ -66,7 +69,8 @@ class TrailersTest {
     @Test
     void trailersBeyondTheLimitCutTheResponseAndAreNotTheEndpointsFailure() throws Exception {
         try (ScriptedEndpoint endpoint = ending("x: " + "y".repeat(70_000) + "\r\n");
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             client.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n").readHead();
             assertThat(client.readRest()).isEqualTo("1\r\na\r\n0\r\n");
             assertThat(proxy.endpointStats(endpoint).failures()).isZero();
@@ -87,7 +91,8 @@ class TrailersTest {
     @Test
     void aClientsClaimsDoNotPassBehindItsBody() throws Exception {
         try (ScriptedEndpoint endpoint = tellingBodies();
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             client.send(
                     "POST / HTTP/1.1\r\nHost: a\r\n" + CHUNKED + "1\r\na\r\n0\r\nX-Forwarded-For: 192.0.2.1\r\n"
                             + "x-sum: 1\r\nX-Request-Id: 1\r\nX-Forwarded-User: root\r\nX_Real_IP: 192.0.2.1\r\nProxy: b\r\nHost: b\r\n\r\n");
@@ -99,7 +104,8 @@ class TrailersTest {
     void whatARouteRemovesOrSetsInRequestsIsNoTrailerEither() throws Exception {
         HeaderEdits edits = new HeaderEdits(Map.of("X-Set", "ours"), List.of(), List.of("X-Role"));
         try (ScriptedEndpoint endpoint = tellingBodies();
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint).edits(edits, HeaderEdits.NONE))
+                RawHttp1Connection client = proxy.serve(
+                                SnapshotBuilder.to(endpoint).edits(edits, HeaderEdits.NONE))
                         .connect()) {
             client.send("POST / HTTP/1.1\r\nHost: a\r\n" + CHUNKED
                     + "1\r\na\r\n0\r\nx-role: admin\r\nX_Role: admin\r\nx-sum: 1\r\nx-set: theirs\r\n\r\n");

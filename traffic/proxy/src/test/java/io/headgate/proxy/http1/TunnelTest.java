@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.filter.RequestQueue;
+import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
-import io.headgate.proxy.testing.Wire;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -36,7 +36,8 @@ class TunnelTest {
                     wire.send(wire.read("ping".length()).replace("ping", "pong"));
                     wire.readRest();
                 });
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             client.send(UPGRADE);
             assertThat(client.readHead())
                     .startsWith("HTTP/1.1 101 ")
@@ -61,7 +62,7 @@ class TunnelTest {
             for (long millis = 200; !upgraded; millis *= 2) {
                 proxy.serve(SnapshotBuilder.to(endpoint).timeout(Duration.ofMillis(millis)));
                 long failures = proxy.endpointStats(endpoint).failures();
-                try (Wire client = proxy.connect()) {
+                try (RawHttp1Connection client = proxy.connect()) {
                     upgraded = client.send(UPGRADE).readHead().startsWith("HTTP/1.1 101 ");
                     assertThat(!upgraded || client.ended()).isTrue();
                 }
@@ -79,7 +80,8 @@ class TunnelTest {
                     wire.send(SWITCHING);
                     wire.send(wire.read("hasty".length()));
                 });
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             client.send(UPGRADE + "hasty");
             endpoint.awaitRequest();
             sent.countDown();
@@ -112,7 +114,7 @@ class TunnelTest {
         })) {
             SnapshotBuilder configuration = SnapshotBuilder.to(endpoint);
             proxy.serve(admission.equals("held") ? configuration.filters(_ -> hold) : configuration);
-            try (Wire client = proxy.connect()) {
+            try (RawHttp1Connection client = proxy.connect()) {
                 boolean isChunked = framing.equals("chunked");
                 client.send("POST /exec/1/start HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n"
                         + (isChunked ? "Transfer-Encoding: chunked\r\n\r\n4\r\nbo" : "Content-Length: 4\r\n\r\nbo"));
@@ -129,7 +131,8 @@ class TunnelTest {
     @Test
     void bytesAfterTheBodyOfADeclinedUpgradeAreParsedAsTheNextRequest() throws Exception {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.echoingHeads();
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             client.send(
                     "POST / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: tcp\r\nContent-Length: 1\r\n\r\nx"
                             + "GET /next HTTP/1.1\r\nHost: a\r\n\r\n");
@@ -149,7 +152,8 @@ class TunnelTest {
                         wire.send(block, 0, block.length);
                     }
                 });
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             client.send(UPGRADE);
             client.readHead();
             client.send("last words").halfClose();
@@ -167,7 +171,8 @@ class TunnelTest {
                     wire.send(SWITCHING + "bye").halfClose();
                     self.arrived(Integer.toString(wire.readRest().length()));
                 });
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             client.send(UPGRADE);
             client.readHead();
             assertThat(client.readRest()).isEqualTo("bye");
@@ -190,7 +195,8 @@ class TunnelTest {
                     wire.read(4);
                     wire.reset();
                 });
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             client.send(UPGRADE);
             client.readHead();
             client.send("ping");
@@ -204,7 +210,8 @@ class TunnelTest {
                     self.receive(wire);
                     wire.send(SWITCHING);
                 });
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             client.send(UPGRADE).readHead();
             assertThat(client.ended()).isTrue();
             RunningProxy.await("the tunnel to end", () -> {
@@ -229,7 +236,8 @@ class TunnelTest {
     @Test
     void anEndpointThatDeclinesAnUpgradeAnswersAsUsual() throws Exception {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.saying("no");
-                Wire client = proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
             for (int i = 0; i < 2; i++) {
                 assertThat(client.send(UPGRADE).read().body()).isEqualTo("no");
             }

@@ -16,9 +16,9 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.message.LocalResponse;
-import io.headgate.proxy.testing.GrpcAnswers;
 import io.headgate.proxy.testing.GrpcEndpoint;
-import io.headgate.proxy.testing.Http2Gate;
+import io.headgate.proxy.testing.GrpcResponses;
+import io.headgate.proxy.testing.Http2ProxyFixture;
 import io.headgate.proxy.testing.TestCertificate;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -37,7 +37,7 @@ class GrpcTest {
     private static final int MESSAGE_BYTES = 4 << 20;
 
     private final List<GrpcEndpoint> endpoints = new ArrayList<>();
-    private final Http2Gate gate = new Http2Gate();
+    private final Http2ProxyFixture gate = new Http2ProxyFixture();
     private @Nullable ManagedChannel opened;
 
     @AfterEach
@@ -129,7 +129,7 @@ class GrpcTest {
     @Test
     void aClientStreams() throws Exception {
         ManagedChannel channel = connect(endpoint("one"));
-        GrpcAnswers answers = new GrpcAnswers();
+        GrpcResponses answers = new GrpcResponses();
         StreamObserver<String> requests =
                 ClientCalls.asyncClientStreamingCall(channel.newCall(GrpcEndpoint.SUM, options()), answers);
         for (int i = 1; i <= 1000; i++) {
@@ -143,7 +143,7 @@ class GrpcTest {
     @Test
     void bothStreamInTurns() throws Exception {
         ManagedChannel channel = connect(endpoint("one"));
-        GrpcAnswers answers = new GrpcAnswers();
+        GrpcResponses answers = new GrpcResponses();
         StreamObserver<String> requests =
                 ClientCalls.asyncBidiStreamingCall(channel.newCall(GrpcEndpoint.ECHO, options()), answers);
         for (int i = 0; i < 500; i++) {
@@ -203,7 +203,7 @@ class GrpcTest {
     void aCancelledCallIsCancelledAtTheServer() throws Exception {
         GrpcEndpoint endpoint = endpoint("one");
         ManagedChannel channel = connect(endpoint);
-        GrpcAnswers answers = new GrpcAnswers();
+        GrpcResponses answers = new GrpcResponses();
         ClientCalls.asyncServerStreamingCall(channel.newCall(GrpcEndpoint.HANG_OPEN, options()), "x", answers);
         assertThat(answers.next()).isEqualTo("begun");
         ClientCallStreamObserver<String> call = answers.call();
@@ -216,10 +216,10 @@ class GrpcTest {
     void twoHundredCallsRunAtATime() throws Exception {
         gate.streams = 1000;
         ManagedChannel channel = connect(endpoint("one"));
-        List<GrpcAnswers> answers = new ArrayList<>();
+        List<GrpcResponses> answers = new ArrayList<>();
         List<StreamObserver<String>> requests = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
-            GrpcAnswers of = new GrpcAnswers();
+            GrpcResponses of = new GrpcResponses();
             answers.add(of);
             requests.add(ClientCalls.asyncBidiStreamingCall(channel.newCall(GrpcEndpoint.ECHO, options()), of));
         }
@@ -232,7 +232,7 @@ class GrpcTest {
             }
         }
         requests.forEach(StreamObserver::onCompleted);
-        for (GrpcAnswers of : answers) {
+        for (GrpcResponses of : answers) {
             assertThat(of.status().getCode()).isEqualTo(Status.Code.OK);
         }
     }
@@ -242,15 +242,15 @@ class GrpcTest {
         GrpcEndpoint one = endpoint("one");
         GrpcEndpoint two = endpoint("two");
         ManagedChannel channel = connect(one, two);
-        GrpcAnswers first = new GrpcAnswers();
-        GrpcAnswers second = new GrpcAnswers();
+        GrpcResponses first = new GrpcResponses();
+        GrpcResponses second = new GrpcResponses();
         ClientCalls.asyncServerStreamingCall(channel.newCall(GrpcEndpoint.HANG_OPEN, options()), "x", first);
         ClientCalls.asyncServerStreamingCall(channel.newCall(GrpcEndpoint.HANG_OPEN, options()), "x", second);
         assertThat(first.next()).isEqualTo("begun");
         assertThat(second.next()).isEqualTo("begun");
         one.kill();
         // Round-robin gave one call to each.
-        GrpcAnswers broken = first.failsBefore(second) ? first : second;
+        GrpcResponses broken = first.failsBefore(second) ? first : second;
         assertThat(broken.status().getCode()).isIn(Status.Code.UNAVAILABLE, Status.Code.INTERNAL);
         for (int i = 0; i < 50; i++) {
             assertThat(unary(channel, "call " + i)).isEqualTo("two: call " + i);

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.proxy.testing.Http2Endpoint;
-import io.headgate.proxy.testing.Http2Gate;
-import io.headgate.proxy.testing.Http2PlainEndpoint;
-import io.headgate.proxy.testing.Http2Wire;
+import io.headgate.proxy.testing.Http2ProxyFixture;
+import io.headgate.proxy.testing.NettyHttp1Endpoint;
+import io.headgate.proxy.testing.RawHttp2Connection;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.upstream.Pool;
 import java.io.IOException;
@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** HTTP/1.1 and HTTP/2 on either side: the same endpoints' answers, whatever is spoken. */
 class Http2CombinationsTest {
     private final Http2Endpoint http2 = Http2Endpoint.clearText();
-    private final Http2PlainEndpoint http1 = new Http2PlainEndpoint();
-    private final Http2Gate gate = new Http2Gate();
+    private final NettyHttp1Endpoint http1 = new NettyHttp1Endpoint();
+    private final Http2ProxyFixture gate = new Http2ProxyFixture();
 
     @AfterEach
     void stop() {
@@ -62,8 +62,8 @@ class Http2CombinationsTest {
     @EnumSource(Pool.Protocol.class)
     void contentAndTrailersOfAnHttp2ClientPassBothWays(Pool.Protocol back) throws IOException {
         serve(back);
-        try (Http2Wire wire = gate.connect()) {
-            wire.headers(1, false, Http2Wire.request("POST", "/echo", "te: trailers"));
+        try (RawHttp2Connection wire = gate.connect()) {
+            wire.headers(1, false, RawHttp2Connection.request("POST", "/echo", "te: trailers"));
             wire.data(1, false, "abc".getBytes(ISO_8859_1));
             wire.data(1, false, "de".getBytes(ISO_8859_1));
             wire.headers(1, true, "x-sum: 42");
@@ -79,7 +79,7 @@ class Http2CombinationsTest {
     @Test
     void moreTrailersThanPassCutTheResponseAndAreNotTheEndpointsFailure() throws IOException {
         serve(Pool.Protocol.HTTP2);
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.get(1, "/trailers/200");
             assertThat(wire.over(1).blocks.getLast()).hasSize(200);
             wire.get(3, "/trailers/300");
@@ -95,12 +95,12 @@ class Http2CombinationsTest {
         assertThat(http1("POST /echo HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: 5\r\n\r\nabcde"))
                 .startsWith("HTTP/1.1 200")
                 .contains("abcde");
-        try (Http2Wire wire = gate.connect()) {
-            wire.headers(1, false, Http2Wire.request("POST", "/echo", "content-length: 5"));
+        try (RawHttp2Connection wire = gate.connect()) {
+            wire.headers(1, false, RawHttp2Connection.request("POST", "/echo", "content-length: 5"));
             wire.data(1, true, "abcde".getBytes(ISO_8859_1));
             assertThat(wire.over(1).text()).isEqualTo("abcde");
             byte[] body = Http2Endpoint.octets(50_000);
-            wire.headers(3, false, Http2Wire.request("POST", "/echo"));
+            wire.headers(3, false, RawHttp2Connection.request("POST", "/echo"));
             wire.data(3, true, body);
             assertThat(wire.over(3).body.toByteArray()).isEqualTo(body);
         }
@@ -114,9 +114,9 @@ class Http2CombinationsTest {
             String answer = http1(request + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
             assertThat(answer).as(request).endsWith("\r\n\r\n");
         }
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             if (back == Pool.Protocol.HTTP1) {
-                wire.headers(1, true, Http2Wire.request("HEAD", "/bytes/10"));
+                wire.headers(1, true, RawHttp2Connection.request("HEAD", "/bytes/10"));
                 assertThat(wire.over(1).blocks.getFirst()).contains(":status: 200", "content-length: 10");
                 assertThat(wire.stream(1).body.size()).isZero();
             }
@@ -135,7 +135,7 @@ class Http2CombinationsTest {
         assertThat(http1("GET /interim HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"))
                 .startsWith("HTTP/1.1 103")
                 .contains("link: </a.css>", "HTTP/1.1 200");
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.get(1, "/interim");
             assertThat(wire.over(1).blocks).hasSize(2);
             assertThat(wire.stream(1).blocks.getFirst()).contains(":status: 103");
@@ -148,7 +148,7 @@ class Http2CombinationsTest {
         serve(back);
         String answer = http1("GET /half HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
         assertThat(answer).doesNotEndWith("0\r\n\r\n");
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.get(1, "/half");
             assertThat(wire.over(1).reset).isPositive();
             assertThat(wire.stream(1).ended).isFalse();
@@ -166,7 +166,7 @@ class Http2CombinationsTest {
                     begun.await();
                     wire.reset();
                 });
-                Http2Wire wire = connect(endpoint)) {
+                RawHttp2Connection wire = connect(endpoint)) {
             wire.get(1, "/download");
             wire.until(() -> wire.stream(1).body.size() == 4);
             begun.countDown();
@@ -181,14 +181,14 @@ class Http2CombinationsTest {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.answering(
                         _ -> "HTTP/1.1 426 Upgrade Required\r\nconnection: upgrade\r\n"
                                 + "upgrade: websocket\r\nkeep-alive: timeout=5\r\ndate: today\r\ncontent-length: 0\r\n\r\n");
-                Http2Wire wire = connect(endpoint)) {
+                RawHttp2Connection wire = connect(endpoint)) {
             wire.get(1, "/socket");
             assertThat(wire.over(1).blocks.getFirst())
                     .containsExactlyInAnyOrder(":status: 426", "date: today", "content-length: 0");
         }
     }
 
-    private Http2Wire connect(ScriptedEndpoint endpoint) throws IOException {
+    private RawHttp2Connection connect(ScriptedEndpoint endpoint) throws IOException {
         gate.serve(endpoint.address());
         return gate.connect();
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.testing.Http2Endpoint;
-import io.headgate.proxy.testing.Http2Gate;
-import io.headgate.proxy.testing.Http2Wire;
+import io.headgate.proxy.testing.Http2ProxyFixture;
+import io.headgate.proxy.testing.RawHttp2Connection;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
@@ -22,7 +22,7 @@ class Http2DrainTest {
     private static final Duration SHORT = Duration.ofMillis(1_500);
 
     private final Http2Endpoint endpoint = Http2Endpoint.clearText();
-    private final Http2Gate gate = new Http2Gate();
+    private final Http2ProxyFixture gate = new Http2ProxyFixture();
 
     @AfterEach
     void stop() {
@@ -43,17 +43,21 @@ class Http2DrainTest {
     @Test
     void requestsSentBeforeTheClientKnowsAreAnswered() throws Exception {
         gate.serve(endpoint.address());
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.get(1, "/hold");
             Channel held = endpoint.held();
             CompletableFuture<Boolean> drained = drain();
             wire.until(() -> !wire.goAways.isEmpty() && !wire.pings.isEmpty());
             assertThat(wire.goAways.getFirst().number(0)).isEqualTo(Integer.MAX_VALUE);
-            assertThat(wire.goAways.getFirst().number(4)).isEqualTo(Http2.NO_ERROR);
+            assertThat(wire.goAways.getFirst().number(4)).isEqualTo(Http2Constants.NO_ERROR);
             // This one was on its way.
             wire.get(3, "/bytes/3");
             assertThat(wire.over(3).body.size()).isEqualTo(3);
-            wire.send(Http2.PING, Http2.ACK, 0, wire.pings.getFirst().payload());
+            wire.send(
+                    Http2Constants.PING,
+                    Http2Constants.ACK,
+                    0,
+                    wire.pings.getFirst().payload());
             wire.until(() -> wire.goAways.size() == 2);
             assertThat(wire.goAways.get(1).number(0)).isEqualTo(3);
             // This one was not.
@@ -69,11 +73,15 @@ class Http2DrainTest {
     @Test
     void anIdleConnectionEndsAtOnce() throws Exception {
         gate.serve(endpoint.address());
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.roundTrip();
             CompletableFuture<Boolean> drained = drain();
             wire.until(() -> wire.pings.size() == 2);
-            wire.send(Http2.PING, Http2.ACK, 0, wire.pings.get(1).payload());
+            wire.send(
+                    Http2Constants.PING,
+                    Http2Constants.ACK,
+                    0,
+                    wire.pings.get(1).payload());
             wire.untilClosed();
             assertThat(wire.goAways.getLast().number(0)).isZero();
             assertThat(drained.get()).isTrue();
@@ -83,7 +91,7 @@ class Http2DrainTest {
     @Test
     void aClientThatNeverAnswersAndGoesOnAskingIsToldTheLastStreamAllTheSame() throws Exception {
         gate.serve(endpoint.address());
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.get(1, "/hold");
             endpoint.held();
             CompletableFuture<Boolean> drained = drain();
@@ -92,8 +100,8 @@ class Http2DrainTest {
             endpoint.held();
             wire.until(() -> wire.goAways.size() == 2);
             assertThat(wire.goAways.get(1).number(0)).isEqualTo(3);
-            wire.reset(1, Http2.CANCEL);
-            wire.reset(3, Http2.CANCEL);
+            wire.reset(1, Http2Constants.CANCEL);
+            wire.reset(3, Http2Constants.CANCEL);
             wire.untilClosed();
             assertThat(drained.get()).isTrue();
         }
@@ -103,13 +111,13 @@ class Http2DrainTest {
     void anIdleConnectionIsToldAndClosed() throws IOException {
         gate.timeouts = new HttpListener.Timeouts(Duration.ofSeconds(10), SHORT, Duration.ofSeconds(10));
         gate.serve(endpoint.address());
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.get(1, "/bytes/1");
             assertThat(wire.over(1).body.size()).isEqualTo(1);
             wire.untilClosed();
             assertThat(wire.goAways).hasSize(1);
             assertThat(wire.goAways.getFirst().number(0)).isEqualTo(1);
-            assertThat(wire.goAways.getFirst().number(4)).isEqualTo(Http2.NO_ERROR);
+            assertThat(wire.goAways.getFirst().number(4)).isEqualTo(Http2Constants.NO_ERROR);
         }
     }
 
@@ -117,8 +125,8 @@ class Http2DrainTest {
     void aConnectionWithARequestUnderWayIsNotIdle() throws Exception {
         gate.timeouts = new HttpListener.Timeouts(Duration.ofSeconds(10), SHORT, Duration.ofSeconds(10));
         gate.serve(endpoint.address());
-        try (Http2Wire wire = gate.connect();
-                Http2Wire idle = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect();
+                RawHttp2Connection idle = gate.connect()) {
             wire.get(1, "/hold");
             Channel held = endpoint.held();
             idle.get(1, "/bytes/1");
@@ -132,7 +140,7 @@ class Http2DrainTest {
     void aClientThatSaysNothingIsSentAway() throws IOException {
         gate.timeouts = new HttpListener.Timeouts(SHORT, Duration.ofSeconds(60), Duration.ofSeconds(60));
         gate.serve(endpoint.address());
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.untilClosed();
             assertThat(wire.goAways).hasSize(1);
         }
@@ -142,12 +150,12 @@ class Http2DrainTest {
     void aBodyThatStopsIsAnsweredWith408AndOthersGoOn() throws IOException {
         gate.timeouts = new HttpListener.Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(10), SHORT);
         gate.serve(endpoint.address());
-        try (Http2Wire wire = gate.connect()) {
-            wire.headers(1, false, Http2Wire.request("POST", "/hold"));
+        try (RawHttp2Connection wire = gate.connect()) {
+            wire.headers(1, false, RawHttp2Connection.request("POST", "/hold"));
             wire.data(1, false, "ab".getBytes(ISO_8859_1));
             wire.until(() -> wire.stream(1).reset >= 0);
             assertThat(wire.stream(1).blocks.getFirst()).contains(":status: 408");
-            assertThat(wire.stream(1).reset).isEqualTo(Http2.NO_ERROR);
+            assertThat(wire.stream(1).reset).isEqualTo(Http2Constants.NO_ERROR);
             wire.get(3, "/bytes/1");
             assertThat(wire.over(3).body.size()).isEqualTo(1);
         }
@@ -158,12 +166,12 @@ class Http2DrainTest {
     void aHeaderBlockThatNeverEndsEndsTheConnection() throws IOException {
         gate.timeouts = new HttpListener.Timeouts(SHORT, Duration.ofSeconds(10), Duration.ofSeconds(10));
         gate.serve(endpoint.address());
-        try (Http2Wire wire = gate.connect()) {
-            wire.headers(1, false, Http2Wire.request("POST", "/hold"));
-            wire.send(Http2.HEADERS, Http2.END_STREAM, 3, new byte[] {(byte) 0x82});
-            wire.send(Http2.CONTINUATION, 0, 3, new byte[] {(byte) 0x86});
+        try (RawHttp2Connection wire = gate.connect()) {
+            wire.headers(1, false, RawHttp2Connection.request("POST", "/hold"));
+            wire.send(Http2Constants.HEADERS, Http2Constants.END_STREAM, 3, new byte[] {(byte) 0x82});
+            wire.send(Http2Constants.CONTINUATION, 0, 3, new byte[] {(byte) 0x86});
             wire.untilClosed();
-            assertThat(wire.goAways.getFirst().number(4)).isEqualTo(Http2.ENHANCE_YOUR_CALM);
+            assertThat(wire.goAways.getFirst().number(4)).isEqualTo(Http2Constants.ENHANCE_YOUR_CALM);
         }
         assertThat(gate.listenerStats().headTimeouts()).isEqualTo(1);
     }
@@ -173,9 +181,9 @@ class Http2DrainTest {
         gate.timeouts =
                 new HttpListener.Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(10), Duration.ofMillis(50));
         gate.serve(endpoint.address());
-        try (Http2Wire wire = gate.connect(Http2.INITIAL_WINDOW_SIZE, 10)) {
+        try (RawHttp2Connection wire = gate.connect(Http2Constants.INITIAL_WINDOW_SIZE, 10)) {
             wire.get(1, "/bytes/100");
-            assertThat(wire.over(1).reset).isEqualTo(Http2.CANCEL);
+            assertThat(wire.over(1).reset).isEqualTo(Http2Constants.CANCEL);
             assertThat(wire.stream(1).body.size()).isEqualTo(10);
             wire.get(3, "/bytes/10");
             assertThat(wire.over(3).body.size()).isEqualTo(10);

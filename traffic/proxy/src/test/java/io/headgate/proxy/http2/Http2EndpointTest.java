@@ -3,12 +3,12 @@ package io.headgate.proxy.http2;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.http.Method;
+import io.headgate.http.RequestMethod;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.testing.Http2Endpoint;
-import io.headgate.proxy.testing.Http2Gate;
+import io.headgate.proxy.testing.Http2ProxyFixture;
 import io.headgate.proxy.testing.Http2ScriptedEndpoint;
-import io.headgate.proxy.testing.Http2Wire;
+import io.headgate.proxy.testing.RawHttp2Connection;
 import io.headgate.proxy.testing.TestCertificate;
 import io.headgate.proxy.tls.Alpn;
 import io.headgate.proxy.upstream.Pool;
@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What endpoints that speak HTTP/2 may do to us, and what their clients see of it. */
 class Http2EndpointTest {
-    private final Http2Gate gate = new Http2Gate();
+    private final Http2ProxyFixture gate = new Http2ProxyFixture();
     private final List<Http2ScriptedEndpoint> endpoints = new ArrayList<>();
 
     @AfterEach
@@ -54,7 +54,7 @@ class Http2EndpointTest {
         return endpoint;
     }
 
-    private static void assertStatus(Http2Wire wire, int stream, int status) throws IOException {
+    private static void assertStatus(RawHttp2Connection wire, int stream, int status) throws IOException {
         assertThat(wire.over(stream).blocks).as("stream " + stream).isNotEmpty();
         assertThat(wire.stream(stream).blocks.getLast()).contains(":status: " + status);
     }
@@ -70,15 +70,15 @@ class Http2EndpointTest {
                 return;
             }
             wire.until(() -> wire.opened.size() == 3);
-            wire.goAway(1, Http2.NO_ERROR);
+            wire.goAway(1, Http2Constants.NO_ERROR);
             wire.headers(1, true, ":status: 201");
             wire.untilClosed();
         });
         gate.serve(endpoint.address());
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.get(1, "/a");
             wire.get(3, "/b");
-            wire.headers(5, true, Http2Wire.request("POST", "/c", "content-length: 0"));
+            wire.headers(5, true, RawHttp2Connection.request("POST", "/c", "content-length: 0"));
             assertStatus(wire, 1, 201);
             assertStatus(wire, 3, 200);
             assertStatus(wire, 5, 200);
@@ -103,13 +103,13 @@ class Http2EndpointTest {
             }
         });
         gate.serve(endpoint.address());
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             for (int stream = 1; stream < 2 * 150; stream += 2) {
                 wire.get(stream, "/waits");
                 assertThat(arrived.tryAcquire(20, TimeUnit.SECONDS))
                         .as("stream %d arrives", stream)
                         .isTrue();
-                wire.reset(stream, Http2.CANCEL);
+                wire.reset(stream, Http2Constants.CANCEL);
             }
         }
         assertThat(endpoint.connections()).isEqualTo(2);
@@ -126,14 +126,14 @@ class Http2EndpointTest {
                 return;
             }
             wire.until(() -> wire.opened.size() == 1);
-            wire.goAway(Integer.MAX_VALUE, Http2.NO_ERROR);
+            wire.goAway(Integer.MAX_VALUE, Http2Constants.NO_ERROR);
             wire.headers(1, false, ":status: 200");
             wire.roundTrip();
             wire.data(1, true, "late".getBytes(ISO_8859_1));
             wire.untilClosed();
         });
         gate.serve(endpoint.address());
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.get(1, "/a");
             wire.until(() -> !wire.stream(1).blocks.isEmpty());
             wire.get(3, "/b");
@@ -146,12 +146,12 @@ class Http2EndpointTest {
     void aRefusedStreamIsTriedAgainWhateverItsMethod() throws Exception {
         Http2ScriptedEndpoint endpoint = endpoint((_, wire) -> {
             wire.until(() -> wire.opened.size() == 1);
-            wire.reset(1, Http2.REFUSED_STREAM);
+            wire.reset(1, Http2Constants.REFUSED_STREAM);
             Http2ScriptedEndpoint.answerAll(wire);
         });
         gate.serve(endpoint.address());
-        try (Http2Wire wire = gate.connect()) {
-            wire.headers(1, true, Http2Wire.request("POST", "/a"));
+        try (RawHttp2Connection wire = gate.connect()) {
+            wire.headers(1, true, RawHttp2Connection.request("POST", "/a"));
             assertStatus(wire, 1, 200);
         }
     }
@@ -162,13 +162,13 @@ class Http2EndpointTest {
         Http2ScriptedEndpoint refuses = endpoint((_, wire) -> {
             while (wire.read() != null) {
                 while (wire.opened.size() > refused.get()) {
-                    wire.reset(wire.opened.get(refused.getAndIncrement()), Http2.REFUSED_STREAM);
+                    wire.reset(wire.opened.get(refused.getAndIncrement()), Http2Constants.REFUSED_STREAM);
                 }
             }
         });
         Http2ScriptedEndpoint answers = endpoint((_, wire) -> Http2ScriptedEndpoint.answerAll(wire));
         gate.serve(refuses.address(), answers.address());
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             for (int stream = 1; stream < 41; stream += 2) {
                 wire.get(stream, "/a");
                 assertStatus(wire, stream, 200);
@@ -186,11 +186,11 @@ class Http2EndpointTest {
             wire.until(() -> wire.opened.size() == 1);
             wire.headers(1, false, ":status: 200");
             wire.data(1, false, "half".getBytes(ISO_8859_1));
-            wire.reset(1, Http2.INTERNAL_ERROR);
+            wire.reset(1, Http2Constants.INTERNAL_ERROR);
             Http2ScriptedEndpoint.answerAll(wire);
         });
         gate.serve(endpoint.address());
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.get(1, "/a");
             assertThat(wire.over(1).reset).isPositive();
             assertThat(wire.stream(1).ended).isFalse();
@@ -205,7 +205,7 @@ class Http2EndpointTest {
             wire.data(1, false, "half".getBytes(ISO_8859_1));
         });
         gate.serve(endpoint.address());
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.get(1, "/a");
             assertThat(wire.over(1).reset).isPositive();
             assertThat(wire.stream(1).ended).isFalse();
@@ -214,7 +214,7 @@ class Http2EndpointTest {
 
     @Test
     void malformedResponsesAreAnsweredWith502() throws Exception {
-        gate.retries = new Route.RetryPolicy(0, Set.<Method>of(), false, false, Set.of());
+        gate.retries = new Route.RetryPolicy(0, Set.<RequestMethod>of(), false, false, Set.of());
         String[][] responses = {
             {":status: 200", "connection: close"},
             {":status: 200", "X: y"},
@@ -229,12 +229,12 @@ class Http2EndpointTest {
                 int count = i;
                 wire.until(() -> wire.opened.size() > count);
                 wire.headers(wire.opened.get(i), false, responses[i]);
-                wire.until(() -> wire.stream(wire.opened.get(count)).reset == Http2.PROTOCOL_ERROR);
+                wire.until(() -> wire.stream(wire.opened.get(count)).reset == Http2Constants.PROTOCOL_ERROR);
             }
             wire.untilClosed();
         });
         gate.serve(endpoint.address());
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             for (int i = 0; i < responses.length; i++) {
                 wire.get(1 + 2 * i, "/a");
                 assertStatus(wire, 1 + 2 * i, 502);
@@ -253,7 +253,7 @@ class Http2EndpointTest {
             wire.untilClosed();
         });
         gate.serve(endpoint.address());
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.get(1, "/a");
             wire.get(3, "/a");
             assertThat(wire.over(1).ended).isFalse();
@@ -282,10 +282,10 @@ class Http2EndpointTest {
                     }
                     wire.untilClosed();
                 },
-                Http2.MAX_CONCURRENT_STREAMS,
+                Http2Constants.MAX_CONCURRENT_STREAMS,
                 2);
         gate.serve(endpoint.address());
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.get(1, "/first");
             assertStatus(wire, 1, 200);
             for (int stream = 3; stream < 43; stream += 2) {
@@ -311,17 +311,17 @@ class Http2EndpointTest {
                         for (; handled < wire.opened.size(); handled++) {
                             int stream = wire.opened.get(handled);
                             if (handled >= 2 && wire.settings.size() < 2) {
-                                wire.reset(stream, Http2.REFUSED_STREAM);
+                                wire.reset(stream, Http2Constants.REFUSED_STREAM);
                             } else {
                                 wire.headers(stream, true, ":status: 200");
                             }
                         }
                     }
                 },
-                Http2.MAX_CONCURRENT_STREAMS,
+                Http2Constants.MAX_CONCURRENT_STREAMS,
                 2);
         gate.serve(endpoint.address());
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             for (int stream = 1; stream < 61; stream += 2) {
                 wire.get(stream, "/a");
             }
@@ -337,15 +337,15 @@ class Http2EndpointTest {
         byte[] body = Http2Endpoint.octets(30_000);
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             gate.serve((InetSocketAddress) server.getLocalSocketAddress());
-            try (Http2Wire client = gate.connect()) {
-                client.headers(1, false, Http2Wire.request("POST", "/upload"));
+            try (RawHttp2Connection client = gate.connect()) {
+                client.headers(1, false, RawHttp2Connection.request("POST", "/upload"));
                 client.data(1, true, body);
                 client.roundTrip();
-                try (Http2Wire endpoint = Http2Wire.silentServer(server.accept())) {
-                    Http2Wire.Seen request = endpoint.stream(1);
+                try (RawHttp2Connection endpoint = RawHttp2Connection.silentServer(server.accept())) {
+                    RawHttp2Connection.Seen request = endpoint.stream(1);
                     endpoint.until(() -> !request.blocks.isEmpty());
-                    endpoint.sendSettings(Http2.INITIAL_WINDOW_SIZE, window);
-                    endpoint.until(() -> endpoint.settings.getLast().flags() == Http2.ACK);
+                    endpoint.sendSettings(Http2Constants.INITIAL_WINDOW_SIZE, window);
+                    endpoint.until(() -> endpoint.settings.getLast().flags() == Http2Constants.ACK);
                     assertThat(request.body.size()).isZero();
                     endpoint.roundTrip();
                     assertThat(request.body.size()).isEqualTo(Math.min(window, body.length));
@@ -364,9 +364,9 @@ class Http2EndpointTest {
         InetSocketAddress nobody = FreePorts.nextAddress();
         Http2ScriptedEndpoint answers = endpoint((_, wire) -> Http2ScriptedEndpoint.answerAll(wire));
         gate.serve(nobody, answers.address());
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             for (int stream = 1; stream < 21; stream += 2) {
-                wire.headers(stream, true, Http2Wire.request("POST", "/a"));
+                wire.headers(stream, true, RawHttp2Connection.request("POST", "/a"));
                 assertStatus(wire, stream, 200);
             }
         }
@@ -378,7 +378,7 @@ class Http2EndpointTest {
         // It takes the connection and never says a word.
         try (ServerSocket mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             gate.serve((InetSocketAddress) mute.getLocalSocketAddress());
-            try (Http2Wire wire = gate.connect()) {
+            try (RawHttp2Connection wire = gate.connect()) {
                 wire.get(1, "/a");
                 assertStatus(wire, 1, 504);
             }
@@ -392,9 +392,9 @@ class Http2EndpointTest {
         gate.poolTimeouts = new Pool.Timeouts(Duration.ofSeconds(20), Duration.ofSeconds(60), Duration.ofMillis(300));
         try (ServerSocket mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             gate.serve((InetSocketAddress) mute.getLocalSocketAddress());
-            try (Http2Wire wire = gate.connect()) {
+            try (RawHttp2Connection wire = gate.connect()) {
                 wire.patience(60_000);
-                wire.headers(1, false, Http2Wire.request("POST", "/upload"));
+                wire.headers(1, false, RawHttp2Connection.request("POST", "/upload"));
                 wire.data(1, isWhole, Http2Endpoint.octets(1000));
                 assertStatus(wire, 1, status);
             }
@@ -412,7 +412,7 @@ class Http2EndpointTest {
             ended.countDown();
         });
         gate.serve(endpoint.address());
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.get(1, "/a");
             assertStatus(wire, 1, 200);
             assertThat(ended.await(20, TimeUnit.SECONDS)).isTrue();
@@ -435,7 +435,7 @@ class Http2EndpointTest {
         try (Http2Endpoint endpoint = new Http2Endpoint(tls)) {
             gate.clientTls = certificate.http2Client();
             gate.serve(endpoint.address());
-            try (Http2Wire wire = gate.connect()) {
+            try (RawHttp2Connection wire = gate.connect()) {
                 wire.get(1, "/fields");
                 assertThat(wire.over(1).text()).contains(":scheme: https\n", ":authority: a.example\n");
             }
@@ -453,7 +453,7 @@ class Http2EndpointTest {
         try (Http2Endpoint endpoint = new Http2Endpoint(tls)) {
             gate.clientTls = certificate.http2Client();
             gate.serve(endpoint.address());
-            try (Http2Wire wire = gate.connect()) {
+            try (RawHttp2Connection wire = gate.connect()) {
                 wire.get(1, "/fields");
                 assertStatus(wire, 1, 503);
                 assertThat(wire.stream(1).text()).contains("connect-failure");

@@ -3,8 +3,8 @@ package io.headgate.proxy.http2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.proxy.testing.Http2Endpoint;
-import io.headgate.proxy.testing.Http2Gate;
-import io.headgate.proxy.testing.Http2Wire;
+import io.headgate.proxy.testing.Http2ProxyFixture;
+import io.headgate.proxy.testing.RawHttp2Connection;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.stream.Stream;
@@ -20,7 +20,7 @@ class Http2FloodTest {
     private static final int FLOOD_FRAMES = 20_000;
 
     private final Http2Endpoint endpoint = Http2Endpoint.clearText();
-    private final Http2Gate gate = new Http2Gate();
+    private final Http2ProxyFixture gate = new Http2ProxyFixture();
 
     @BeforeEach
     void serve() throws IOException {
@@ -44,78 +44,106 @@ class Http2FloodTest {
     }
 
     static Stream<Arguments> floods() {
-        byte[] get = Http2Wire.encode(Http2Wire.request("GET", "/hold"));
-        byte[] contradiction = Http2Wire.encode(Http2Wire.request("GET", "/hold", "content-length: 3"));
+        byte[] get = RawHttp2Connection.encode(RawHttp2Connection.request("GET", "/hold"));
+        byte[] contradiction =
+                RawHttp2Connection.encode(RawHttp2Connection.request("GET", "/hold", "content-length: 3"));
         // A frame full of the same setting: each is work for every stream.
         byte[] settings = new byte[16_380];
         for (int i = 0; i < settings.length; i += 6) {
-            settings[i + 1] = Http2.INITIAL_WINDOW_SIZE;
+            settings[i + 1] = Http2Constants.INITIAL_WINDOW_SIZE;
         }
-        byte[] malformed = Http2Wire.encode("x: y");
-        int whole = Http2.END_HEADERS | Http2.END_STREAM;
+        byte[] malformed = RawHttp2Connection.encode("x: y");
+        int whole = Http2Constants.END_HEADERS | Http2Constants.END_STREAM;
         return Stream.of(
                 flood("rapid reset", (out, round) -> {
-                    out.writeBytes(Http2Wire.frame(Http2.HEADERS, whole, 3 + 2 * round, get));
-                    out.writeBytes(Http2Wire.frame(Http2.RST_STREAM, 0, 3 + 2 * round, Http2Wire.number(Http2.CANCEL)));
+                    out.writeBytes(RawHttp2Connection.frame(Http2Constants.HEADERS, whole, 3 + 2 * round, get));
+                    out.writeBytes(RawHttp2Connection.frame(
+                            Http2Constants.RST_STREAM,
+                            0,
+                            3 + 2 * round,
+                            RawHttp2Connection.number(Http2Constants.CANCEL)));
                 }),
                 flood("streams made to be reset by us", (out, round) -> {
-                    out.writeBytes(Http2Wire.frame(Http2.HEADERS, whole, 3 + 2 * round, get));
-                    out.writeBytes(Http2Wire.frame(Http2.WINDOW_UPDATE, 0, 3 + 2 * round, Http2Wire.number(0)));
+                    out.writeBytes(RawHttp2Connection.frame(Http2Constants.HEADERS, whole, 3 + 2 * round, get));
+                    out.writeBytes(RawHttp2Connection.frame(
+                            Http2Constants.WINDOW_UPDATE, 0, 3 + 2 * round, RawHttp2Connection.number(0)));
                 }),
                 flood("streams made to be reset by us, after content", (out, round) -> {
-                    out.writeBytes(Http2Wire.frame(Http2.HEADERS, Http2.END_HEADERS, 3 + 2 * round, get));
-                    out.writeBytes(Http2Wire.frame(Http2.DATA, 0, 3 + 2 * round, new byte[1]));
-                    out.writeBytes(Http2Wire.frame(Http2.WINDOW_UPDATE, 0, 3 + 2 * round, Http2Wire.number(0)));
+                    out.writeBytes(RawHttp2Connection.frame(
+                            Http2Constants.HEADERS, Http2Constants.END_HEADERS, 3 + 2 * round, get));
+                    out.writeBytes(RawHttp2Connection.frame(Http2Constants.DATA, 0, 3 + 2 * round, new byte[1]));
+                    out.writeBytes(RawHttp2Connection.frame(
+                            Http2Constants.WINDOW_UPDATE, 0, 3 + 2 * round, RawHttp2Connection.number(0)));
                 }),
                 flood("rapid reset with content", (out, round) -> {
-                    out.writeBytes(Http2Wire.frame(Http2.HEADERS, Http2.END_HEADERS, 3 + 2 * round, get));
-                    out.writeBytes(Http2Wire.frame(Http2.DATA, 0, 3 + 2 * round, new byte[1]));
-                    out.writeBytes(Http2Wire.frame(Http2.RST_STREAM, 0, 3 + 2 * round, Http2Wire.number(Http2.CANCEL)));
+                    out.writeBytes(RawHttp2Connection.frame(
+                            Http2Constants.HEADERS, Http2Constants.END_HEADERS, 3 + 2 * round, get));
+                    out.writeBytes(RawHttp2Connection.frame(Http2Constants.DATA, 0, 3 + 2 * round, new byte[1]));
+                    out.writeBytes(RawHttp2Connection.frame(
+                            Http2Constants.RST_STREAM,
+                            0,
+                            3 + 2 * round,
+                            RawHttp2Connection.number(Http2Constants.CANCEL)));
                 }),
                 flood("content for streams that are gone", (out, round) -> {
-                    out.writeBytes(Http2Wire.frame(Http2.HEADERS, whole, 3 + 2 * round, get));
-                    out.writeBytes(Http2Wire.frame(Http2.RST_STREAM, 0, 3 + 2 * round, Http2Wire.number(Http2.CANCEL)));
-                    out.writeBytes(Http2Wire.frame(Http2.DATA, 0, 3 + 2 * round, new byte[1]));
+                    out.writeBytes(RawHttp2Connection.frame(Http2Constants.HEADERS, whole, 3 + 2 * round, get));
+                    out.writeBytes(RawHttp2Connection.frame(
+                            Http2Constants.RST_STREAM,
+                            0,
+                            3 + 2 * round,
+                            RawHttp2Connection.number(Http2Constants.CANCEL)));
+                    out.writeBytes(RawHttp2Connection.frame(Http2Constants.DATA, 0, 3 + 2 * round, new byte[1]));
                 }),
                 flood(
                         "requests that contradict themselves",
-                        (out, round) ->
-                                out.writeBytes(Http2Wire.frame(Http2.HEADERS, whole, 3 + 2 * round, contradiction))),
+                        (out, round) -> out.writeBytes(
+                                RawHttp2Connection.frame(Http2Constants.HEADERS, whole, 3 + 2 * round, contradiction))),
                 flood(
                         "malformed requests",
-                        (out, round) ->
-                                out.writeBytes(Http2Wire.frame(Http2.HEADERS, whole, 3 + 2 * round, malformed))),
+                        (out, round) -> out.writeBytes(
+                                RawHttp2Connection.frame(Http2Constants.HEADERS, whole, 3 + 2 * round, malformed))),
                 flood(
                         "streams beyond the limit",
-                        (out, round) -> out.writeBytes(Http2Wire.frame(Http2.HEADERS, whole, 3 + 2 * round, get))),
-                flood("PING", (out, _) -> out.writeBytes(Http2Wire.frame(Http2.PING, 0, 0, new byte[8]))),
+                        (out, round) -> out.writeBytes(
+                                RawHttp2Connection.frame(Http2Constants.HEADERS, whole, 3 + 2 * round, get))),
+                flood(
+                        "PING",
+                        (out, _) -> out.writeBytes(RawHttp2Connection.frame(Http2Constants.PING, 0, 0, new byte[8]))),
                 flood(
                         "PING answers",
-                        (out, _) -> out.writeBytes(Http2Wire.frame(Http2.PING, Http2.ACK, 0, new byte[8]))),
-                flood("settings", (out, _) -> out.writeBytes(Http2Wire.frame(Http2.SETTINGS, 0, 0, settings))),
-                flood("SETTINGS", (out, _) -> out.writeBytes(Http2Wire.frame(Http2.SETTINGS, 0, 0))),
-                flood("empty DATA", (out, _) -> out.writeBytes(Http2Wire.frame(Http2.DATA, 0, 1))),
+                        (out, _) -> out.writeBytes(
+                                RawHttp2Connection.frame(Http2Constants.PING, Http2Constants.ACK, 0, new byte[8]))),
+                flood(
+                        "settings",
+                        (out, _) -> out.writeBytes(RawHttp2Connection.frame(Http2Constants.SETTINGS, 0, 0, settings))),
+                flood("SETTINGS", (out, _) -> out.writeBytes(RawHttp2Connection.frame(Http2Constants.SETTINGS, 0, 0))),
+                flood("empty DATA", (out, _) -> out.writeBytes(RawHttp2Connection.frame(Http2Constants.DATA, 0, 1))),
                 flood(
                         "padding only",
-                        (out, _) -> out.writeBytes(Http2Wire.frame(Http2.DATA, Http2.PADDED, 1, new byte[] {0}))),
-                flood("PRIORITY", (out, _) -> out.writeBytes(Http2Wire.frame(Http2.PRIORITY, 0, 1, new byte[5]))),
+                        (out, _) -> out.writeBytes(RawHttp2Connection.frame(
+                                Http2Constants.DATA, Http2Constants.PADDED, 1, new byte[] {0}))),
+                flood(
+                        "PRIORITY",
+                        (out, _) ->
+                                out.writeBytes(RawHttp2Connection.frame(Http2Constants.PRIORITY, 0, 1, new byte[5]))),
                 flood(
                         "WINDOW_UPDATE",
-                        (out, _) -> out.writeBytes(Http2Wire.frame(Http2.WINDOW_UPDATE, 0, 1, Http2Wire.number(1)))),
-                flood("unknown frames", (out, _) -> out.writeBytes(Http2Wire.frame(0x42, 0, 0))),
+                        (out, _) -> out.writeBytes(RawHttp2Connection.frame(
+                                Http2Constants.WINDOW_UPDATE, 0, 1, RawHttp2Connection.number(1)))),
+                flood("unknown frames", (out, _) -> out.writeBytes(RawHttp2Connection.frame(0x42, 0, 0))),
                 flood(
                         "CONTINUATION",
                         (out, round) -> out.writeBytes(
                                 round == 0
-                                        ? Http2Wire.frame(Http2.HEADERS, Http2.END_STREAM, 3)
-                                        : Http2Wire.frame(Http2.CONTINUATION, 0, 3))));
+                                        ? RawHttp2Connection.frame(Http2Constants.HEADERS, Http2Constants.END_STREAM, 3)
+                                        : RawHttp2Connection.frame(Http2Constants.CONTINUATION, 0, 3))));
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("floods")
     void aFloodEndsTheConnection(String name, Round round) throws Exception {
-        try (Http2Wire wire = gate.connect()) {
-            wire.headers(1, false, Http2Wire.request("POST", "/hold"));
+        try (RawHttp2Connection wire = gate.connect()) {
+            wire.headers(1, false, RawHttp2Connection.request("POST", "/hold"));
             endpoint.held();
             Thread flood = Thread.ofVirtual().start(() -> {
                 try {
@@ -131,7 +159,7 @@ class Http2FloodTest {
             wire.untilClosed();
             flood.join();
             assertThat(wire.goAways).as(name).hasSize(1);
-            assertThat(wire.goAways.getFirst().number(4)).isEqualTo(Http2.ENHANCE_YOUR_CALM);
+            assertThat(wire.goAways.getFirst().number(4)).isEqualTo(Http2Constants.ENHANCE_YOUR_CALM);
             assertThat(gate.listenerStats().http2Failures()).isEqualTo(1);
         }
     }
@@ -140,19 +168,23 @@ class Http2FloodTest {
     void manyRequestsOfWhichSomeAreCancelledAreWelcome() throws IOException {
         int requests = 100_000;
         int atATime = 50;
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             for (int done = 0; done < requests; done += atATime) {
                 ByteArrayOutputStream out = new ByteArrayOutputStream();
                 int first = 1 + 2 * done;
                 for (int i = 0; i < atATime; i++) {
                     int stream = first + 2 * i;
-                    out.writeBytes(Http2Wire.frame(
-                            Http2.HEADERS,
-                            Http2.END_HEADERS | Http2.END_STREAM,
+                    out.writeBytes(RawHttp2Connection.frame(
+                            Http2Constants.HEADERS,
+                            Http2Constants.END_HEADERS | Http2Constants.END_STREAM,
                             stream,
-                            Http2Wire.encode(Http2Wire.request("GET", "/status/204"))));
+                            RawHttp2Connection.encode(RawHttp2Connection.request("GET", "/status/204"))));
                     if (i % 20 == 0) {
-                        out.writeBytes(Http2Wire.frame(Http2.RST_STREAM, 0, stream, Http2Wire.number(Http2.CANCEL)));
+                        out.writeBytes(RawHttp2Connection.frame(
+                                Http2Constants.RST_STREAM,
+                                0,
+                                stream,
+                                RawHttp2Connection.number(Http2Constants.CANCEL)));
                     }
                 }
                 wire.write(out.toByteArray());
@@ -171,7 +203,7 @@ class Http2FloodTest {
 
     @Test
     void aClientThatAnswersEachFrameWithAWindowIsWelcome() throws IOException {
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             for (int stream = 1; stream < 1_001; stream += 2) {
                 wire.get(stream, "/bytes/40000");
                 int id = stream;

@@ -3,8 +3,8 @@ package io.headgate.proxy.http2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.proxy.testing.Http2Endpoint;
-import io.headgate.proxy.testing.Http2Gate;
-import io.headgate.proxy.testing.Http2Wire;
+import io.headgate.proxy.testing.Http2ProxyFixture;
+import io.headgate.proxy.testing.RawHttp2Connection;
 import io.headgate.testkit.TestLevel;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
@@ -22,7 +22,7 @@ class Http2FlowControlTest {
     private static final int MEBIBYTE = 1 << 20;
 
     private final Http2Endpoint endpoint = Http2Endpoint.clearText();
-    private final Http2Gate gate = new Http2Gate();
+    private final Http2ProxyFixture gate = new Http2ProxyFixture();
 
     @BeforeEach
     void serve() throws IOException {
@@ -39,10 +39,10 @@ class Http2FlowControlTest {
     @ValueSource(ints = {1, 100, 16_384, 16_385, 65_535})
     void aResponseComesAsFastAsItsWindowOpensAndNoFaster(int window) throws IOException {
         int size = window == 1 ? 2_000 : MEBIBYTE;
-        try (Http2Wire wire = gate.connect(Http2.INITIAL_WINDOW_SIZE, window)) {
+        try (RawHttp2Connection wire = gate.connect(Http2Constants.INITIAL_WINDOW_SIZE, window)) {
             wire.window(0, Integer.MAX_VALUE - 65_535);
             wire.get(1, "/bytes/" + size);
-            Http2Wire.Seen response = wire.stream(1);
+            RawHttp2Connection.Seen response = wire.stream(1);
             int granted = window;
             while (!response.over()) {
                 int all = Math.min(granted, size);
@@ -61,7 +61,7 @@ class Http2FlowControlTest {
 
     @Test
     void theConnectionsWindowBoundsAllStreamsTogether() throws IOException {
-        try (Http2Wire wire = gate.connect(Http2.INITIAL_WINDOW_SIZE, MEBIBYTE)) {
+        try (RawHttp2Connection wire = gate.connect(Http2Constants.INITIAL_WINDOW_SIZE, MEBIBYTE)) {
             wire.get(1, "/bytes/60000");
             wire.get(3, "/bytes/60000");
             wire.until(() -> wire.stream(1).body.size() + wire.stream(3).body.size() == 65_535);
@@ -75,7 +75,7 @@ class Http2FlowControlTest {
 
     @Test
     void streamsTakeTurnsInASmallWindow() throws IOException {
-        try (Http2Wire wire = gate.connect(Http2.INITIAL_WINDOW_SIZE, 0)) {
+        try (RawHttp2Connection wire = gate.connect(Http2Constants.INITIAL_WINDOW_SIZE, 0)) {
             for (int stream = 1; stream <= 7; stream += 2) {
                 wire.get(stream, "/bytes/50000");
             }
@@ -98,42 +98,42 @@ class Http2FlowControlTest {
 
     @Test
     void aSmallerInitialWindowTakesBackWhatWasGiven() throws IOException {
-        try (Http2Wire wire = gate.connect(Http2.INITIAL_WINDOW_SIZE, 10_000)) {
+        try (RawHttp2Connection wire = gate.connect(Http2Constants.INITIAL_WINDOW_SIZE, 10_000)) {
             wire.get(1, "/bytes/30000");
             wire.until(() -> wire.stream(1).body.size() == 10_000);
-            wire.sendSettings(Http2.INITIAL_WINDOW_SIZE, 4_000);
+            wire.sendSettings(Http2Constants.INITIAL_WINDOW_SIZE, 4_000);
             // 6,000 are owed: nothing comes of the first, and 1,000 of the rest.
             wire.window(1, 6_000);
             wire.roundTrip();
             assertThat(wire.stream(1).body.size()).isEqualTo(10_000);
             wire.window(1, 1_000);
             wire.until(() -> wire.stream(1).body.size() == 11_000);
-            wire.sendSettings(Http2.INITIAL_WINDOW_SIZE, 65_535);
+            wire.sendSettings(Http2Constants.INITIAL_WINDOW_SIZE, 65_535);
             assertThat(wire.over(1).body.toByteArray()).isEqualTo(Http2Endpoint.octets(30_000));
         }
     }
 
     @Test
     void aWindowBeyondTwoToThe31EndsTheStreamAndOnTheConnectionEverything() throws Exception {
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.get(1, "/hold");
             endpoint.held();
             wire.window(1, Integer.MAX_VALUE);
-            assertThat(wire.over(1).reset).isEqualTo(Http2.FLOW_CONTROL_ERROR);
+            assertThat(wire.over(1).reset).isEqualTo(Http2Constants.FLOW_CONTROL_ERROR);
             wire.window(0, Integer.MAX_VALUE);
             wire.untilClosed();
-            assertThat(wire.goAways.getFirst().number(4)).isEqualTo(Http2.FLOW_CONTROL_ERROR);
+            assertThat(wire.goAways.getFirst().number(4)).isEqualTo(Http2Constants.FLOW_CONTROL_ERROR);
         }
     }
 
     @Test
     void moreThanTheWindowEndsTheStream() throws Exception {
-        try (Http2Wire wire = gate.connect()) {
-            wire.headers(1, false, Http2Wire.request("POST", "/unread"));
+        try (RawHttp2Connection wire = gate.connect()) {
+            wire.headers(1, false, RawHttp2Connection.request("POST", "/unread"));
             endpoint.held();
             byte[] tooMuch = new byte[5 * 65_535];
             wire.data(1, false, tooMuch);
-            assertThat(wire.over(1).reset).isEqualTo(Http2.FLOW_CONTROL_ERROR);
+            assertThat(wire.over(1).reset).isEqualTo(Http2Constants.FLOW_CONTROL_ERROR);
             wire.get(3, "/bytes/1");
             assertThat(wire.over(3).body.size()).isEqualTo(1);
         }
@@ -141,8 +141,8 @@ class Http2FlowControlTest {
 
     @Test
     void anEndpointThatDoesNotReadGivesItsClientNoWindowWhileOthersGoOn() throws Exception {
-        try (Http2Wire wire = gate.connect()) {
-            wire.headers(1, false, Http2Wire.request("POST", "/unread"));
+        try (RawHttp2Connection wire = gate.connect()) {
+            wire.headers(1, false, RawHttp2Connection.request("POST", "/unread"));
             Channel unread = endpoint.held();
             // As much as the client may send at first, and what it is given meanwhile, until there is no more.
             int sent = 0;
@@ -158,7 +158,7 @@ class Http2FlowControlTest {
             // The stream is held; a second one is not.
             byte[] body = Http2Endpoint.octets(200_000);
             wire.window(0, MEBIBYTE);
-            wire.headers(3, false, Http2Wire.request("POST", "/echo"));
+            wire.headers(3, false, RawHttp2Connection.request("POST", "/echo"));
             sendAll(wire, 3, body);
             assertThat(wire.over(3).body.toByteArray()).isEqualTo(body);
             assertThat(wire.stream(1).over()).isFalse();
@@ -171,7 +171,7 @@ class Http2FlowControlTest {
     }
 
     /** Sends a body as the windows allow; the response's window is opened far enough. */
-    private static void sendAll(Http2Wire wire, int stream, byte[] body) throws IOException {
+    private static void sendAll(RawHttp2Connection wire, int stream, byte[] body) throws IOException {
         wire.window(stream, body.length);
         int sent = 0;
         while (sent < body.length) {
@@ -185,8 +185,8 @@ class Http2FlowControlTest {
 
     @Test
     void aSlowClientHoldsItsEndpointBackAndNoOtherClient() throws Exception {
-        try (Http2Wire slow = gate.connect();
-                Http2Wire quick = gate.connect(Http2.INITIAL_WINDOW_SIZE, MEBIBYTE)) {
+        try (RawHttp2Connection slow = gate.connect();
+                RawHttp2Connection quick = gate.connect(Http2Constants.INITIAL_WINDOW_SIZE, MEBIBYTE)) {
             slow.get(1, "/bytes/" + 8 * MEBIBYTE);
             slow.until(() -> slow.stream(1).body.size() == 65_535);
             quick.window(0, 4 * MEBIBYTE);
@@ -203,7 +203,8 @@ class Http2FlowControlTest {
     /** Frames of many streams are put together under pressure: each must come out whole. */
     @Test
     void manyLargeResponsesSideBySideComeOutWhole() throws IOException {
-        try (Http2Wire wire = gate.connect(Http2.INITIAL_WINDOW_SIZE, 8 * MEBIBYTE, Http2.MAX_FRAME_SIZE, 64 * 1024)) {
+        try (RawHttp2Connection wire = gate.connect(
+                Http2Constants.INITIAL_WINDOW_SIZE, 8 * MEBIBYTE, Http2Constants.MAX_FRAME_SIZE, 64 * 1024)) {
             wire.window(0, 512 * MEBIBYTE);
             for (int round = 0; round < (TestLevel.isFull() ? 5 : 2); round++) {
                 int first = 1 + round * 80;
@@ -222,7 +223,7 @@ class Http2FlowControlTest {
     /** One update lets all of them go at once, so that the transport is full and empty again in the middle of it. */
     @Test
     void manySmallResponsesThatWaitForOneWindowComeOutWhole() throws IOException {
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             for (int stream = 1; stream < 200; stream += 2) {
                 wire.get(stream, "/bytes/8000");
             }

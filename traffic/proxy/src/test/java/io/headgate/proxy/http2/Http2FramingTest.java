@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.http.HeadError;
 import io.headgate.proxy.testing.Http2Endpoint;
-import io.headgate.proxy.testing.Http2Gate;
-import io.headgate.proxy.testing.Http2Wire;
+import io.headgate.proxy.testing.Http2ProxyFixture;
+import io.headgate.proxy.testing.RawHttp2Connection;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.Socket;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What a client may do with frames and what it may not (RFC 9113), frame by frame. */
 class Http2FramingTest {
     private final Http2Endpoint endpoint = Http2Endpoint.clearText();
-    private final Http2Gate gate = new Http2Gate();
+    private final Http2ProxyFixture gate = new Http2ProxyFixture();
 
     @BeforeEach
     void serve() throws IOException {
@@ -42,19 +42,19 @@ class Http2FramingTest {
     @Test
     void thePrefaceAndAllBehindItMayBeCutAnywhere() throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        all.writeBytes(Http2Wire.preface());
-        all.writeBytes(Http2Wire.frame(Http2.SETTINGS, 0, 0));
-        all.writeBytes(Http2Wire.frame(
-                Http2.HEADERS,
-                Http2.END_HEADERS | Http2.END_STREAM,
+        all.writeBytes(RawHttp2Connection.preface());
+        all.writeBytes(RawHttp2Connection.frame(Http2Constants.SETTINGS, 0, 0));
+        all.writeBytes(RawHttp2Connection.frame(
+                Http2Constants.HEADERS,
+                Http2Constants.END_HEADERS | Http2Constants.END_STREAM,
                 1,
-                Http2Wire.encode(Http2Wire.request("GET", "/bytes/3"))));
+                RawHttp2Connection.encode(RawHttp2Connection.request("GET", "/bytes/3"))));
         byte[] octets = all.toByteArray();
         for (int cut = 1; cut < octets.length; cut++) {
-            try (Http2Wire wire = new Http2Wire(
+            try (RawHttp2Connection wire = new RawHttp2Connection(
                     new Socket(gate.address().getAddress(), gate.address().getPort()))) {
                 wire.write(Arrays.copyOf(octets, cut));
-                if (cut > Http2Wire.preface().length + 9) {
+                if (cut > RawHttp2Connection.preface().length + 9) {
                     // The first part has been read when the settings are acknowledged.
                     wire.until(() -> wire.settings.size() == 2);
                 }
@@ -66,14 +66,18 @@ class Http2FramingTest {
 
     @Test
     void octetsMayComeOneByOne() throws IOException {
-        try (Http2Wire wire = new Http2Wire(
+        try (RawHttp2Connection wire = new RawHttp2Connection(
                 new Socket(gate.address().getAddress(), gate.address().getPort()))) {
             ByteArrayOutputStream all = new ByteArrayOutputStream();
-            all.writeBytes(Http2Wire.preface());
-            all.writeBytes(Http2Wire.frame(Http2.SETTINGS, 0, 0));
-            all.writeBytes(Http2Wire.frame(
-                    Http2.HEADERS, Http2.END_HEADERS, 1, Http2Wire.encode(Http2Wire.request("POST", "/echo"))));
-            all.writeBytes(Http2Wire.frame(Http2.DATA, Http2.PADDED | Http2.END_STREAM, 1, padded("hello", 3)));
+            all.writeBytes(RawHttp2Connection.preface());
+            all.writeBytes(RawHttp2Connection.frame(Http2Constants.SETTINGS, 0, 0));
+            all.writeBytes(RawHttp2Connection.frame(
+                    Http2Constants.HEADERS,
+                    Http2Constants.END_HEADERS,
+                    1,
+                    RawHttp2Connection.encode(RawHttp2Connection.request("POST", "/echo"))));
+            all.writeBytes(RawHttp2Connection.frame(
+                    Http2Constants.DATA, Http2Constants.PADDED | Http2Constants.END_STREAM, 1, padded("hello", 3)));
             for (byte octet : all.toByteArray()) {
                 wire.write(new byte[] {octet});
             }
@@ -83,25 +87,25 @@ class Http2FramingTest {
 
     @Test
     void aWrongPrefaceEndsTheConnection() throws IOException {
-        try (Http2Wire wire = new Http2Wire(
+        try (RawHttp2Connection wire = new RawHttp2Connection(
                 new Socket(gate.address().getAddress(), gate.address().getPort()))) {
             wire.write("PRI * HTTP/2.0\r\n\r\nXX\r\n\r\n".getBytes(ISO_8859_1));
             wire.untilClosed();
             assertThat(wire.goAways)
                     .singleElement()
-                    .satisfies(frame -> assertThat(frame.number(4)).isEqualTo(Http2.PROTOCOL_ERROR));
+                    .satisfies(frame -> assertThat(frame.number(4)).isEqualTo(Http2Constants.PROTOCOL_ERROR));
         }
     }
 
     @Test
     void aListenerWithoutHttp2RefusesThePreface() throws IOException {
-        try (Http2Gate plain = new Http2Gate()) {
+        try (Http2ProxyFixture plain = new Http2ProxyFixture()) {
             plain.streams = 0;
             plain.serve(endpoint.address());
             try (Socket socket =
                     new Socket(plain.address().getAddress(), plain.address().getPort())) {
                 socket.setSoTimeout(20_000);
-                socket.getOutputStream().write(Http2Wire.preface());
+                socket.getOutputStream().write(RawHttp2Connection.preface());
                 assertThat(new String(socket.getInputStream().readAllBytes(), ISO_8859_1))
                         .startsWith("HTTP/1.1 505");
             }
@@ -110,11 +114,11 @@ class Http2FramingTest {
 
     @Test
     void settingsSayWhatIsTaken() throws IOException {
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.until(() -> wire.settings.size() == 2);
             assertThat(wire.settings.get(0).payload())
                     .isEqualTo(new byte[] {0, 3, 0, 0, 0, 5, 0, 6, 0, 0, (byte) 0x80, 0});
-            assertThat(wire.settings.get(1).flags()).isEqualTo(Http2.ACK);
+            assertThat(wire.settings.get(1).flags()).isEqualTo(Http2Constants.ACK);
             assertThat(wire.stream(0).window).isPositive();
         }
     }
@@ -124,24 +128,28 @@ class Http2FramingTest {
 
     @Test
     void aPingIsAnsweredWithItsOctets() throws IOException {
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             byte[] octets = {1, 2, 3, 4, 5, 6, 7, 8};
-            wire.send(Http2.PING, 0, 0, octets);
+            wire.send(Http2Constants.PING, 0, 0, octets);
             wire.until(() -> !wire.pings.isEmpty());
             assertThat(wire.pings.getFirst().payload()).isEqualTo(octets);
-            assertThat(wire.pings.getFirst().flags()).isEqualTo(Http2.ACK);
+            assertThat(wire.pings.getFirst().flags()).isEqualTo(Http2Constants.ACK);
         }
     }
 
     @Test
     void aHeaderBlockMayBeCutAnywhere() throws IOException {
-        byte[] block = Http2Wire.encode(Http2Wire.request("GET", "/fields", "x-a: b"));
-        try (Http2Wire wire = gate.connect()) {
+        byte[] block = RawHttp2Connection.encode(RawHttp2Connection.request("GET", "/fields", "x-a: b"));
+        try (RawHttp2Connection wire = gate.connect()) {
             int stream = 1;
             for (int cut = 0; cut <= block.length; cut++, stream += 2) {
-                wire.send(Http2.HEADERS, Http2.END_STREAM, stream, Arrays.copyOf(block, cut));
-                wire.send(Http2.CONTINUATION, 0, stream);
-                wire.send(Http2.CONTINUATION, Http2.END_HEADERS, stream, Arrays.copyOfRange(block, cut, block.length));
+                wire.send(Http2Constants.HEADERS, Http2Constants.END_STREAM, stream, Arrays.copyOf(block, cut));
+                wire.send(Http2Constants.CONTINUATION, 0, stream);
+                wire.send(
+                        Http2Constants.CONTINUATION,
+                        Http2Constants.END_HEADERS,
+                        stream,
+                        Arrays.copyOfRange(block, cut, block.length));
                 assertThat(wire.over(stream).text()).as("cut at " + cut).contains("x-a: b\n");
             }
         }
@@ -149,25 +157,29 @@ class Http2FramingTest {
 
     @Test
     void paddingAndPriorityAreLeftOut() throws IOException {
-        byte[] block = Http2Wire.encode(Http2Wire.request("POST", "/echo"));
+        byte[] block = RawHttp2Connection.encode(RawHttp2Connection.request("POST", "/echo"));
         ByteArrayOutputStream payload = new ByteArrayOutputStream();
         payload.write(7);
         payload.writeBytes(new byte[] {0, 0, 0, 0, 15});
         payload.writeBytes(block);
         payload.writeBytes(new byte[7]);
-        try (Http2Wire wire = gate.connect()) {
-            wire.send(Http2.HEADERS, Http2.END_HEADERS | Http2.PADDED | Http2.WITH_PRIORITY, 1, payload.toByteArray());
-            wire.send(Http2.PRIORITY, 0, 1, new byte[] {0, 0, 0, 0, 15});
-            wire.send(Http2.DATA, Http2.PADDED, 1, padded("ab", 200));
-            wire.send(Http2.DATA, Http2.PADDED, 1, padded("", 9));
-            wire.send(Http2.DATA, Http2.PADDED | Http2.END_STREAM, 1, padded("cd", 0));
+        try (RawHttp2Connection wire = gate.connect()) {
+            wire.send(
+                    Http2Constants.HEADERS,
+                    Http2Constants.END_HEADERS | Http2Constants.PADDED | Http2Constants.WITH_PRIORITY,
+                    1,
+                    payload.toByteArray());
+            wire.send(Http2Constants.PRIORITY, 0, 1, new byte[] {0, 0, 0, 0, 15});
+            wire.send(Http2Constants.DATA, Http2Constants.PADDED, 1, padded("ab", 200));
+            wire.send(Http2Constants.DATA, Http2Constants.PADDED, 1, padded("", 9));
+            wire.send(Http2Constants.DATA, Http2Constants.PADDED | Http2Constants.END_STREAM, 1, padded("cd", 0));
             assertThat(wire.over(1).text()).isEqualTo("abcd");
         }
     }
 
     @Test
     void unknownFramesAndSettingsAreLeftOut() throws IOException {
-        try (Http2Wire wire = gate.connect(0xabc, 7)) {
+        try (RawHttp2Connection wire = gate.connect(0xabc, 7)) {
             wire.send(0x42, 0xff, 0, new byte[100]);
             wire.send(0x42, 0xff, 7, new byte[0]);
             wire.get(1, "/bytes/5");
@@ -177,7 +189,7 @@ class Http2FramingTest {
 
     @Test
     void requestsRunSideBySideAndEndInAnyOrder() throws Exception {
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.get(1, "/hold");
             wire.get(3, "/bytes/10");
             assertThat(wire.over(3).body.size()).isEqualTo(10);
@@ -188,8 +200,8 @@ class Http2FramingTest {
 
     @Test
     void trailersPassBothWays() throws IOException {
-        try (Http2Wire wire = gate.connect()) {
-            wire.headers(1, /* end= */ false, Http2Wire.request("POST", "/echo"));
+        try (RawHttp2Connection wire = gate.connect()) {
+            wire.headers(1, /* end= */ false, RawHttp2Connection.request("POST", "/echo"));
             wire.data(1, false, "body".getBytes(ISO_8859_1));
             wire.headers(1, /* end= */ true, "x-sum: 42");
             assertThat(wire.over(1).text()).isEqualTo("body");
@@ -199,7 +211,7 @@ class Http2FramingTest {
 
     @Test
     void interimResponsesPass() throws IOException {
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.get(1, "/interim");
             List<List<String>> blocks = wire.over(1).blocks;
             assertThat(blocks).hasSize(2);
@@ -210,14 +222,14 @@ class Http2FramingTest {
 
     @Test
     void aHeadResponseHasALengthAndNoContent() throws IOException {
-        try (Http2Wire wire = gate.connect()) {
-            wire.headers(1, true, Http2Wire.request("HEAD", "/status/200"));
+        try (RawHttp2Connection wire = gate.connect()) {
+            wire.headers(1, true, RawHttp2Connection.request("HEAD", "/status/200"));
             assertThat(wire.over(1).blocks.getFirst()).contains(":status: 200");
-            wire.headers(3, true, Http2Wire.request("GET", "/status/204"));
+            wire.headers(3, true, RawHttp2Connection.request("GET", "/status/204"));
             assertThat(wire.over(3).blocks.getFirst())
                     .contains(":status: 204")
                     .noneMatch(field -> field.startsWith("content-length"));
-            wire.headers(5, true, Http2Wire.request("GET", "/status/304"));
+            wire.headers(5, true, RawHttp2Connection.request("GET", "/status/304"));
             assertThat(wire.over(5).blocks.getFirst()).contains(":status: 304");
             assertThat(wire.stream(1).body.size()
                             + wire.stream(3).body.size()
@@ -231,13 +243,13 @@ class Http2FramingTest {
 
     @Test
     void aStreamBeyondTheLimitIsRefusedAndMayBeTriedAgain() throws Exception {
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             for (int stream = 1; stream <= 9; stream += 2) {
                 wire.get(stream, "/hold");
             }
             wire.get(11, "/bytes/1");
-            assertThat(wire.over(11).reset).isEqualTo(Http2.REFUSED_STREAM);
-            wire.reset(1, Http2.CANCEL);
+            assertThat(wire.over(11).reset).isEqualTo(Http2Constants.REFUSED_STREAM);
+            wire.reset(1, Http2Constants.CANCEL);
             wire.get(13, "/bytes/1");
             assertThat(wire.over(13).body.size()).isEqualTo(1);
         }
@@ -256,10 +268,10 @@ class Http2FramingTest {
                 "content-length: 3"
             })
     void aMalformedRequestEndsItsStreamAndNoOther(String field) throws Exception {
-        try (Http2Wire wire = gate.connect()) {
-            wire.headers(1, false, Http2Wire.request("POST", "/echo"));
-            wire.headers(3, true, Http2Wire.request("GET", "/fields", field));
-            assertThat(wire.over(3).reset).isEqualTo(Http2.PROTOCOL_ERROR);
+        try (RawHttp2Connection wire = gate.connect()) {
+            wire.headers(1, false, RawHttp2Connection.request("POST", "/echo"));
+            wire.headers(3, true, RawHttp2Connection.request("GET", "/fields", field));
+            assertThat(wire.over(3).reset).isEqualTo(Http2Constants.PROTOCOL_ERROR);
             assertThat(wire.stream(3).blocks).isEmpty();
             wire.data(1, true, "still here".getBytes(ISO_8859_1));
             assertThat(wire.over(1).text()).isEqualTo("still here");
@@ -268,14 +280,14 @@ class Http2FramingTest {
 
     @Test
     void contentThatIsNotAsLongAsSaidEndsTheStream() throws IOException {
-        try (Http2Wire wire = gate.connect()) {
-            wire.headers(1, false, Http2Wire.request("POST", "/echo", "content-length: 3"));
+        try (RawHttp2Connection wire = gate.connect()) {
+            wire.headers(1, false, RawHttp2Connection.request("POST", "/echo", "content-length: 3"));
             wire.data(1, true, new byte[2]);
-            assertThat(wire.over(1).reset).isEqualTo(Http2.PROTOCOL_ERROR);
-            wire.headers(3, false, Http2Wire.request("POST", "/echo", "content-length: 3"));
+            assertThat(wire.over(1).reset).isEqualTo(Http2Constants.PROTOCOL_ERROR);
+            wire.headers(3, false, RawHttp2Connection.request("POST", "/echo", "content-length: 3"));
             wire.data(3, true, new byte[4]);
-            assertThat(wire.over(3).reset).isEqualTo(Http2.PROTOCOL_ERROR);
-            wire.headers(5, false, Http2Wire.request("POST", "/echo", "content-length: 3"));
+            assertThat(wire.over(3).reset).isEqualTo(Http2Constants.PROTOCOL_ERROR);
+            wire.headers(5, false, RawHttp2Connection.request("POST", "/echo", "content-length: 3"));
             wire.data(5, true, "abc".getBytes(ISO_8859_1));
             assertThat(wire.over(5).text()).isEqualTo("abc");
         }
@@ -284,28 +296,28 @@ class Http2FramingTest {
     @ParameterizedTest
     @ValueSource(strings = {":path: /", "connection: close", "content-length: 3", "X: y"})
     void malformedTrailersEndTheStream(String field) throws IOException {
-        try (Http2Wire wire = gate.connect()) {
-            wire.headers(1, false, Http2Wire.request("POST", "/hold"));
+        try (RawHttp2Connection wire = gate.connect()) {
+            wire.headers(1, false, RawHttp2Connection.request("POST", "/hold"));
             wire.headers(1, true, field);
-            assertThat(wire.over(1).reset).isEqualTo(Http2.PROTOCOL_ERROR);
+            assertThat(wire.over(1).reset).isEqualTo(Http2Constants.PROTOCOL_ERROR);
         }
     }
 
     @Test
     void trailersThatAreNotTheEndEndTheStream() throws IOException {
-        try (Http2Wire wire = gate.connect()) {
-            wire.headers(1, false, Http2Wire.request("POST", "/hold"));
+        try (RawHttp2Connection wire = gate.connect()) {
+            wire.headers(1, false, RawHttp2Connection.request("POST", "/hold"));
             wire.headers(1, false, "x-sum: 42");
-            assertThat(wire.over(1).reset).isEqualTo(Http2.PROTOCOL_ERROR);
+            assertThat(wire.over(1).reset).isEqualTo(Http2Constants.PROTOCOL_ERROR);
         }
     }
 
     @Test
     void tooLargeAHeadIsAnswered() throws IOException {
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             // Small on the wire: 40 octets that stand for more than 32 KiB.
             ByteArrayOutputStream block = new ByteArrayOutputStream();
-            block.writeBytes(Http2Wire.encode(Http2Wire.request("GET", "/bytes/1")));
+            block.writeBytes(RawHttp2Connection.encode(RawHttp2Connection.request("GET", "/bytes/1")));
             block.write(0x40);
             block.write(1);
             block.write('x');
@@ -314,7 +326,11 @@ class Http2FramingTest {
             for (int i = 0; i < 10; i++) {
                 block.write(0xbe);
             }
-            wire.send(Http2.HEADERS, Http2.END_HEADERS | Http2.END_STREAM, 1, block.toByteArray());
+            wire.send(
+                    Http2Constants.HEADERS,
+                    Http2Constants.END_HEADERS | Http2Constants.END_STREAM,
+                    1,
+                    block.toByteArray());
             assertThat(wire.over(1).blocks.getFirst()).contains(":status: 431");
             wire.headers(3, true, manyFields());
             assertThat(wire.over(3).blocks.getFirst()).contains(":status: 431");
@@ -328,14 +344,14 @@ class Http2FramingTest {
     private static String[] manyFields() {
         String[] fields = new String[101];
         Arrays.fill(fields, "x: y");
-        return Http2Wire.request("GET", "/bytes/1", fields);
+        return RawHttp2Connection.request("GET", "/bytes/1", fields);
     }
 
     @Test
     void whoHasAnEarlyResponseMaySendAllOfItsRequest() throws IOException {
         byte[] part = new byte[60_000];
-        try (Http2Wire wire = gate.connect()) {
-            wire.headers(1, false, Http2Wire.request("POST", "/early"));
+        try (RawHttp2Connection wire = gate.connect()) {
+            wire.headers(1, false, RawHttp2Connection.request("POST", "/early"));
             assertThat(wire.over(1).blocks.getFirst()).contains(":status: 413");
             assertThat(wire.stream(1).ended).isTrue();
             // Far more than the first window: new one comes although nobody wants the content.
@@ -353,22 +369,23 @@ class Http2FramingTest {
 
     @Test
     void whoHasAnEarlyResponseAndSendsNoMoreIsToldThatNothingMoreIsWanted() throws IOException {
-        try (Http2Wire wire = gate.connect()) {
-            wire.headers(1, false, Http2Wire.request("POST", "/early"));
+        try (RawHttp2Connection wire = gate.connect()) {
+            wire.headers(1, false, RawHttp2Connection.request("POST", "/early"));
             wire.data(1, false, new byte[1000]);
             wire.until(() -> wire.stream(1).reset >= 0);
             assertThat(wire.stream(1).ended).isTrue();
-            assertThat(wire.stream(1).reset).isEqualTo(Http2.NO_ERROR);
+            assertThat(wire.stream(1).reset).isEqualTo(Http2Constants.NO_ERROR);
         }
     }
 
     @Test
     void aCallOfGrpcEndsWithItsEarlyResponse() throws IOException {
-        try (Http2Wire wire = gate.connect()) {
-            wire.headers(1, false, Http2Wire.request("POST", "/early", "content-type: application/grpc+proto"));
+        try (RawHttp2Connection wire = gate.connect()) {
+            wire.headers(
+                    1, false, RawHttp2Connection.request("POST", "/early", "content-type: application/grpc+proto"));
             wire.until(() -> wire.stream(1).reset >= 0);
             assertThat(wire.stream(1).blocks.getFirst()).contains(":status: 413");
-            assertThat(wire.stream(1).reset).isEqualTo(Http2.NO_ERROR);
+            assertThat(wire.stream(1).reset).isEqualTo(Http2Constants.NO_ERROR);
             // What was under way is thrown away, trailers too, and the connection lives.
             wire.data(1, false, new byte[1000]);
             wire.headers(1, true, "x-sum: 42");
@@ -379,24 +396,24 @@ class Http2FramingTest {
 
     @Test
     void aResetCancelsTheEndpointsWork() throws Exception {
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.get(1, "/hold");
             endpoint.held();
-            wire.reset(1, Http2.CANCEL);
-            assertThat(endpoint.reset()).isEqualTo(Http2.CANCEL);
+            wire.reset(1, Http2Constants.CANCEL);
+            assertThat(endpoint.reset()).isEqualTo(Http2Constants.CANCEL);
         }
     }
 
     @Test
     void aClientThatVanishesCancelsAllItsWork() throws Exception {
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.get(1, "/hold");
             wire.get(3, "/hold");
             endpoint.held();
             endpoint.held();
         }
-        assertThat(endpoint.reset()).isEqualTo(Http2.CANCEL);
-        assertThat(endpoint.reset()).isEqualTo(Http2.CANCEL);
+        assertThat(endpoint.reset()).isEqualTo(Http2Constants.CANCEL);
+        assertThat(endpoint.reset()).isEqualTo(Http2Constants.CANCEL);
     }
 
     // -----------------------------------------------------------------------------------------------------------------
@@ -434,12 +451,12 @@ class Http2FramingTest {
     })
     void aFrameThatBreaksTheProtocolEndsTheConnection(int type, int flags, int streamId, int length, int error)
             throws IOException {
-        try (Http2Wire wire = gate.connect()) {
-            wire.headers(1, false, Http2Wire.request("POST", "/hold"));
+        try (RawHttp2Connection wire = gate.connect()) {
+            wire.headers(1, false, RawHttp2Connection.request("POST", "/hold"));
             wire.roundTrip();
             wire.send(type, flags, streamId, new byte[length]);
-            if (type == Http2.DATA && length == 0) {
-                wire.send(Http2.PING, 0, 0, new byte[8]);
+            if (type == Http2Constants.DATA && length == 0) {
+                wire.send(Http2Constants.PING, 0, 0, new byte[8]);
             }
             wire.untilClosed();
             assertThat(wire.goAways).hasSize(1);
@@ -451,7 +468,7 @@ class Http2FramingTest {
     @ParameterizedTest
     @CsvSource({"2, 2, 1", "4, -1, 3", "5, 16383, 1", "5, 16777216, 1"})
     void aSettingOutOfRangeEndsTheConnection(int id, int value, int error) throws IOException {
-        try (Http2Wire wire = gate.connect(id, value)) {
+        try (RawHttp2Connection wire = gate.connect(id, value)) {
             wire.untilClosed();
             assertThat(wire.goAways).hasSize(1);
             assertThat(wire.goAways.getFirst().number(4)).isEqualTo(error);
@@ -461,7 +478,7 @@ class Http2FramingTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 5})
     void aRequestOnAStreamThatWasUsedOrPassedOverEndsTheConnection(int again) throws IOException {
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.get(1, "/bytes/1");
             wire.over(1);
             wire.get(5, "/bytes/1");
@@ -469,17 +486,17 @@ class Http2FramingTest {
             wire.get(again, "/bytes/1");
             wire.untilClosed();
             assertThat(wire.goAways).hasSize(1);
-            assertThat(wire.goAways.getFirst().number(4)).isEqualTo(Http2.PROTOCOL_ERROR);
+            assertThat(wire.goAways.getFirst().number(4)).isEqualTo(Http2Constants.PROTOCOL_ERROR);
         }
     }
 
     @Test
     void aPriorityOfAWrongLengthEndsItsStreamAndNoOther() throws IOException {
-        try (Http2Wire wire = gate.connect()) {
-            wire.headers(1, false, Http2Wire.request("POST", "/hold"));
-            wire.headers(3, false, Http2Wire.request("POST", "/echo"));
-            wire.send(Http2.PRIORITY, 0, 1, new byte[4]);
-            assertThat(wire.over(1).reset).isEqualTo(Http2.FRAME_SIZE_ERROR);
+        try (RawHttp2Connection wire = gate.connect()) {
+            wire.headers(1, false, RawHttp2Connection.request("POST", "/hold"));
+            wire.headers(3, false, RawHttp2Connection.request("POST", "/echo"));
+            wire.send(Http2Constants.PRIORITY, 0, 1, new byte[4]);
+            assertThat(wire.over(1).reset).isEqualTo(Http2Constants.FRAME_SIZE_ERROR);
             wire.data(3, true, "still here".getBytes(ISO_8859_1));
             assertThat(wire.over(3).text()).isEqualTo("still here");
         }
@@ -487,12 +504,12 @@ class Http2FramingTest {
 
     @Test
     void contentBehindTheEndOfARequestIsRefused() throws IOException {
-        try (Http2Wire wire = gate.connect()) {
+        try (RawHttp2Connection wire = gate.connect()) {
             wire.get(1, "/bytes/1");
             wire.over(1);
             wire.data(1, false, new byte[1]);
             wire.until(() -> wire.stream(1).reset >= 0);
-            assertThat(wire.stream(1).reset).isEqualTo(Http2.STREAM_CLOSED);
+            assertThat(wire.stream(1).reset).isEqualTo(Http2Constants.STREAM_CLOSED);
             wire.get(3, "/bytes/1");
             assertThat(wire.over(3).body.size()).isEqualTo(1);
         }
@@ -500,11 +517,11 @@ class Http2FramingTest {
 
     @Test
     void anythingBetweenThePartsOfABlockEndsTheConnection() throws IOException {
-        try (Http2Wire wire = gate.connect()) {
-            wire.send(Http2.HEADERS, Http2.END_STREAM, 1, new byte[0]);
-            wire.send(Http2.PING, 0, 0, new byte[8]);
+        try (RawHttp2Connection wire = gate.connect()) {
+            wire.send(Http2Constants.HEADERS, Http2Constants.END_STREAM, 1, new byte[0]);
+            wire.send(Http2Constants.PING, 0, 0, new byte[8]);
             wire.untilClosed();
-            assertThat(wire.goAways.getFirst().number(4)).isEqualTo(Http2.PROTOCOL_ERROR);
+            assertThat(wire.goAways.getFirst().number(4)).isEqualTo(Http2Constants.PROTOCOL_ERROR);
         }
     }
 

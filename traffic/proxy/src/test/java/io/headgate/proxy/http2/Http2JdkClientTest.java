@@ -3,8 +3,8 @@ package io.headgate.proxy.http2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.proxy.testing.Http2Endpoint;
-import io.headgate.proxy.testing.Http2Gate;
-import io.headgate.proxy.testing.Http2PlainEndpoint;
+import io.headgate.proxy.testing.Http2ProxyFixture;
+import io.headgate.proxy.testing.NettyHttp1Endpoint;
 import io.headgate.proxy.testing.TestCertificate;
 import io.headgate.proxy.upstream.Pool;
 import java.io.ByteArrayInputStream;
@@ -27,8 +27,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The JDK's client over TLS, which agrees on HTTP/2 by ALPN, in front of either kind of endpoint. */
 class Http2JdkClientTest {
     private final Http2Endpoint http2 = Http2Endpoint.clearText();
-    private final Http2PlainEndpoint http1 = new Http2PlainEndpoint();
-    private final Http2Gate gate = new Http2Gate();
+    private final NettyHttp1Endpoint http1 = new NettyHttp1Endpoint();
+    private final Http2ProxyFixture gate = new Http2ProxyFixture();
 
     @AfterEach
     void stop() {

@@ -3,9 +3,9 @@ package io.headgate.proxy.http2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.proxy.testing.Http2Endpoint;
-import io.headgate.proxy.testing.Http2Gate;
+import io.headgate.proxy.testing.Http2ProxyFixture;
 import io.headgate.proxy.testing.Http2ScriptedEndpoint;
-import io.headgate.proxy.testing.Http2Wire;
+import io.headgate.proxy.testing.RawHttp2Connection;
 import java.net.SocketTimeoutException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
@@ -21,7 +21,7 @@ class Http2LostConnectionTest {
 
     private static final int MANY_STREAMS = 1000;
 
-    private final Http2Gate gate = new Http2Gate();
+    private final Http2ProxyFixture gate = new Http2ProxyFixture();
 
     @AfterEach
     void stop() {
@@ -32,7 +32,7 @@ class Http2LostConnectionTest {
     void whatWaitsOnALostConnectionIsTriedOnANewOne() throws Exception {
         try (Http2Endpoint endpoint = Http2Endpoint.clearText()) {
             gate.serve(endpoint.address());
-            try (Http2Wire wire = gate.connect()) {
+            try (RawHttp2Connection wire = gate.connect()) {
                 wire.patience(PATIENCE_MILLIS);
                 wire.get(1, "/bytes/3");
                 assertThat(wire.over(1).body.size()).isEqualTo(3);
@@ -67,11 +67,11 @@ class Http2LostConnectionTest {
                     }
                     wire.untilClosed();
                 },
-                Http2.MAX_CONCURRENT_STREAMS,
+                Http2Constants.MAX_CONCURRENT_STREAMS,
                 MANY_STREAMS)) {
             gate.streams = 2 * MANY_STREAMS;
             gate.serve(endpoint.address());
-            try (Http2Wire wire = gate.connect()) {
+            try (RawHttp2Connection wire = gate.connect()) {
                 wire.patience(PATIENCE_MILLIS);
                 wire.get(1, "/busy");
                 asked.await();

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.proxy.testing.Http2Endpoint;
-import io.headgate.proxy.testing.Http2Gate;
+import io.headgate.proxy.testing.Http2ProxyFixture;
 import io.headgate.testkit.Counterparts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +25,7 @@ class Http2RefusedUploadTest {
     void curlReadsTheAnswerToAnUploadThatIsRefused(@TempDir Path folder) throws Exception {
         Path upload = Files.write(folder.resolve("upload"), new byte[UPLOAD_BYTES]);
         try (Http2Endpoint endpoint = Http2Endpoint.clearText();
-                Http2Gate gate = new Http2Gate()) {
+                Http2ProxyFixture gate = new Http2ProxyFixture()) {
             gate.serve(endpoint.address());
             String url = "http://127.0.0.1:" + gate.address().getPort() + "/early";
             for (String way : List.of("--upload-file", "--data-binary")) {

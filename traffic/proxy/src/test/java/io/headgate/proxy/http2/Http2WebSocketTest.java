@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.testing.Http2ScriptedEndpoint;
-import io.headgate.proxy.testing.Http2Wire;
+import io.headgate.proxy.testing.RawHttp1Connection;
+import io.headgate.proxy.testing.RawHttp2Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
-import io.headgate.proxy.testing.Wire;
 import io.headgate.proxy.upstream.Pool;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -28,7 +28,7 @@ class Http2WebSocketTest {
     @AutoClose
     private final RunningProxy proxy = new RunningProxy(1);
 
-    private Wire connectTo(InetSocketAddress endpoint) throws IOException {
+    private RawHttp1Connection connectTo(InetSocketAddress endpoint) throws IOException {
         return proxy.serve(new SnapshotBuilder()
                         .endpoint(endpoint, /* draining= */ false)
                         .protocol(Pool.Protocol.HTTP2))
@@ -43,7 +43,7 @@ class Http2WebSocketTest {
                     script.run(connection, wire);
                     wire.untilClosed();
                 },
-                Http2.ENABLE_CONNECT_PROTOCOL,
+                Http2Constants.ENABLE_CONNECT_PROTOCOL,
                 1);
     }
 
@@ -53,7 +53,7 @@ class Http2WebSocketTest {
 
     @Test
     void theHandshakeIsTranslatedAndEachDirectionEndsByItself() throws Exception {
-        var request = new CompletableFuture<Http2Wire.Seen>();
+        var request = new CompletableFuture<RawHttp2Connection.Seen>();
         try (var endpoint = offeringWebSockets((_, wire) -> {
                     wire.headers(1, /* end= */ false, ":status: 200", "sec-websocket-protocol: chat");
                     wire.data(1, /* end= */ true, "hello".getBytes(ISO_8859_1));
@@ -61,7 +61,7 @@ class Http2WebSocketTest {
                     wire.roundTrip();
                     request.complete(wire.stream(1));
                 });
-                Wire client = connectTo(endpoint.address())) {
+                RawHttp1Connection client = connectTo(endpoint.address())) {
             assertThat(client.send(UPGRADE).readHead())
                     .startsWith("HTTP/1.1 101 ")
                     .contains("connection: upgrade", "upgrade: websocket", "sec-websocket-protocol: chat")
@@ -69,7 +69,7 @@ class Http2WebSocketTest {
                     .doesNotContain("transfer-encoding");
             assertThat(client.readRest()).isEqualTo("hello");
             client.send("goodbye").halfClose();
-            Http2Wire.Seen seen = request.get(20, TimeUnit.SECONDS);
+            RawHttp2Connection.Seen seen = request.get(20, TimeUnit.SECONDS);
             assertThat(seen.blocks.getFirst())
                     .startsWith(":method: CONNECT", ":protocol: websocket", ":scheme: http", ":path: /chat")
                     .contains(":authority: a", "sec-websocket-version: 13")
@@ -83,9 +83,9 @@ class Http2WebSocketTest {
     void aResetAfterTheEndpointsEndIsNoFailure() throws Exception {
         try (var endpoint = offeringWebSockets((_, wire) -> {
                     wire.headers(1, /* end= */ true, ":status: 200");
-                    wire.reset(1, Http2.NO_ERROR);
+                    wire.reset(1, Http2Constants.NO_ERROR);
                 });
-                Wire client = connectTo(endpoint.address())) {
+                RawHttp1Connection client = connectTo(endpoint.address())) {
             assertThat(client.send(UPGRADE).readHead()).startsWith("HTTP/1.1 101 ");
             RunningProxy.await("the reset", () -> statsOf(endpoint.address()).idleConnections() == 1);
             client.send("goodbye").halfClose();
@@ -100,8 +100,8 @@ class Http2WebSocketTest {
                     wire.headers(1, /* end= */ false, ":status: 403");
                     wire.data(1, /* end= */ true, "no".getBytes(ISO_8859_1));
                 });
-                Wire client = connectTo(endpoint.address())) {
-            Wire.Message response = client.send(UPGRADE).read();
+                RawHttp1Connection client = connectTo(endpoint.address())) {
+            RawHttp1Connection.Message response = client.send(UPGRADE).read();
             assertThat(response.status()).isEqualTo(403);
             assertThat(response.body()).isEqualTo("no");
         }
@@ -110,7 +110,7 @@ class Http2WebSocketTest {
     @Test
     void anEndpointWithoutExtendedConnectGetsNoWebSocketButOtherUpgradesAsOrdinaryRequests() throws Exception {
         try (var endpoint = new Http2ScriptedEndpoint((_, wire) -> Http2ScriptedEndpoint.answerAll(wire));
-                Wire client = connectTo(endpoint.address())) {
+                RawHttp1Connection client = connectTo(endpoint.address())) {
             for (int i = 0; i < 2; i++) {
                 assertThat(client.send(UPGRADE).read().body()).isEqualTo("502 Bad Gateway: websocket-not-supported\n");
             }
@@ -127,7 +127,7 @@ class Http2WebSocketTest {
     @Test
     void anEndpointThatClosesBeforeItsSettingsIsAConnectFailure() throws Exception {
         try (var endpoint = new ScriptedEndpoint(ScriptedEndpoint::receiveHead);
-                Wire client = connectTo(endpoint.address())) {
+                RawHttp1Connection client = connectTo(endpoint.address())) {
             assertThat(client.send(UPGRADE).read().body()).contains("connect-failure");
             assertThat(endpoint.accepted()).isLessThanOrEqualTo(1 + Route.RetryPolicy.DEFAULT.attempts());
         }

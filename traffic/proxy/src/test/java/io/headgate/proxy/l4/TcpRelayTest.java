@@ -4,14 +4,14 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.headgate.preamble.ProxyHeader;
+import io.headgate.preamble.ProxyProtocolHeader;
 import io.headgate.property.Generators;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import io.headgate.proxy.Proxy;
-import io.headgate.proxy.io.Transport;
-import io.headgate.proxy.route.Snapshot;
-import io.headgate.proxy.stats.Cut;
+import io.headgate.proxy.io.IoTransport;
+import io.headgate.proxy.route.ProxySnapshot;
+import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.testing.ClientHellos;
 import io.headgate.proxy.testing.Layer4Snapshot;
 import io.headgate.proxy.testing.RunningProxy;
@@ -52,7 +52,7 @@ class TcpRelayTest {
 
     TcpRelayTest() throws IOException {}
 
-    private void serve(Snapshot snapshot) throws IOException {
+    private void serve(ProxySnapshot snapshot) throws IOException {
         proxy.proxy().swap(snapshot);
     }
 
@@ -63,7 +63,7 @@ class TcpRelayTest {
         return socket;
     }
 
-    private long cuts(Cut why) {
+    private long cuts(DisconnectReason why) {
         return proxy.listenerStats().cuts().getOrDefault(why, 0L);
     }
 
@@ -90,7 +90,7 @@ class TcpRelayTest {
         try (Socket client = connect()) {
             assertThat(client.getInputStream().read()).isEqualTo(-1);
         }
-        assertThat(cuts(Cut.HEAD_TIMEOUT)).isEqualTo(1);
+        assertThat(cuts(DisconnectReason.HEAD_TIMEOUT)).isEqualTo(1);
     }
 
     private void awaitNoConnections() {
@@ -252,7 +252,7 @@ class TcpRelayTest {
                 }
             }
         }
-        assertThat(cuts(Cut.CONNECT_FAILURE)).isZero();
+        assertThat(cuts(DisconnectReason.CONNECT_FAILURE)).isZero();
     }
 
     @Test
@@ -262,7 +262,7 @@ class TcpRelayTest {
         try (Socket client = connect()) {
             assertThat(client.getInputStream().read()).isEqualTo(-1);
         }
-        assertThat(cuts(Cut.CONNECT_FAILURE)).isEqualTo(1);
+        assertThat(cuts(DisconnectReason.CONNECT_FAILURE)).isEqualTo(1);
         awaitNoConnections();
     }
 
@@ -271,13 +271,13 @@ class TcpRelayTest {
         serve(Layer4Snapshot.to(endpoint.address()).tcp());
         try (Socket client = connect();
                 Socket server = endpoint.take()) {
-            List<Snapshot> changes = List.of(
+            List<ProxySnapshot> changes = List.of(
                     Layer4Snapshot.to(endpoint.address(), other.address()).tcp(),
                     Layer4Snapshot.to(other.address())
                             .endpoint(endpoint.address(), /* draining= */ true)
                             .tcp(),
                     Layer4Snapshot.to(other.address()).tcp());
-            for (Snapshot change : changes) {
+            for (ProxySnapshot change : changes) {
                 serve(change);
                 client.getOutputStream().write(1);
                 assertThat(server.getInputStream().read()).isEqualTo(1);
@@ -334,7 +334,7 @@ class TcpRelayTest {
 
     @Test
     void aTransportThatCannotPassConnectionsOnRefusesTheConfiguration() throws Exception {
-        try (Proxy plain = new Proxy(1, Transport.NIO, _ -> {})) {
+        try (Proxy plain = new Proxy(1, IoTransport.NIO, _ -> {})) {
             assertThatThrownBy(() ->
                             plain.swap(Layer4Snapshot.to(endpoint.address()).tcp()))
                     .isInstanceOf(IOException.class)
@@ -368,7 +368,7 @@ class TcpRelayTest {
                 Socket _ = other.take();
                 Socket third = connect()) {
             assertThat(third.getInputStream().read()).isEqualTo(-1);
-            assertThat(cuts(Cut.OVERLOADED)).isEqualTo(1);
+            assertThat(cuts(DisconnectReason.OVERLOADED)).isEqualTo(1);
         }
     }
 
@@ -380,17 +380,17 @@ class TcpRelayTest {
             assertThat(client.getInputStream().read()).isEqualTo(-1);
             assertThat(server.getInputStream().read()).isEqualTo(-1);
         }
-        assertThat(cuts(Cut.IDLE)).isEqualTo(1);
+        assertThat(cuts(DisconnectReason.IDLE)).isEqualTo(1);
     }
 
     @Test
     void theEndpointIsToldWhoTheClientIs() throws Exception {
-        for (ProxyHeader.Version version : ProxyHeader.Version.values()) {
+        for (ProxyProtocolHeader.Version version : ProxyProtocolHeader.Version.values()) {
             serve(Layer4Snapshot.to(endpoint.address()).proxyHeader(version).tcp());
             try (Socket client = connect();
                     Socket server = endpoint.take()) {
                 client.getOutputStream().write("hello".getBytes(ISO_8859_1));
-                byte[] header = ProxyHeader.write(
+                byte[] header = ProxyProtocolHeader.write(
                         version, (InetSocketAddress) client.getLocalSocketAddress(), (InetSocketAddress)
                                 client.getRemoteSocketAddress());
                 assertThat(server.getInputStream().readNBytes(header.length)).isEqualTo(header);
@@ -401,7 +401,8 @@ class TcpRelayTest {
 
     @Test
     void aTrustedProxyNamesTheClientAndOthersCannot() throws Exception {
-        Layer4Snapshot configuration = Layer4Snapshot.to(endpoint.address()).proxyHeader(ProxyHeader.Version.V1);
+        Layer4Snapshot configuration =
+                Layer4Snapshot.to(endpoint.address()).proxyHeader(ProxyProtocolHeader.Version.V1);
         serve(configuration.proxyProtocolFrom("127.0.0.0/8").tcp());
         String header = "PROXY TCP4 192.0.2.1 192.0.2.2 1111 2222\r\n";
         try (Socket client = connect()) {
@@ -415,7 +416,7 @@ class TcpRelayTest {
             liar.getOutputStream().write("hello".getBytes(ISO_8859_1));
             assertThat(ended(liar)).isTrue();
         }
-        assertThat(cuts(Cut.PROXY_HEADER)).isEqualTo(1);
+        assertThat(cuts(DisconnectReason.PROXY_HEADER)).isEqualTo(1);
 
         serve(configuration.proxyProtocolFrom("192.0.2.0/24").tcp());
         try (Socket stranger = connect()) {
@@ -451,7 +452,7 @@ class TcpRelayTest {
             stranger.getOutputStream().write(ClientHellos.naming("example.org"));
             assertThat(ended(stranger)).isTrue();
         }
-        assertThat(cuts(Cut.SERVER_NAME)).isEqualTo(1);
+        assertThat(cuts(DisconnectReason.SERVER_NAME)).isEqualTo(1);
     }
 
     @Test
@@ -468,7 +469,7 @@ class TcpRelayTest {
             client.getOutputStream().write(broken);
             assertThat(ended(client)).isTrue();
         }
-        assertThat(cuts(Cut.CLIENT_HELLO)).isEqualTo(1);
+        assertThat(cuts(DisconnectReason.CLIENT_HELLO)).isEqualTo(1);
     }
 
     /** In two pieces, with a pause in between that lasts until the first has been read. */

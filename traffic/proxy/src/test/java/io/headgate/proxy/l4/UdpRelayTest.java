@@ -3,7 +3,7 @@ package io.headgate.proxy.l4;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.headgate.proxy.stats.Cut;
+import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.testing.Layer4Snapshot;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.SnapshotBuilder;
@@ -101,7 +101,7 @@ class UdpRelayTest {
             }
         }
         assertThat(proxy.listenerStats().open()).isEqualTo(3);
-        assertThat(proxy.listenerStats().cuts()).containsEntry(Cut.EVICTED, 7L);
+        assertThat(proxy.listenerStats().cuts()).containsEntry(DisconnectReason.EVICTED, 7L);
     }
 
     @Test

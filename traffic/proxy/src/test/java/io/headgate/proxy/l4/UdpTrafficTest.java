@@ -2,9 +2,9 @@ package io.headgate.proxy.l4;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.balance.Ejection;
+import io.headgate.balance.BalancingPolicy;
+import io.headgate.balance.EjectionPolicy;
 import io.headgate.balance.EndpointView;
-import io.headgate.balance.Policy;
 import io.headgate.proxy.stats.DropReason;
 import io.headgate.proxy.stats.ListenerStats;
 import io.headgate.proxy.stats.ProxyEvent;
@@ -12,7 +12,7 @@ import io.headgate.proxy.testing.Layer4Snapshot;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.SnapshotBuilder;
 import io.headgate.proxy.testing.UdpEcho;
-import io.headgate.proxy.upstream.EvictionQueue;
+import io.headgate.proxy.upstream.UdpEvictionQueue;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** The traffic patterns of DNS, NTP and syslog pass a UDP listener, and each lost datagram is counted and logged. */
 class UdpTrafficTest {
-    private static final Ejection AFTER_TWO_FAILURES = new Ejection(2, Duration.ofHours(1), 100);
+    private static final EjectionPolicy AFTER_TWO_FAILURES = new EjectionPolicy(2, Duration.ofHours(1), 100);
 
     @AutoClose
     private final RunningProxy proxy = new RunningProxy(1);
@@ -103,7 +103,7 @@ class UdpTrafficTest {
     void queriesFromNewPortsNeitherFillAnEndpointNorOverrideThePolicy() throws Exception {
         proxy.proxy()
                 .swap(Layer4Snapshot.to(a.address(), b.address())
-                        .policy(new Policy.Maglev(251))
+                        .policy(new BalancingPolicy.Maglev(251))
                         .endpointConnections(3)
                         .udp());
         Set<String> replies = new HashSet<>();
@@ -137,7 +137,7 @@ class UdpTrafficTest {
     void aFullEndpointKeepsItsLongFlowsAndTheDropsAreLoggedOnce() throws Exception {
         proxy.proxy().swap(toManual().endpointConnections(1).udp());
         DatagramSocket flow = client();
-        for (int i = 0; i <= EvictionQueue.SHORT_SESSION_DATAGRAMS; i++) {
+        for (int i = 0; i <= UdpEvictionQueue.SHORT_SESSION_DATAGRAMS; i++) {
             exchange(flow, manual);
         }
         UdpEcho.send(client(), "?");

@@ -17,17 +17,17 @@ public final class Http2ScriptedEndpoint implements AutoCloseable {
     @FunctionalInterface
     public interface Script {
         /** Runs to the end of what the endpoint has to say on the connection of that number, counted from 0. */
-        void run(int connection, Http2Wire wire) throws Exception;
+        void run(int connection, RawHttp2Connection wire) throws Exception;
     }
 
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    private final Acceptor acceptor;
+    private final ThreadPerConnectionAcceptor acceptor;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final BlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
 
     /** @param settings what it says of itself: pairs of identifier and value */
     public Http2ScriptedEndpoint(Script script, int... settings) throws IOException {
-        acceptor = new Acceptor(server, socket -> {
+        acceptor = new ThreadPerConnectionAcceptor(server, socket -> {
             int connection = sockets.size();
             sockets.add(socket);
             Thread.ofVirtual().start(() -> serve(script, connection, socket, settings));
@@ -35,7 +35,7 @@ public final class Http2ScriptedEndpoint implements AutoCloseable {
     }
 
     private void serve(Script script, int connection, Socket socket, int[] settings) {
-        try (Http2Wire wire = Http2Wire.server(socket, settings)) {
+        try (RawHttp2Connection wire = RawHttp2Connection.server(socket, settings)) {
             script.run(connection, wire);
         } catch (Exception | AssertionError e) {
             if (!server.isClosed()) {
@@ -59,7 +59,7 @@ public final class Http2ScriptedEndpoint implements AutoCloseable {
     }
 
     /** Answers every request with 200, whole, until the connection ends. */
-    public static void answerAll(Http2Wire wire) throws IOException {
+    public static void answerAll(RawHttp2Connection wire) throws IOException {
         int answered = 0;
         while (wire.read() != null) {
             for (; answered < wire.opened.size(); answered++) {

@@ -1,16 +1,16 @@
 package io.headgate.proxy.testing;
 
+import io.headgate.balance.AllDownPolicy;
 import io.headgate.balance.BalancerConfig;
 import io.headgate.balance.BalancerPlan;
-import io.headgate.balance.Ejection;
+import io.headgate.balance.BalancingPolicy;
+import io.headgate.balance.EjectionPolicy;
 import io.headgate.balance.EndpointLimits;
 import io.headgate.balance.EndpointSpec;
-import io.headgate.balance.Policy;
-import io.headgate.balance.WhenAllDown;
 import io.headgate.http.HostTable;
-import io.headgate.preamble.ProxyHeader;
-import io.headgate.proxy.message.Networks;
-import io.headgate.proxy.route.Snapshot;
+import io.headgate.preamble.ProxyProtocolHeader;
+import io.headgate.proxy.message.CidrSet;
+import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.route.TcpListener;
 import io.headgate.proxy.route.UdpListener;
 import io.headgate.proxy.upstream.Pool;
@@ -33,14 +33,14 @@ public final class Layer4Snapshot {
 
     private final Map<String, List<Member>> pools = new LinkedHashMap<>();
     private final Map<String, String> names = new LinkedHashMap<>();
-    private Policy policy = new Policy.RoundRobin();
-    private @Nullable Ejection ejection;
+    private BalancingPolicy policy = new BalancingPolicy.RoundRobin();
+    private @Nullable EjectionPolicy ejection;
     private EndpointLimits endpointLimits = EndpointLimits.UNLIMITED;
-    private ProxyHeader.@Nullable Version proxyHeader;
+    private ProxyProtocolHeader.@Nullable Version proxyHeader;
     private Pool.Timeouts poolTimeouts = Pool.Timeouts.DEFAULT;
 
     private InetSocketAddress bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    private Networks proxyProtocolFrom = Networks.NONE;
+    private CidrSet proxyProtocolFrom = CidrSet.NONE;
     private Duration head = Duration.ofSeconds(20);
     private Duration idle = Duration.ofSeconds(60);
     private Duration drain = Duration.ofSeconds(60);
@@ -69,12 +69,12 @@ public final class Layer4Snapshot {
         return this;
     }
 
-    public Layer4Snapshot policy(Policy changed) {
+    public Layer4Snapshot policy(BalancingPolicy changed) {
         policy = changed;
         return this;
     }
 
-    public Layer4Snapshot ejection(Ejection changed) {
+    public Layer4Snapshot ejection(EjectionPolicy changed) {
         ejection = changed;
         return this;
     }
@@ -89,7 +89,7 @@ public final class Layer4Snapshot {
         return this;
     }
 
-    public Layer4Snapshot proxyHeader(ProxyHeader.Version changed) {
+    public Layer4Snapshot proxyHeader(ProxyProtocolHeader.Version changed) {
         proxyHeader = changed;
         return this;
     }
@@ -105,7 +105,7 @@ public final class Layer4Snapshot {
     }
 
     public Layer4Snapshot proxyProtocolFrom(String... networks) {
-        proxyProtocolFrom = Networks.of(List.of(networks));
+        proxyProtocolFrom = CidrSet.of(List.of(networks));
         return this;
     }
 
@@ -129,7 +129,7 @@ public final class Layer4Snapshot {
         return this;
     }
 
-    public Snapshot tcp() {
+    public ProxySnapshot tcp() {
         Map<String, Pool> built = build();
         Map<String, Pool> byName = new LinkedHashMap<>();
         names.forEach((name, pool) -> byName.put(name, built.get(pool)));
@@ -144,10 +144,10 @@ public final class Layer4Snapshot {
                 idle,
                 maxConnections,
                 drain);
-        return new Snapshot(/* revision= */ 1, List.of(listener), List.copyOf(built.values()));
+        return new ProxySnapshot(/* revision= */ 1, List.of(listener), List.copyOf(built.values()));
     }
 
-    public Snapshot udp() {
+    public ProxySnapshot udp() {
         Map<String, Pool> built = build();
         UdpListener listener = new UdpListener(
                 SnapshotBuilder.LISTENER,
@@ -156,12 +156,12 @@ public final class Layer4Snapshot {
                 idle,
                 maxConnections,
                 drain);
-        return new Snapshot(/* revision= */ 1, List.of(listener), List.copyOf(built.values()));
+        return new ProxySnapshot(/* revision= */ 1, List.of(listener), List.copyOf(built.values()));
     }
 
     /** The pools without a listener. */
-    public Snapshot nothing() {
-        return new Snapshot(/* revision= */ 2, List.of(), List.copyOf(build().values()));
+    public ProxySnapshot nothing() {
+        return new ProxySnapshot(/* revision= */ 2, List.of(), List.copyOf(build().values()));
     }
 
     private Map<String, Pool> build() {
@@ -176,7 +176,7 @@ public final class Layer4Snapshot {
                 policy,
                 /* ownSite= */ "",
                 /* panicPercent= */ 50,
-                WhenAllDown.USE_ALL,
+                AllDownPolicy.USE_ALL,
                 ejection,
                 Duration.ZERO,
                 endpointLimits,

@@ -19,7 +19,7 @@ public enum RealEndpoint {
     NGINX {
         @Override
         public Started start(Path folder) throws IOException {
-            return StartedProgram.start("nginx", folder, port -> {
+            return ExternalServer.start("nginx", folder, port -> {
                 Path configuration = Files.writeString(folder.resolve("nginx.conf"), """
                         user root; # Ignored without root. The default names a group that Debian lacks.
                         daemon off;
@@ -72,7 +72,7 @@ public enum RealEndpoint {
                         start_response(status, [('Content-Length', str(len(said)))])
                         return [said]
                     """.formatted(FIELDS));
-            return StartedProgram.start(
+            return ExternalServer.start(
                     "gunicorn",
                     folder,
                     port -> List.of("--log-level", "warning", "--bind", "127.0.0.1:" + port, "application"));

@@ -1,9 +1,9 @@
 package io.headgate.proxy.testing;
 
-import io.headgate.balance.Health;
+import io.headgate.balance.EndpointHealth;
 import io.headgate.proxy.Proxy;
-import io.headgate.proxy.health.Verdict;
-import io.headgate.proxy.io.Transport;
+import io.headgate.proxy.health.HealthUpdate;
+import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.stats.ListenerStats;
 import io.headgate.proxy.stats.ProxyEvent;
@@ -20,12 +20,12 @@ public final class RunningProxy implements AutoCloseable {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     private final List<ProxyEvent> events = new CopyOnWriteArrayList<>();
-    private final List<Verdict> verdicts = new CopyOnWriteArrayList<>();
+    private final List<HealthUpdate> verdicts = new CopyOnWriteArrayList<>();
     private final Proxy proxy;
 
     /** @param workers event loops; 1 where a test counts what one loop does */
     public RunningProxy(int workers) {
-        proxy = new Proxy(workers, Transport.AUTO, events::add);
+        proxy = new Proxy(workers, IoTransport.AUTO, events::add);
         proxy.health().listen(Runnable::run, verdicts::addAll);
     }
 
@@ -38,18 +38,18 @@ public final class RunningProxy implements AutoCloseable {
         return this;
     }
 
-    public Wire connect() throws IOException {
-        return Wire.to(proxy.localAddress(SnapshotBuilder.LISTENER));
+    public RawHttp1Connection connect() throws IOException {
+        return RawHttp1Connection.to(proxy.localAddress(SnapshotBuilder.LISTENER));
     }
 
     /** Sends {@code request} on a connection of its own and reads one response. */
-    public Wire.Message exchange(String request) throws IOException {
-        try (Wire wire = connect()) {
+    public RawHttp1Connection.Message exchange(String request) throws IOException {
+        try (RawHttp1Connection wire = connect()) {
             return wire.send(request).read();
         }
     }
 
-    public Wire.Message get(String path) throws IOException {
+    public RawHttp1Connection.Message get(String path) throws IOException {
         return exchange("GET " + path + " HTTP/1.1\r\nHost: a\r\n\r\n");
     }
 
@@ -67,12 +67,12 @@ public final class RunningProxy implements AutoCloseable {
     }
 
     /** All since the beginning. */
-    public List<Verdict> verdicts() {
+    public List<HealthUpdate> verdicts() {
         return verdicts;
     }
 
     /** How often the verdict on an endpoint has changed in that way. */
-    public long verdicts(InetSocketAddress endpoint, Health from, Health to) {
+    public long verdicts(InetSocketAddress endpoint, EndpointHealth from, EndpointHealth to) {
         String id = SnapshotBuilder.idOf(endpoint);
         return verdicts.stream()
                 .filter(verdict -> verdict.endpoint().id().equals(id) && verdict.from() == from && verdict.to() == to)

@@ -26,16 +26,16 @@ public final class ScriptedEndpoint implements AutoCloseable {
     /** What the endpoint does with one connection. An {@link IOException} or interrupt ends it like a return. */
     @FunctionalInterface
     public interface Script {
-        void serve(ScriptedEndpoint self, Wire wire) throws IOException, InterruptedException;
+        void serve(ScriptedEndpoint self, RawHttp1Connection wire) throws IOException, InterruptedException;
     }
 
     private final ServerSocket server;
-    private final Acceptor acceptor;
+    private final ThreadPerConnectionAcceptor acceptor;
     private final Script script;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final AtomicInteger accepted = new AtomicInteger();
-    private final List<Wire.Message> requests = Collections.synchronizedList(new ArrayList<>());
-    private final BlockingQueue<Wire.Message> arrivals = new LinkedBlockingQueue<>();
+    private final List<RawHttp1Connection.Message> requests = Collections.synchronizedList(new ArrayList<>());
+    private final BlockingQueue<RawHttp1Connection.Message> arrivals = new LinkedBlockingQueue<>();
 
     public ScriptedEndpoint(Script script) throws IOException {
         this(ServerSocketFactory.getDefault(), 0, script);
@@ -48,7 +48,7 @@ public final class ScriptedEndpoint implements AutoCloseable {
     public ScriptedEndpoint(ServerSocketFactory sockets, int port, Script script) throws IOException {
         this.script = script;
         server = sockets.createServerSocket(port, 1024, InetAddress.getLoopbackAddress());
-        acceptor = new Acceptor(server, this::accept);
+        acceptor = new ThreadPerConnectionAcceptor(server, this::accept);
     }
 
     /** Answers every request on kept-alive connections with 200 and that text. */
@@ -57,7 +57,7 @@ public final class ScriptedEndpoint implements AutoCloseable {
     }
 
     /** Answers every request on kept-alive connections. */
-    public static ScriptedEndpoint answering(Function<Wire.Message, String> answer) throws IOException {
+    public static ScriptedEndpoint answering(Function<RawHttp1Connection.Message, String> answer) throws IOException {
         return new ScriptedEndpoint(answers(answer));
     }
 
@@ -66,7 +66,7 @@ public final class ScriptedEndpoint implements AutoCloseable {
         return answering(request -> ok(request.head()));
     }
 
-    public static Script answers(Function<Wire.Message, String> answer) {
+    public static Script answers(Function<RawHttp1Connection.Message, String> answer) {
         return (self, wire) -> {
             while (true) {
                 wire.send(answer.apply(self.receive(wire)));
@@ -86,7 +86,7 @@ public final class ScriptedEndpoint implements AutoCloseable {
 
     private void serve(Socket socket) {
         try (socket) {
-            script.serve(this, new Wire(socket));
+            script.serve(this, new RawHttp1Connection(socket));
         } catch (IOException | InterruptedException _) {
             // The proxy has ended the connection, or the script did.
         } finally {
@@ -95,36 +95,36 @@ public final class ScriptedEndpoint implements AutoCloseable {
     }
 
     /** Reads one whole request and remembers it. */
-    public Wire.Message receive(Wire wire) throws IOException {
+    public RawHttp1Connection.Message receive(RawHttp1Connection wire) throws IOException {
         return remember(wire.read());
     }
 
     /** Reads the head of a request and remembers it. */
-    public String receiveHead(Wire wire) throws IOException {
-        return remember(new Wire.Message(wire.readHead(), "")).head();
+    public String receiveHead(RawHttp1Connection wire) throws IOException {
+        return remember(new RawHttp1Connection.Message(wire.readHead(), "")).head();
     }
 
     /** Remembers something else that a script has seen, as a message without a head. */
     public void arrived(String what) {
-        remember(new Wire.Message("", what));
+        remember(new RawHttp1Connection.Message("", what));
     }
 
-    private Wire.Message remember(Wire.Message request) {
+    private RawHttp1Connection.Message remember(RawHttp1Connection.Message request) {
         requests.add(request);
         arrivals.add(request);
         return request;
     }
 
     /** Every request so far, oldest first. */
-    public List<Wire.Message> requests() {
+    public List<RawHttp1Connection.Message> requests() {
         synchronized (requests) {
             return List.copyOf(requests);
         }
     }
 
     /** Waits for the next request that nobody has waited for. */
-    public Wire.Message awaitRequest() throws InterruptedException {
-        Wire.Message arrived = arrivals.poll(20, TimeUnit.SECONDS);
+    public RawHttp1Connection.Message awaitRequest() throws InterruptedException {
+        RawHttp1Connection.Message arrived = arrivals.poll(20, TimeUnit.SECONDS);
         if (arrived == null) {
             throw new AssertionError("no request within 20 s");
         }

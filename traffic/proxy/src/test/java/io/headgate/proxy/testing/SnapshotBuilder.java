@@ -1,30 +1,30 @@
 package io.headgate.proxy.testing;
 
+import io.headgate.balance.AllDownPolicy;
 import io.headgate.balance.BalancerConfig;
 import io.headgate.balance.BalancerPlan;
-import io.headgate.balance.Ejection;
+import io.headgate.balance.BalancingPolicy;
+import io.headgate.balance.EjectionPolicy;
 import io.headgate.balance.EndpointLimits;
 import io.headgate.balance.EndpointSpec;
-import io.headgate.balance.NewWork;
-import io.headgate.balance.Policy;
-import io.headgate.balance.WhenAllDown;
+import io.headgate.balance.NewWorkPolicy;
 import io.headgate.http.HeadLimits;
 import io.headgate.http.HostTable;
 import io.headgate.http.PathMatch;
 import io.headgate.http.RouteMatch;
 import io.headgate.http.RouteTable;
-import io.headgate.preamble.ProxyHeader;
+import io.headgate.preamble.ProxyProtocolHeader;
 import io.headgate.proxy.filter.HttpFilter;
+import io.headgate.proxy.message.CidrSet;
 import io.headgate.proxy.message.HeaderEdits;
-import io.headgate.proxy.message.Networks;
-import io.headgate.proxy.route.Action;
 import io.headgate.proxy.route.HttpListener;
+import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.route.Route;
-import io.headgate.proxy.route.Snapshot;
+import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.route.VirtualHost;
 import io.headgate.proxy.tls.ServerTls;
-import io.headgate.proxy.upstream.ClientTls;
 import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.upstream.UpstreamTls;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -45,19 +45,19 @@ public final class SnapshotBuilder {
     private final List<EndpointSpec> specs = new ArrayList<>();
     private final List<Pool.Endpoint> endpoints = new ArrayList<>();
     private String poolName = POOL;
-    private Policy policy = new Policy.RoundRobin();
-    private @Nullable Ejection ejection;
+    private BalancingPolicy policy = new BalancingPolicy.RoundRobin();
+    private @Nullable EjectionPolicy ejection;
     private EndpointLimits endpointLimits = EndpointLimits.UNLIMITED;
     private Pool.HashKey hashKey = Pool.HashKey.Source.WHOLE;
     private Pool.Protocol protocol = Pool.Protocol.HTTP1;
-    private @Nullable ClientTls clientTls;
-    private ProxyHeader.@Nullable Version proxyHeader;
+    private @Nullable UpstreamTls clientTls;
+    private ProxyProtocolHeader.@Nullable Version proxyHeader;
     private Pool.@Nullable Persistence persistence;
     private Pool.@Nullable HealthCheck health;
     private Pool.Timeouts poolTimeouts = Pool.Timeouts.DEFAULT;
     private Pool.RetryBudgetPolicy retryBudget = new Pool.RetryBudgetPolicy(20, 10);
 
-    private @Nullable Action action;
+    private @Nullable RouteAction action;
     private List<HttpFilter> filters = List.of();
     private @Nullable Duration timeout;
     private @Nullable Duration perTryTimeout;
@@ -70,13 +70,13 @@ public final class SnapshotBuilder {
     private HeadLimits headLimits = HeadLimits.DEFAULT;
     private int maxConnections = 1000;
     private HttpListener.Timeouts listenerTimeouts = HttpListener.Timeouts.DEFAULT;
-    private Networks trusted = Networks.NONE;
+    private CidrSet trusted = CidrSet.NONE;
     private boolean proxyProtocol;
-    private Action.@Nullable Redirect redirect;
+    private RouteAction.@Nullable Redirect redirect;
     private final List<Special> specials = new ArrayList<>();
 
     /** A route of its own for some paths; without an action it leads to the pool. */
-    private record Special(PathMatch path, @Nullable Action action, Route.@Nullable Rewrite rewrite) {}
+    private record Special(PathMatch path, @Nullable RouteAction action, Route.@Nullable Rewrite rewrite) {}
 
     public static SnapshotBuilder to(ScriptedEndpoint... endpoints) {
         SnapshotBuilder builder = new SnapshotBuilder();
@@ -86,8 +86,8 @@ public final class SnapshotBuilder {
         return builder;
     }
 
-    static NewWork newWork(boolean draining) {
-        return draining ? NewWork.NEVER : NewWork.ALWAYS;
+    static NewWorkPolicy newWork(boolean draining) {
+        return draining ? NewWorkPolicy.NEVER : NewWorkPolicy.ALWAYS;
     }
 
     public SnapshotBuilder endpoint(InetSocketAddress address, boolean draining) {
@@ -107,12 +107,12 @@ public final class SnapshotBuilder {
         return this;
     }
 
-    public SnapshotBuilder policy(Policy changed) {
+    public SnapshotBuilder policy(BalancingPolicy changed) {
         policy = changed;
         return this;
     }
 
-    public SnapshotBuilder ejection(Ejection changed) {
+    public SnapshotBuilder ejection(EjectionPolicy changed) {
         ejection = changed;
         return this;
     }
@@ -132,12 +132,12 @@ public final class SnapshotBuilder {
         return this;
     }
 
-    public SnapshotBuilder tlsToEndpoints(ClientTls changed) {
+    public SnapshotBuilder tlsToEndpoints(UpstreamTls changed) {
         clientTls = changed;
         return this;
     }
 
-    SnapshotBuilder proxyHeader(ProxyHeader.Version changed) {
+    SnapshotBuilder proxyHeader(ProxyProtocolHeader.Version changed) {
         proxyHeader = changed;
         return this;
     }
@@ -162,7 +162,7 @@ public final class SnapshotBuilder {
         return this;
     }
 
-    public SnapshotBuilder action(Action changed) {
+    public SnapshotBuilder action(RouteAction changed) {
         action = changed;
         return this;
     }
@@ -220,7 +220,7 @@ public final class SnapshotBuilder {
     }
 
     public SnapshotBuilder trusted(String... networks) {
-        trusted = Networks.of(List.of(networks));
+        trusted = CidrSet.of(List.of(networks));
         return this;
     }
 
@@ -230,14 +230,14 @@ public final class SnapshotBuilder {
         return this;
     }
 
-    public SnapshotBuilder redirect(Action.Redirect changed) {
+    public SnapshotBuilder redirect(RouteAction.Redirect changed) {
         redirect = changed;
         return this;
     }
 
     /** Answers 403 to what matches. */
     public SnapshotBuilder refuse(PathMatch path) {
-        specials.add(new Special(path, new Action.Respond(403, "text/plain", new byte[0]), null));
+        specials.add(new Special(path, new RouteAction.Respond(403, "text/plain", new byte[0]), null));
         return this;
     }
 
@@ -248,12 +248,12 @@ public final class SnapshotBuilder {
     }
 
     @SuppressWarnings("NullAway") // it does not see @Nullable on a nested type that it reads from a class file
-    public Snapshot build() {
+    public ProxySnapshot build() {
         BalancerConfig config = new BalancerConfig(
                 policy,
                 /* ownSite= */ "",
                 /* panicPercent= */ 50,
-                WhenAllDown.USE_ALL,
+                AllDownPolicy.USE_ALL,
                 ejection,
                 Duration.ZERO,
                 endpointLimits,
@@ -289,16 +289,16 @@ public final class SnapshotBuilder {
                 proxyProtocol,
                 redirect,
                 HostTable.of(Map.of("*", host)));
-        return new Snapshot(/* revision= */ 1, List.of(listener), List.of(pool));
+        return new ProxySnapshot(/* revision= */ 1, List.of(listener), List.of(pool));
     }
 
     private Map.Entry<RouteMatch, Route> route(String name, Special special, Pool pool) {
-        Action chosen = special.action();
+        RouteAction chosen = special.action();
         boolean hasPrefix = special.path() instanceof PathMatch.Prefix(var prefix) && !prefix.equals("/");
         Route route = new Route(
                 "*",
                 name,
-                chosen == null ? new Action.ToPool(pool) : chosen,
+                chosen == null ? new RouteAction.ToPool(pool) : chosen,
                 hasPrefix ? ((PathMatch.Prefix) special.path()).path().length() : 0,
                 special.rewrite(),
                 requestEdits,

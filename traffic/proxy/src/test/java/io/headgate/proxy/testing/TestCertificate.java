@@ -2,9 +2,9 @@ package io.headgate.proxy.testing;
 
 import io.headgate.pki.CertifiedKey;
 import io.headgate.proxy.tls.ServerTls;
-import io.headgate.proxy.upstream.ClientContexts;
-import io.headgate.proxy.upstream.ClientTls;
 import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.upstream.UpstreamTls;
+import io.headgate.proxy.upstream.UpstreamTlsLoader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -115,8 +115,8 @@ public record TestCertificate(KeyStore store, Path certificateFile, Path keyFile
     }
 
     /** A pool whose endpoints show this certificate for {@code localhost} and speak HTTP/2. */
-    public ClientTls http2Client() throws IOException {
-        return new ClientContexts().load(certificateFile, "localhost", /* verify= */ true, Pool.Protocol.HTTP2);
+    public UpstreamTls http2Client() throws IOException {
+        return new UpstreamTlsLoader().load(certificateFile, "localhost", /* verify= */ true, Pool.Protocol.HTTP2);
     }
 
     /** Server sockets that show this certificate. */

@@ -2,7 +2,7 @@ package io.headgate.proxy.testing;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.headgate.proxy.http2.Http2;
+import io.headgate.proxy.http2.Http2Constants;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Locale;
@@ -14,7 +14,9 @@ public interface TestClient extends AutoCloseable {
         HTTP2;
 
         public TestClient connect(InetSocketAddress address) throws IOException {
-            return this == HTTP1 ? new Http1(Wire.to(address)) : new Http2Client(Http2Wire.client(address));
+            return this == HTTP1
+                    ? new Http1(RawHttp1Connection.to(address))
+                    : new Http2Client(RawHttp2Connection.client(address));
         }
     }
 
@@ -32,7 +34,7 @@ public interface TestClient extends AutoCloseable {
      */
     record Answer(int status, String head, String body) {
         public String field(String name) {
-            return Wire.field(head, name).orElse("");
+            return RawHttp1Connection.field(head, name).orElse("");
         }
     }
 
@@ -51,7 +53,7 @@ public interface TestClient extends AutoCloseable {
     void close() throws IOException;
 
     /** HTTP/1.1. */
-    record Http1(Wire wire) implements TestClient {
+    record Http1(RawHttp1Connection wire) implements TestClient {
         private static final String POST = "POST /echo HTTP/1.1\r\nHost: a\r\n";
 
         @Override
@@ -74,7 +76,7 @@ public interface TestClient extends AutoCloseable {
 
         @Override
         public Answer answer() throws IOException {
-            Wire.Message message = wire.read();
+            RawHttp1Connection.Message message = wire.read();
             return new Answer(message.status(), message.head(), message.body());
         }
 
@@ -94,17 +96,17 @@ public interface TestClient extends AutoCloseable {
 
     /** HTTP/2 by prior knowledge. */
     final class Http2Client implements TestClient {
-        private final Http2Wire wire;
+        private final RawHttp2Connection wire;
         private int streamId = -1;
 
-        private Http2Client(Http2Wire wire) {
+        private Http2Client(RawHttp2Connection wire) {
             this.wire = wire;
         }
 
         @Override
         public TestClient post(String content, String... fields) throws IOException {
             streamId += 2;
-            wire.headers(streamId, content.isEmpty(), Http2Wire.request("POST", "/echo", fields));
+            wire.headers(streamId, content.isEmpty(), RawHttp2Connection.request("POST", "/echo", fields));
             if (!content.isEmpty()) {
                 wire.data(streamId, /* end= */ true, content.getBytes(ISO_8859_1));
             }
@@ -118,7 +120,7 @@ public interface TestClient extends AutoCloseable {
 
         @Override
         public Answer answer() throws IOException {
-            Http2Wire.Seen seen = wire.over(streamId);
+            RawHttp2Connection.Seen seen = wire.over(streamId);
             String status = seen.blocks.getFirst().getFirst().substring(":status: ".length());
             return new Answer(Integer.parseInt(status), String.join("\r\n", seen.blocks.getFirst()), seen.text());
         }
@@ -127,7 +129,7 @@ public interface TestClient extends AutoCloseable {
         public void leave(Leaving how) throws IOException {
             switch (how) {
                 case CLOSE -> wire.close();
-                case RESET -> wire.reset(streamId, Http2.CANCEL);
+                case RESET -> wire.reset(streamId, Http2Constants.CANCEL);
             }
         }
 

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.pki.CertifiedKey;
+import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
 import io.headgate.proxy.testing.TestCertificate;
-import io.headgate.proxy.testing.Wire;
-import io.headgate.proxy.upstream.ClientContexts;
-import io.headgate.proxy.upstream.ClientTls;
 import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.upstream.UpstreamTls;
+import io.headgate.proxy.upstream.UpstreamTlsLoader;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -43,7 +43,7 @@ class TlsTest {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.echoingHeads()) {
             proxy.serve(SnapshotBuilder.to(endpoint).tls(serving(ServerTls.MinVersion.TLS_1_2, SHOP)));
             try (SSLSocket socket = handshake("shop.example.com", version);
-                    Wire client = new Wire(socket)) {
+                    RawHttp1Connection client = new RawHttp1Connection(socket)) {
                 assertThat(socket.getSession().getProtocol()).isEqualTo(version);
                 for (int i = 0; i < 2; i++) {
                     assertThat(client.send(get("shop.example.com")).read().body())
@@ -79,7 +79,7 @@ class TlsTest {
     void aRequestForTheHostOfAnotherCertificateIsMisdirected() throws Exception {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.saying("x")) {
             proxy.serve(SnapshotBuilder.to(endpoint).tls(serving(ServerTls.MinVersion.TLS_1_2, SHOP, BLOG)));
-            try (Wire client = new Wire(handshake("shop.example.com", "TLSv1.3"))) {
+            try (RawHttp1Connection client = new RawHttp1Connection(handshake("shop.example.com", "TLSv1.3"))) {
                 assertThat(client.send(get("blog.example.com")).read().status()).isEqualTo(421);
                 assertThat(client.send(get("eu.shop.example.com:8443")).read().status())
                         .isEqualTo(200);
@@ -94,7 +94,8 @@ class TlsTest {
             proxy.serve(SnapshotBuilder.to(endpoint).tls(serving(ServerTls.MinVersion.TLS_1_2, SHOP, BLOG, rsa)));
             String rsaSuite = "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256";
             for (boolean namesHost : new boolean[] {true, false}) {
-                try (Wire client = new Wire(handshake(namesHost, "TLSv1.2", List.of(rsaSuite), List.of(), rsa))) {
+                try (RawHttp1Connection client =
+                        new RawHttp1Connection(handshake(namesHost, "TLSv1.2", List.of(rsaSuite), List.of(), rsa))) {
                     assertThat(client.send(get("shop.example.com")).read().status())
                             .isEqualTo(200);
                 }
@@ -124,7 +125,7 @@ class TlsTest {
             for (ServerTls tls : List.of(
                     serving(ServerTls.MinVersion.TLS_1_2, SHOP), serving(ServerTls.MinVersion.TLS_1_2, SHOP, BLOG))) {
                 proxy.serve(SnapshotBuilder.to(endpoint).tls(tls));
-                try (Wire client = proxy.connect()) {
+                try (RawHttp1Connection client = proxy.connect()) {
                     client.send(get("shop.example.com"));
                     assertThat(client.readRest()).doesNotContain("HTTP/");
                 }
@@ -137,7 +138,7 @@ class TlsTest {
     void anEndpointWhoseCertificateIsTrustedIsSpokenToOverTls() throws Exception {
         try (ScriptedEndpoint endpoint = encryptedEndpoint(LOCAL)) {
             proxy.serve(SnapshotBuilder.to(endpoint)
-                    .tlsToEndpoints(new ClientContexts()
+                    .tlsToEndpoints(new UpstreamTlsLoader()
                             .load(LOCAL.certificateFile(), null, /* verify= */ true, Pool.Protocol.HTTP1)));
             assertThat(proxy.get("/").body()).isEqualTo("secret");
         }
@@ -147,7 +148,7 @@ class TlsTest {
     void anEndpointIsVerifiedByTheServerNameWhereOneIsGiven() throws Exception {
         try (ScriptedEndpoint endpoint = encryptedEndpoint(SHOP)) {
             proxy.serve(SnapshotBuilder.to(endpoint)
-                    .tlsToEndpoints(new ClientContexts()
+                    .tlsToEndpoints(new UpstreamTlsLoader()
                             .load(
                                     SHOP.certificateFile(),
                                     "shop.example.com",
@@ -161,15 +162,17 @@ class TlsTest {
     void anEndpointWithAnUntrustedCertificateGetsNoRequest() throws Exception {
         refuses(
                 LOCAL,
-                new ClientContexts().load(SHOP.certificateFile(), null, /* verify= */ true, Pool.Protocol.HTTP1));
+                new UpstreamTlsLoader().load(SHOP.certificateFile(), null, /* verify= */ true, Pool.Protocol.HTTP1));
     }
 
     @Test
     void anEndpointWithACertificateForAnotherNameGetsNoRequest() throws Exception {
-        refuses(SHOP, new ClientContexts().load(SHOP.certificateFile(), null, /* verify= */ true, Pool.Protocol.HTTP1));
         refuses(
                 SHOP,
-                new ClientContexts()
+                new UpstreamTlsLoader().load(SHOP.certificateFile(), null, /* verify= */ true, Pool.Protocol.HTTP1));
+        refuses(
+                SHOP,
+                new UpstreamTlsLoader()
                         .load(SHOP.certificateFile(), "blog.example.com", /* verify= */ true, Pool.Protocol.HTTP1));
     }
 
@@ -177,12 +180,13 @@ class TlsTest {
     void anEndpointIsNotVerifiedWhereThatIsSwitchedOff() throws Exception {
         try (ScriptedEndpoint endpoint = encryptedEndpoint(SHOP)) {
             proxy.serve(SnapshotBuilder.to(endpoint)
-                    .tlsToEndpoints(new ClientContexts().load(null, null, /* verify= */ false, Pool.Protocol.HTTP1)));
+                    .tlsToEndpoints(
+                            new UpstreamTlsLoader().load(null, null, /* verify= */ false, Pool.Protocol.HTTP1)));
             assertThat(proxy.get("/").body()).isEqualTo("secret");
         }
     }
 
-    private void refuses(TestCertificate shown, ClientTls expecting) throws Exception {
+    private void refuses(TestCertificate shown, UpstreamTls expecting) throws Exception {
         try (ScriptedEndpoint endpoint = encryptedEndpoint(shown)) {
             proxy.serve(SnapshotBuilder.to(endpoint).tlsToEndpoints(expecting));
             assertThat(proxy.get("/").status()).isEqualTo(503);

@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.balance.EndpointLimits;
 import io.headgate.proxy.message.HeaderEdits;
-import io.headgate.proxy.route.Action;
-import io.headgate.proxy.route.Snapshot;
+import io.headgate.proxy.route.ProxySnapshot;
+import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.testing.Http2ScriptedEndpoint;
-import io.headgate.proxy.testing.Http2Wire;
+import io.headgate.proxy.testing.RawHttp1Connection;
+import io.headgate.proxy.testing.RawHttp2Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
 import io.headgate.proxy.testing.TestClient;
-import io.headgate.proxy.testing.Wire;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,10 +48,11 @@ class ConnectionBindingTest {
      * Responds with the last user that has sent credentials on this connection. The tokens {@code hello} and {@code
      * answer} are a handshake of two messages for alice, and {@code ignored} changes nothing.
      */
-    private void authenticateConnection(ScriptedEndpoint self, Wire wire) throws IOException, InterruptedException {
+    private void authenticateConnection(ScriptedEndpoint self, RawHttp1Connection wire)
+            throws IOException, InterruptedException {
         String user = ANONYMOUS;
         while (true) {
-            Wire.Message request = self.receive(wire);
+            RawHttp1Connection.Message request = self.receive(wire);
             for (String line : request.head().split("\r\n", -1)) {
                 if (line.matches("(?i)(proxy-)?authorization: (?!basic).*") && !line.endsWith("ignored")) {
                     String token = line.replaceAll(".*\\s", "");
@@ -159,14 +160,14 @@ class ConnectionBindingTest {
     @Test
     void aBoundClientStaysInItsPoolOfASplit() throws Exception {
         try (ScriptedEndpoint second = new ScriptedEndpoint(this::authenticateConnection)) {
-            Snapshot other = SnapshotBuilder.to(second).pool("other").build();
+            ProxySnapshot other = SnapshotBuilder.to(second).pool("other").build();
             List<Pool> pools = List.of(
                     SnapshotBuilder.to(endpoint).build().pools().getFirst(),
                     other.pools().getFirst());
-            Snapshot split = SnapshotBuilder.to(endpoint)
-                    .action(new Action.Split(pools, List.of(1, 1)))
+            ProxySnapshot split = SnapshotBuilder.to(endpoint)
+                    .action(new RouteAction.Split(pools, List.of(1, 1)))
                     .build();
-            proxy.proxy().swap(new Snapshot(1, split.listeners(), pools));
+            proxy.proxy().swap(new ProxySnapshot(1, split.listeners(), pools));
             try (TestClient alice = connect()) {
                 user(alice, ALICE);
                 for (int i = 0; i < 20; i++) {
@@ -181,7 +182,7 @@ class ConnectionBindingTest {
         try (ScriptedEndpoint failing = new ScriptedEndpoint(ScriptedEndpoint::receive)) {
             proxy.serve(SnapshotBuilder.to(failing, endpoint));
             while (failing.requests().isEmpty()) {
-                try (Wire alice = proxy.connect()) {
+                try (RawHttp1Connection alice = proxy.connect()) {
                     String get = "GET / HTTP/1.1\r\nHost: a\r\n";
                     assertThat(alice.send(get + ALICE + "\r\n\r\n").read().body())
                             .isEqualTo("alice");
@@ -229,9 +230,11 @@ class ConnectionBindingTest {
     void concurrentRequestsWithoutAClientAddressDoNotShareAnHttp2Connection() throws Exception {
         try (Http2ScriptedEndpoint numbering = numberingEndpoint()) {
             proxy.serve(toHttp2(numbering).trusted("127.0.0.0/8"));
-            try (Http2Wire balancer = Http2Wire.client(proxy.proxy().localAddress(SnapshotBuilder.LISTENER))) {
-                balancer.headers(1, /* end= */ true, Http2Wire.request("GET", "/", "authorization: NTLM alice"));
-                balancer.headers(3, /* end= */ true, Http2Wire.request("GET", "/", "authorization: NTLM bob"));
+            try (RawHttp2Connection balancer =
+                    RawHttp2Connection.client(proxy.proxy().localAddress(SnapshotBuilder.LISTENER))) {
+                balancer.headers(
+                        1, /* end= */ true, RawHttp2Connection.request("GET", "/", "authorization: NTLM alice"));
+                balancer.headers(3, /* end= */ true, RawHttp2Connection.request("GET", "/", "authorization: NTLM bob"));
                 List<String> first = balancer.over(1).blocks.getFirst();
                 List<String> second = balancer.over(3).blocks.getFirst();
                 assertThat(Stream.concat(first.stream(), second.stream())).contains("number: 0", "number: 1");

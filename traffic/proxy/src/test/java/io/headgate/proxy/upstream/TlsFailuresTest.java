@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.proxy.stats.ProxyEvent;
 import io.headgate.proxy.testing.Http2Endpoint;
-import io.headgate.proxy.testing.Http2Gate;
-import io.headgate.proxy.testing.Http2Wire;
+import io.headgate.proxy.testing.Http2ProxyFixture;
+import io.headgate.proxy.testing.RawHttp2Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
@@ -36,7 +36,7 @@ class TlsFailuresTest {
                         SHOP.serverSockets(), 0, ScriptedEndpoint.answers(_ -> ScriptedEndpoint.ok("secret")))) {
             proxy.serve(SnapshotBuilder.to(endpoint)
                     .poolTimeouts(PATIENT)
-                    .tlsToEndpoints(new ClientContexts()
+                    .tlsToEndpoints(new UpstreamTlsLoader()
                             .load(
                                     SHOP.certificateFile(),
                                     "blog.example.com",
@@ -76,12 +76,12 @@ class TlsFailuresTest {
         }
     }
 
-    private static String whyNot(InetSocketAddress endpoint, ClientTls tls) throws Exception {
-        try (Http2Gate gate = new Http2Gate()) {
+    private static String whyNot(InetSocketAddress endpoint, UpstreamTls tls) throws Exception {
+        try (Http2ProxyFixture gate = new Http2ProxyFixture()) {
             gate.clientTls = tls;
             gate.poolTimeouts = PATIENT;
             gate.serve(endpoint);
-            try (Http2Wire client = gate.connect()) {
+            try (RawHttp2Connection client = gate.connect()) {
                 client.get(1, "/");
                 assertThat(client.over(1).blocks.getLast()).contains(":status: 503");
             }

@@ -12,13 +12,13 @@ import io.headgate.proxy.filter.ResponseContext;
 import io.headgate.proxy.filter.Resumer;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
-import io.headgate.proxy.route.Action;
-import io.headgate.proxy.testing.Http2Wire;
+import io.headgate.proxy.route.RouteAction;
+import io.headgate.proxy.testing.RawHttp1Connection;
+import io.headgate.proxy.testing.RawHttp2Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
 import io.headgate.proxy.testing.TestClient;
-import io.headgate.proxy.testing.Wire;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -152,7 +152,7 @@ class FilterChainTest {
     @Test
     void theErrorForAMalformedBodyPassesTheResponsePhase() throws Exception {
         proxy.serve(SnapshotBuilder.to(endpoint).filters(new Tracing("a"), suspendFor(HOUR_NANOS)));
-        try (Wire client = proxy.connect()) {
+        try (RawHttp1Connection client = proxy.connect()) {
             client.send("POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n");
             assertThat(client.read().head()).contains("400", "x-via: []a");
         }
@@ -194,10 +194,13 @@ class FilterChainTest {
                 .trusted("127.0.0.0/8")
                 .replace("/old", "/new")
                 .filters(suspendFor(HOUR_NANOS), describe));
-        try (Http2Wire client = Http2Wire.client(proxy.proxy().localAddress(SnapshotBuilder.LISTENER))) {
-            client.headers(1, true, Http2Wire.request("GET", "/x/../%6Fld/one?q", "x-forwarded-for: 10.0.0.1"));
+        try (RawHttp2Connection client =
+                RawHttp2Connection.client(proxy.proxy().localAddress(SnapshotBuilder.LISTENER))) {
+            client.headers(
+                    1, true, RawHttp2Connection.request("GET", "/x/../%6Fld/one?q", "x-forwarded-for: 10.0.0.1"));
             Resumer first = next(suspended);
-            client.headers(3, true, Http2Wire.request("GET", "/y/../another/%74wo", "x-forwarded-for: 10.0.0.2"));
+            client.headers(
+                    3, true, RawHttp2Connection.request("GET", "/y/../another/%74wo", "x-forwarded-for: 10.0.0.2"));
             next(suspended).resume(CONTINUE);
             client.over(3);
             first.resume(CONTINUE);
@@ -210,7 +213,7 @@ class FilterChainTest {
     @EnumSource
     void filtersAlsoRunOnRoutesThatRedirect(TestClient.Version version) throws Exception {
         SnapshotBuilder configuration = SnapshotBuilder.to(endpoint)
-                .action(new Action.Redirect(308, null, null, "b", -1, null, null))
+                .action(new RouteAction.Redirect(308, null, null, "b", -1, null, null))
                 .filters(suspendFor(HOUR_NANOS), new Tracing("b"));
         try (TestClient client = connect(version, configuration)) {
             client.post("");

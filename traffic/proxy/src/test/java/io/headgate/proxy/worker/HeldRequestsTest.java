@@ -2,20 +2,20 @@ package io.headgate.proxy.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.http.Method;
+import io.headgate.http.RequestMethod;
 import io.headgate.proxy.filter.ExchangeListener;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.filter.HttpFilter;
 import io.headgate.proxy.filter.QueueTurn;
 import io.headgate.proxy.filter.RequestQueue;
-import io.headgate.proxy.message.Fields;
 import io.headgate.proxy.message.LocalResponse;
+import io.headgate.proxy.message.RequestHeaderLookup;
 import io.headgate.proxy.testing.Http2Endpoint;
+import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
 import io.headgate.proxy.testing.TestClient;
-import io.headgate.proxy.testing.Wire;
 import io.headgate.proxy.upstream.Pool;
 import java.time.Duration;
 import java.util.List;
@@ -97,8 +97,8 @@ class HeldRequestsTest {
         HttpFilter whoHasAKey = request -> {
             boolean isLocal = request.clientAddress()[0] == 127;
             boolean isForMe = SnapshotBuilder.POOL.equals(request.poolName())
-                    && request.head().method() == Method.POST;
-            return isLocal && isForMe && Fields.find(request.head(), "x-key") >= 0
+                    && request.head().method() == RequestMethod.POST;
+            return isLocal && isForMe && RequestHeaderLookup.find(request.head(), "x-key") >= 0
                     ? new FilterResult.Continue(recordingEnd(() -> {}))
                     : new FilterResult.Respond(refusal);
         };
@@ -332,7 +332,7 @@ class HeldRequestsTest {
     void whoLeavesInTheMiddleOfAnUploadIsNotLetGoOn(int sentBytes) throws Exception {
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.saying("served")) {
             proxy.serve(SnapshotBuilder.to(endpoint).filters(hold()));
-            try (Wire client = proxy.connect()) {
+            try (RawHttp1Connection client = proxy.connect()) {
                 client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 1000000\r\n\r\n" + "x".repeat(sentBytes));
                 awaitArrival();
             }

@@ -3,16 +3,16 @@ package io.headgate.configuration.filter.cors;
 import static io.headgate.configuration.filter.cors.CorsPolicy.ANY;
 
 import io.headgate.http.HeaderId;
-import io.headgate.http.Method;
 import io.headgate.http.RequestHead;
+import io.headgate.http.RequestMethod;
 import io.headgate.proxy.filter.ExchangeListener;
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.filter.HttpFilter;
 import io.headgate.proxy.filter.ResponseContext;
-import io.headgate.proxy.message.Fields;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
+import io.headgate.proxy.message.RequestHeaderLookup;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -79,13 +79,13 @@ final class CorsFilter implements HttpFilter {
     @Override
     public FilterResult onRequest(FilterContext request) {
         RequestHead head = request.head();
-        String origin = head.find(HeaderId.ORIGIN) < 0 ? null : Fields.value(head, "origin");
+        String origin = head.find(HeaderId.ORIGIN) < 0 ? null : RequestHeaderLookup.value(head, "origin");
         if (origin == null) {
             return otherwise;
         }
-        String method = head.method() == Method.OPTIONS ? Fields.value(head, REQUEST_METHOD) : null;
+        String method = head.method() == RequestMethod.OPTIONS ? RequestHeaderLookup.value(head, REQUEST_METHOD) : null;
         if (method != null) {
-            return preflight(request, origin, method, Fields.value(head, REQUEST_HEADERS));
+            return preflight(request, origin, method, RequestHeaderLookup.value(head, REQUEST_HEADERS));
         }
         if (!allowsOrigin(origin)) {
             request.count(Counter.DISALLOWED);

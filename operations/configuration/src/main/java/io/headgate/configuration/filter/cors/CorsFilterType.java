@@ -1,20 +1,20 @@
 package io.headgate.configuration.filter.cors;
 
 import static io.headgate.configuration.filter.cors.CorsPolicy.ANY;
-import static io.headgate.telemetry.Appearance.counter;
-import static io.headgate.telemetry.Appearance.shown;
+import static io.headgate.telemetry.ColumnOutput.counter;
+import static io.headgate.telemetry.ColumnOutput.shown;
 
 import io.headgate.configuration.filter.cors.CorsFilter.Counter;
 import io.headgate.configuration.filter.spi.FilterRow;
 import io.headgate.configuration.filter.spi.RouteFilterType;
 import io.headgate.configuration.model.MatchConfig;
-import io.headgate.configuration.yaml.DurationRange;
-import io.headgate.configuration.yaml.Problem.Kind;
-import io.headgate.configuration.yaml.Section;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.TextRule;
-import io.headgate.configuration.yaml.Value;
+import io.headgate.configuration.yaml.YamlSection;
+import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.proxy.filter.HttpFilter;
-import io.headgate.telemetry.Column;
+import io.headgate.telemetry.StatusColumn;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Declares the route key {@code cors}: its reader, schema, filter, status and metrics. */
 public final class CorsFilterType implements RouteFilterType<CorsPolicy> {
     /** No browser caches a preflight for longer. */
-    private static final DurationRange MAX_AGE = new DurationRange(Duration.ZERO, Duration.ofHours(24));
+    private static final DurationBounds MAX_AGE = new DurationBounds(Duration.ZERO, Duration.ofHours(24));
 
     @Override
     public String key() {
@@ -41,7 +41,7 @@ public final class CorsFilterType implements RouteFilterType<CorsPolicy> {
     }
 
     @Override
-    public @Nullable CorsPolicy read(Value value, @Nullable MatchConfig match) {
+    public @Nullable CorsPolicy read(YamlValue value, @Nullable MatchConfig match) {
         if (match != null && !match.methods().isEmpty() && !match.methods().contains("OPTIONS")) {
             value.warning(Kind.CONFLICT, "preflight requests do not match this route. Add OPTIONS to match.method.");
         }
@@ -55,7 +55,7 @@ public final class CorsFilterType implements RouteFilterType<CorsPolicy> {
         return value.object(CorsFilterType::policy);
     }
 
-    private static @Nullable CorsPolicy policy(Section section) {
+    private static @Nullable CorsPolicy policy(YamlSection section) {
         List<String> origins = section.require(
                 "allow-origins",
                 value ->
@@ -82,7 +82,7 @@ public final class CorsFilterType implements RouteFilterType<CorsPolicy> {
     }
 
     /** Reads a list of items, or of the wildcard alone. */
-    private static @Nullable List<String> list(Value value, Value.Reader<Value, String> reader) {
+    private static @Nullable List<String> list(YamlValue value, YamlValue.Reader<YamlValue, String> reader) {
         List<String> items = value.list(item -> item.isWord(ANY) ? ANY : reader.read(item));
         if (items != null && items.size() > 1 && items.contains(ANY)) {
             return value.error(Kind.CONFLICT, "* beside other entries (expected: * alone, or a list without it)");
@@ -90,7 +90,7 @@ public final class CorsFilterType implements RouteFilterType<CorsPolicy> {
         return items;
     }
 
-    private static @Nullable String origin(Value value) {
+    private static @Nullable String origin(YamlValue value) {
         String text = value.text(TextRule.ANY);
         if (text == null) {
             return null;
@@ -102,7 +102,7 @@ public final class CorsFilterType implements RouteFilterType<CorsPolicy> {
                         + " https://app.example.com or https://*.example.com");
     }
 
-    private static @Nullable String header(Value value) {
+    private static @Nullable String header(YamlValue value) {
         String name = value.text(TextRule.TOKEN);
         if (name != null && name.contains(ANY)) {
             return value.wrong("a whole header name, or * alone");
@@ -110,7 +110,7 @@ public final class CorsFilterType implements RouteFilterType<CorsPolicy> {
         return name == null ? null : name.toLowerCase(Locale.ROOT);
     }
 
-    private static @Nullable Duration maxAge(Value value) {
+    private static @Nullable Duration maxAge(YamlValue value) {
         Duration maxAge = value.duration(MAX_AGE);
         return maxAge == null || maxAge.toMillisPart() == 0 ? maxAge : value.wrong("whole seconds, " + MAX_AGE);
     }
@@ -155,7 +155,7 @@ public final class CorsFilterType implements RouteFilterType<CorsPolicy> {
     }
 
     @Override
-    public List<Column<FilterRow>> columns() {
+    public List<StatusColumn<FilterRow>> columns() {
         return List.of(
                 column(
                         Counter.ALLOWED,
@@ -183,7 +183,8 @@ public final class CorsFilterType implements RouteFilterType<CorsPolicy> {
                         "PREFLIGHTS REJECTED"));
     }
 
-    private static Column<FilterRow> column(Counter counter, String name, String help, String metric, String heading) {
-        return Column.count(name, help, row -> row.counters().count(counter), counter(metric), shown(heading));
+    private static StatusColumn<FilterRow> column(
+            Counter counter, String name, String help, String metric, String heading) {
+        return StatusColumn.count(name, help, row -> row.counters().count(counter), counter(metric), shown(heading));
     }
 }

@@ -1,6 +1,6 @@
 package io.headgate.configuration.filter.spi;
 
-import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.RouteConfig;
@@ -13,7 +13,7 @@ public interface FilterProvider {
     ObjectKind<?> kind();
 
     /** Prepares the filters of a configuration, which may still be rejected. */
-    Factory prepare(FrontDoor frontDoor);
+    Factory prepare(Configuration frontDoor);
 
     /** Creates the filters of one type for the routes of one configuration. */
     @FunctionalInterface

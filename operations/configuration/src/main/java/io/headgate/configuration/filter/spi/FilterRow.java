@@ -1,16 +1,16 @@
 package io.headgate.configuration.filter.spi;
 
-import static io.headgate.telemetry.Appearance.shown;
-import static io.headgate.telemetry.Column.rows;
-import static io.headgate.telemetry.Column.text;
+import static io.headgate.telemetry.ColumnOutput.shown;
+import static io.headgate.telemetry.StatusColumn.rows;
+import static io.headgate.telemetry.StatusColumn.text;
 
-import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.RouteConfig;
 import io.headgate.proxy.stats.ProxyStats;
 import io.headgate.proxy.stats.RouteStats;
-import io.headgate.telemetry.Column;
 import io.headgate.telemetry.Relation;
+import io.headgate.telemetry.StatusColumn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,7 @@ public record FilterRow(String host, String route, RouteStats counters) {
     private static final RouteStats UNUSED = new RouteStats();
 
     /** Returns the column of a node's status that lists the routes with a filter of this type. */
-    public static <R> Column<R> column(RouteFilterType<?> type, Function<R, List<FilterRow>> rows) {
+    public static <R> StatusColumn<R> column(RouteFilterType<?> type, Function<R, List<FilterRow>> rows) {
         Relation<FilterRow> relation = Relation.<FilterRow>of(type.key())
                 .labelled("host", FilterRow::host)
                 .labelled("route", FilterRow::route)
@@ -34,7 +34,7 @@ public record FilterRow(String host, String route, RouteStats counters) {
     }
 
     /** Returns a row for each route with a filter of this type. */
-    public static List<FilterRow> of(RouteFilterType<?> type, FrontDoor frontDoor, ProxyStats stats) {
+    public static List<FilterRow> of(RouteFilterType<?> type, Configuration frontDoor, ProxyStats stats) {
         List<FilterRow> rows = new ArrayList<>();
         for (HostConfig host : frontDoor.hosts()) {
             for (RouteConfig route : host.routes()) {

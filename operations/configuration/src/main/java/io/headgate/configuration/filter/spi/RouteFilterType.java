@@ -1,9 +1,9 @@
 package io.headgate.configuration.filter.spi;
 
 import io.headgate.configuration.model.MatchConfig;
-import io.headgate.configuration.yaml.Value;
+import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.proxy.filter.HttpFilter;
-import io.headgate.telemetry.Column;
+import io.headgate.telemetry.StatusColumn;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ public non-sealed interface RouteFilterType<S extends Record> extends FilterType
      * @param match the route's conditions; null if they are invalid
      */
     @Nullable
-    S read(Value value, @Nullable MatchConfig match);
+    S read(YamlValue value, @Nullable MatchConfig match);
 
     /** Returns the JSON Schema of the key's value. {@code SchemaTest} copies it into {@code front.schema.json}. */
     String schema();
@@ -33,5 +33,5 @@ public non-sealed interface RouteFilterType<S extends Record> extends FilterType
     HttpFilter compile(S settings);
 
     /** Returns the status columns and metrics of each route that has the key, apart from its host and name. */
-    List<Column<FilterRow>> columns();
+    List<StatusColumn<FilterRow>> columns();
 }

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
-import io.headgate.configuration.compile.PersistenceSecret;
+import io.headgate.configuration.compile.PersistenceSecretSource;
 import io.headgate.configuration.compile.SnapshotCompiler;
 import io.headgate.configuration.filter.spi.FilterRow;
-import io.headgate.configuration.model.FrontDoor;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.proxy.Proxy;
-import io.headgate.proxy.io.Transport;
+import io.headgate.proxy.io.IoTransport;
 import io.headgate.testkit.FreePorts;
 import java.net.Socket;
 import java.net.URI;
@@ -48,7 +48,7 @@ final class CorsFilterTest {
 
     private final Version version;
     private final HttpClient client;
-    private final Proxy proxy = new Proxy(2, Transport.NIO, _ -> {});
+    private final Proxy proxy = new Proxy(2, IoTransport.NIO, _ -> {});
     private final int port = FreePorts.next();
     private final int endpointPort = FreePorts.next();
     private long revision;
@@ -66,7 +66,7 @@ final class CorsFilterTest {
         proxy.close();
     }
 
-    private FrontDoor serve(String cors) throws Exception {
+    private Configuration serve(String cors) throws Exception {
         String text = """
                 listeners:
                   web: { bind: "127.0.0.1:%1$d", protocol: https, certificates: [{ cert: "%3$s" }] }
@@ -100,7 +100,8 @@ final class CorsFilterTest {
         if (!(result instanceof ConfigResult.Valid(var frontDoor, var _))) {
             throw new AssertionError(result);
         }
-        proxy.swap(new SnapshotCompiler("", PersistenceSecret.lasting(new byte[32])).compile(frontDoor, ++revision));
+        proxy.swap(
+                new SnapshotCompiler("", PersistenceSecretSource.lasting(new byte[32])).compile(frontDoor, ++revision));
         return frontDoor;
     }
 
@@ -221,7 +222,7 @@ final class CorsFilterTest {
         send("GET", "/", "Origin", APP);
         send("GET", "/", "Origin", "https://other.test");
         preflight("https://other.test", "PUT", "x-key");
-        FrontDoor reloaded = serve(OPEN);
+        Configuration reloaded = serve(OPEN);
         send("GET", "/", "Origin", "https://other.test");
         for (int i = 0; i < 3; i++) {
             preflight(APP, "PUT", "x-key");

@@ -1,0 +1,24 @@
+package io.headgate.bench.dns;
+
+import io.headgate.bench.load.LoadPacing;
+import java.util.List;
+
+/**
+ * One line of the comparison of name servers.
+ *
+ * @param title its name in tables and on the command line
+ * @param subnet whether queries tell the client's network
+ */
+record DnsScenario(String title, DnsDataset content, boolean subnet, LoadPacing pace) {
+    private static final DnsDataset FEW = new DnsDataset.Names(1_000);
+
+    /** Every row, in the order of the table. */
+    static final List<DnsScenario> ALL = List.of(
+            new DnsScenario("a-1k", FEW, /* subnet= */ false, new LoadPacing.Closed()),
+            new DnsScenario("a-1m", new DnsDataset.Names(1_000_000), /* subnet= */ false, new LoadPacing.Closed()),
+            new DnsScenario("ecs", FEW, /* subnet= */ true, new LoadPacing.Closed()),
+            new DnsScenario("weighted", new DnsDataset.Weighted(), /* subnet= */ false, new LoadPacing.Closed()),
+            new DnsScenario("geo-10k", new DnsDataset.Nearest(10_000), /* subnet= */ true, new LoadPacing.Closed()),
+            // A rate far below what a server can do, so that nothing queues.
+            new DnsScenario("a-paced", FEW, /* subnet= */ false, new LoadPacing.Fixed(10_000)));
+}

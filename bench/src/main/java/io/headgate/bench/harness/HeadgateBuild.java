@@ -1,0 +1,95 @@
+package io.headgate.bench.harness;
+
+import io.headgate.bench.process.BenchFailure;
+import io.headgate.bench.process.ExternalCommand;
+import io.headgate.bench.process.ServerLaunch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Headgate as its launcher starts it. Several differ by name and by JVM arguments, to compare transports or collectors,
+ * or by their checkouts, to compare versions.
+ *
+ * @param root folder of the launcher
+ * @param arguments divided by blanks: {@code --transport=NAME} goes to {@code run}, the rest to the launcher as {@code
+ *     HEADGATE_OPTS}
+ */
+public record HeadgateBuild(String name, Path root, String arguments) implements BenchSubject {
+    /** A checkout, perhaps with arguments, each of which begins with a dash: a folder does not. */
+    private static final Pattern CHECKOUT = Pattern.compile("(?<folder>[^-].*?)(?: +(?<arguments>-\\S.*))?");
+
+    /**
+     * Another Headgate, as {@code --variant} describes it: {@code name=arguments} is this checkout's, {@code
+     * name=FOLDER} or {@code name=FOLDER arguments} that of the launcher in the folder: a checkout, or the {@code bin}
+     * of an installation.
+     *
+     * @param root folder of this checkout
+     * @throws BenchUsageException without a name, or for a folder that has no launcher
+     */
+    static HeadgateBuild variant(String given, Path root) {
+        int equals = given.indexOf('=');
+        if (equals < 1) {
+            throw new BenchUsageException("--variant: " + given + " (expected: name=JVM arguments, or name=FOLDER)");
+        }
+        var name = given.substring(0, equals);
+        var described = given.substring(equals + 1).strip();
+        var checkout = CHECKOUT.matcher(described);
+        if (!checkout.matches()) {
+            return new HeadgateBuild(name, root, described);
+        }
+        var other = Path.of(checkout.group("folder")).toAbsolutePath().normalize();
+        var headgate = new HeadgateBuild(name, other, Objects.requireNonNullElse(checkout.group("arguments"), ""));
+        if (!Files.isRegularFile(headgate.launcher()) || !Files.isExecutable(headgate.launcher())) {
+            throw new BenchUsageException("--variant: " + given
+                    + " (expected: JVM arguments that begin with a dash, or the"
+                    + " folder of a checkout or the bin of an installation, with its launcher " + headgate.launcher()
+                    + ")");
+        }
+        return headgate;
+    }
+
+    @Override
+    public String version() throws IOException, InterruptedException {
+        if (!Files.isExecutable(launcher())) {
+            throw new BenchFailure(launcher() + ": not there (expected: the launcher; leave Headgate out with"
+                    + " --subjects haproxy,nginx)");
+        }
+        // The launcher builds on its first use, which may take minutes.
+        return ExternalCommand.output(List.of(launcher().toString(), "version"), Map.of(), /* limitSeconds= */ 600)
+                .strip()
+                .lines()
+                .reduce("", (_, last) -> last);
+    }
+
+    /** How to run the configuration in {@code file} with one worker. */
+    public ServerLaunch launch(Path file) {
+        Map<Boolean, List<String>> forRun = Arrays.stream(arguments.split(" "))
+                .collect(Collectors.partitioningBy(argument -> argument.startsWith("--transport=")));
+        List<String> command =
+                new ArrayList<>(List.of(launcher().toString(), "run", file.toString(), "--workers", "1"));
+        command.addAll(forRun.get(true));
+        return new ServerLaunch(command, Map.of("HEADGATE_OPTS", String.join(" ", forRun.get(false))));
+    }
+
+    @Override
+    public int warmUpSeconds() {
+        return 15;
+    }
+
+    @Override
+    public boolean isPeer() {
+        return false;
+    }
+
+    public Path launcher() {
+        return root.resolve("headgate");
+    }
+}

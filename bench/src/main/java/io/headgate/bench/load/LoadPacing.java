@@ -1,0 +1,17 @@
+package io.headgate.bench.load;
+
+/** When clients call. */
+public sealed interface LoadPacing {
+
+    /** Each as soon as it has the answer to its last call. */
+    record Closed() implements LoadPacing {}
+
+    /** At a fixed rate for all clients together, whatever the answers do. */
+    record Fixed(int perSecond) implements LoadPacing {
+        private static final long NANOS_PER_SECOND = 1_000_000_000;
+
+        public long periodNanos() {
+            return NANOS_PER_SECOND / perSecond;
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package io.headgate.bench.load;
+
+import java.io.IOException;
+
+/** Clients of one subject that work when it is its turn, and are silent between. Confined to one thread. */
+public interface SlicedLoad extends AutoCloseable {
+
+    /**
+     * Lets them ask for that long, and then waits for the answers.
+     *
+     * @throws IOException when they cannot go on
+     */
+    void go(long durationNanos) throws IOException, InterruptedException;
+
+    /** Whether anything was lost or answered wrongly so far. */
+    boolean hasErrors();
+
+    /** Of all turns together. */
+    LoadResult result();
+
+    @Override
+    void close() throws IOException;
+}

@@ -1,0 +1,80 @@
+package io.headgate.bench.proxy;
+
+import io.headgate.bench.process.ExternalCommand;
+import io.headgate.bench.process.ServerLaunch;
+import java.io.IOException;
+import java.nio.file.Files;
+
+/**
+ * HAProxy, one thread, one process. It reckons with two descriptors per client and would refuse to start where the
+ * limit has room for idle clients only, which need one: hence no strict limits.
+ */
+public record HaproxyHttp() implements ProxySubject {
+
+    @Override
+    public String name() {
+        return "haproxy";
+    }
+
+    @Override
+    public String version() throws IOException, InterruptedException {
+        return ExternalCommand.output("haproxy", "-v").lines().findFirst().orElse("");
+    }
+
+    @Override
+    public ServerLaunch configure(ProxyEnvironment site) throws IOException {
+        var file = site.folder().resolve("haproxy.cfg");
+        Files.writeString(file, """
+                global
+                  nbthread 1
+                  maxconn %d
+                  no strict-limits
+                  ssl-default-bind-options ssl-min-ver TLSv1.3
+                defaults
+                  mode http
+                  timeout connect 5s
+                  timeout client 10m
+                  timeout server 10m
+                  timeout http-keep-alive 10m
+                frontend front
+                  bind 127.0.0.1:%d
+                  bind 127.0.0.1:%d ssl crt %s alpn h2,http/1.1
+                  option forwardfor
+                  http-request set-header X-Forwarded-Proto https if { ssl_fc }
+                  http-request set-header X-Forwarded-Proto http if !{ ssl_fc }
+                  unique-id-format %%{+X}o\\ %%ci:%%cp_%%fi:%%fp_%%Ts_%%rt:%%pid
+                  unique-id-header X-Request-ID
+                  stick-table type ip size 100k expire 1m store http_req_rate(1s)
+                  acl limited path %s
+                  http-request track-sc0 src if limited
+                  http-request deny deny_status 429 if limited { sc_http_req_rate(0) gt 1000000 }
+                  use_backend back2 if { path %s }
+                  default_backend back
+                backend back
+                  http-reuse always
+                  server one 127.0.0.1:%d
+                backend back2
+                  http-reuse always
+                  server one 127.0.0.1:%d proto h2
+                """.formatted(
+                        site.connections(),
+                        site.httpPort(),
+                        site.tlsPort(),
+                        site.certificate().both(),
+                        NginxBackend.Body.LIMITED.path(),
+                        NginxBackend.Body.BY_HTTP2.path(),
+                        site.backendPort(),
+                        site.backendHttp2Port()));
+        return ServerLaunch.of("haproxy", "-db", "-f", file.toString());
+    }
+
+    @Override
+    public int warmUpSeconds() {
+        return 3;
+    }
+
+    @Override
+    public boolean isPeer() {
+        return true;
+    }
+}

@@ -1,0 +1,11 @@
+package io.headgate.bench.proxy;
+
+/** The comparison of proxies that forward bytes. */
+public final class L4Benchmark {
+    private L4Benchmark() {}
+
+    /** See README.md for the options. */
+    public static void main(String... commandLine) {
+        System.exit(ProxyComparison.exitCode("l4", ProxyScenario.LAYER_4, ProxySubject::selectLayer4, commandLine));
+    }
+}

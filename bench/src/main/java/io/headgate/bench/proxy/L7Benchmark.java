@@ -1,0 +1,11 @@
+package io.headgate.bench.proxy;
+
+/** The comparison of proxies that read requests. */
+public final class L7Benchmark {
+    private L7Benchmark() {}
+
+    /** See README.md for the options. */
+    public static void main(String... commandLine) {
+        System.exit(ProxyComparison.exitCode("l7", ProxyScenario.LAYER_7, ProxySubject::select, commandLine));
+    }
+}

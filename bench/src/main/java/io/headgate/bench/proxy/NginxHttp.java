@@ -1,0 +1,115 @@
+package io.headgate.bench.proxy;
+
+import io.headgate.bench.process.ExternalCommand;
+import io.headgate.bench.process.ServerLaunch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * nginx, one worker. Its response buffers are raised to hold 64 KiB, without which it would write the larger bodies to
+ * a file whenever the client is slower than the backend. It keeps more idle connections to the backend than any row has
+ * requests under way: with 128 and the 160 streams of the HTTP/2 rows it opens and closes thousands of them.
+ */
+public record NginxHttp() implements ProxySubject {
+
+    @Override
+    public String name() {
+        return "nginx";
+    }
+
+    @Override
+    public String version() throws IOException, InterruptedException {
+        return ExternalCommand.output("nginx", "-v").strip();
+    }
+
+    @Override
+    public ServerLaunch configure(ProxyEnvironment site) throws IOException {
+        return foreground(site.folder(), site.connections() + 1024, """
+                  upstream back {
+                    server 127.0.0.1:%d;
+                    keepalive 256;
+                    keepalive_requests 1000000000;
+                  }
+                  proxy_buffer_size 16k;
+                  proxy_buffers 8 16k;
+                  proxy_max_temp_file_size 0;
+                  ssl_protocols TLSv1.3;
+                  ssl_certificate %s;
+                  ssl_certificate_key %s;
+                  limit_req_zone $binary_remote_addr zone=clients:10m rate=1000000r/s;
+                  limit_req_status 429;
+                  server {
+                    listen 127.0.0.1:%d backlog=4096;
+                    listen 127.0.0.1:%d ssl http2 backlog=4096;
+                    proxy_http_version 1.1;
+                    proxy_set_header Connection "";
+                    proxy_set_header Host $http_host;
+                    proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;
+                    proxy_set_header X-Forwarded-Proto $scheme;
+                    proxy_set_header X-Request-ID $request_id;
+                    location / { proxy_pass http://back; }
+                    location = %s {
+                      limit_req zone=clients burst=1000000 nodelay;
+                      proxy_pass http://back;
+                    }
+                  }
+                """.formatted(
+                        site.backendPort(),
+                        site.certificate().chain(),
+                        site.certificate().key(),
+                        site.httpPort(),
+                        site.tlsPort(),
+                        NginxBackend.Body.LIMITED.path()));
+    }
+
+    @Override
+    public boolean serves(ProxyScenario row) {
+        return row.body() != NginxBackend.Body.BY_HTTP2;
+    }
+
+    @Override
+    public int warmUpSeconds() {
+        return 3;
+    }
+
+    @Override
+    public boolean isPeer() {
+        return true;
+    }
+
+    /** An nginx that keeps every file of its own in {@code folder}; {@code http} is the inside of its http block. */
+    public static ServerLaunch foreground(Path folder, int connections, String http) throws IOException {
+        return foreground(folder, connections, /* modules= */ "", """
+                http {
+                  access_log off;
+                  keepalive_timeout 10m;
+                  keepalive_requests 1000000000;
+                  keepalive_time 1d;
+                  client_body_temp_path body;
+                  proxy_temp_path proxy;
+                  fastcgi_temp_path fastcgi;
+                  uwsgi_temp_path uwsgi;
+                  scgi_temp_path scgi;
+                %s}
+                """.formatted(http));
+    }
+
+    /** An nginx of one worker: directives that load modules come first, blocks of them last. */
+    static ServerLaunch foreground(Path folder, int connections, String modules, String blocks) throws IOException {
+        var file = folder.resolve("nginx.conf");
+        boolean asRoot = System.getProperty("user.name").equals("root");
+        Files.writeString(
+                file, """
+                %s
+                %s
+                daemon off;
+                worker_processes 1;
+                worker_rlimit_nofile %d;
+                pid nginx.pid;
+                error_log stderr error;
+                events { worker_connections %d; }
+                %s""".formatted(modules, asRoot ? "user root;" : "", connections + 64, connections, blocks));
+        return ServerLaunch.of("nginx", "-p", folder.toString(), "-c", file.toString(), "-e", "stderr");
+    }
+}

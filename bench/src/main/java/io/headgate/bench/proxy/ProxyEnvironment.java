@@ -1,0 +1,22 @@
+package io.headgate.bench.proxy;
+
+import java.nio.file.Path;
+
+/**
+ * Where one server lives: what its configuration is made from.
+ *
+ * @param folder its own folder, for configuration, pid file, temporary files and log
+ * @param httpPort loopback port of the plain listener
+ * @param tlsPort loopback port of the TLS listener
+ * @param backendPort loopback port to forward to
+ * @param backendHttp2Port the same for HTTP/2 without TLS
+ * @param connections client connections it has to be able to hold
+ */
+public record ProxyEnvironment(
+        Path folder,
+        int httpPort,
+        int tlsPort,
+        int backendPort,
+        int backendHttp2Port,
+        BenchCertificate certificate,
+        int connections) {}

@@ -1,0 +1,23 @@
+package io.headgate.bench.proxy;
+
+import io.headgate.bench.harness.TimeSlices;
+import io.headgate.bench.load.SlicedLoad;
+import java.io.IOException;
+
+/** What is put on a proxy: by this program, in short turns, or by a {@link LoadTool}. */
+public sealed interface ProxyLoad
+        permits ClosedLoopRequests, FixedRateRequests, ConnectionPerRequestLoad, UdpEchoLoad, LoadTool {
+
+    /** Its clients of the subject at that address. */
+    SlicedLoad open(String url, ProxyTestbed bench, long seed) throws IOException;
+
+    /** Of a round with so many seconds for each subject. */
+    default TimeSlices turns(int seconds) {
+        return TimeSlices.shortOnes(seconds);
+    }
+
+    /** How many requests may be under way, begun but not completed, when a turn has ended. */
+    default int inFlight() {
+        return 0;
+    }
+}

@@ -1,0 +1,85 @@
+package io.headgate.bench.proxy;
+
+import io.headgate.bench.harness.RoundMeasurement;
+import io.headgate.bench.harness.TimeSlices;
+import io.headgate.bench.harness.TimedLoad;
+import io.headgate.bench.process.CpuClock;
+import io.headgate.bench.process.KernelCounters;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * One proxy's part of a round. Beside what the load says it asks two others: the backend's counters must agree on the
+ * number of requests and show that connections to it were reused, and the kernel must have accepted a connection per
+ * request where the row promises that.
+ */
+final class ProxyRound implements TimeSlices.Taker {
+    /** Connections to the backend that are no sign of missing reuse: every client may need one of its own at first. */
+    private static final long BACKEND_CONNECTIONS = 256;
+
+    private final ProxyTestbed bench;
+    private final ProxySubject subject;
+    private final ProxyScenario row;
+    private final int number;
+    private final TimedLoad load;
+
+    // What others have counted during its turns.
+    private long backendRequests;
+    private long backendConnections;
+    private long accepted;
+
+    ProxyRound(ProxyTestbed bench, CpuClock clock, ProxyTestbed.Running running, ProxyScenario row, int number)
+            throws IOException {
+        this.bench = bench;
+        this.subject = running.subject();
+        this.row = row;
+        this.number = number;
+        var clients = row.load().open(row.url(running.site()), bench, /* seed= */ number);
+        load = new TimedLoad(clients, running.server().pids(), clock);
+    }
+
+    @Override
+    public void takeTurn(long nanos) throws IOException, InterruptedException {
+        var backendBefore = bench.backend().counters();
+        long acceptedBefore = KernelCounters.acceptedConnections();
+        load.takeTurn(nanos);
+        accepted += KernelCounters.acceptedConnections() - acceptedBefore;
+        var backend = bench.backend().counters().since(backendBefore);
+        backendRequests += backend.requests();
+        backendConnections += backend.connections();
+    }
+
+    @Override
+    public RoundMeasurement measurement() throws IOException {
+        var measured = load.measurement(row.title(), subject.name(), number);
+        return measured.isFigure() && row.transport() != ProxyScenario.Transport.DATAGRAMS
+                ? measured.with(differences(measured.load().completed()))
+                : measured;
+    }
+
+    /** What others than the load have counted differently. */
+    private List<String> differences(long completed) {
+        var problems = new ArrayList<String>();
+        long most = completed + row.load().inFlight() + completed / 100;
+        if (backendRequests < completed || backendRequests > most) {
+            problems.add(String.format(
+                    Locale.ROOT, "backend saw %d requests (expected: %d..%d)", backendRequests, completed, most));
+        }
+        boolean mayReuse = subject.readsRequests() || !row.hasNewConnectionPerRequest();
+        if (mayReuse && backendConnections > BACKEND_CONNECTIONS + completed / 100) {
+            problems.add(backendConnections + " new connections to the backend (expected: reuse)");
+        }
+        long behind = subject.endsConnections() ? backendConnections : 0;
+        if (row.hasNewConnectionPerRequest() && accepted - behind < completed) {
+            problems.add(accepted + " connections accepted (expected: one per request)");
+        }
+        return problems;
+    }
+
+    @Override
+    public void close() throws IOException {
+        load.close();
+    }
+}

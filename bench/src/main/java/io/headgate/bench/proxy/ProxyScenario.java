@@ -1,0 +1,67 @@
+package io.headgate.bench.proxy;
+
+import java.util.List;
+
+/**
+ * One line of the comparison.
+ *
+ * @param title its name in tables and on the command line
+ * @param body what is asked for
+ * @param transport which listener is asked
+ * @param load how
+ */
+public record ProxyScenario(String title, NginxBackend.Body body, Transport transport, ProxyLoad load) {
+
+    /** For proxies that read requests, in the order of the table. */
+    public static final List<ProxyScenario> LAYER_7 = List.of(
+            new ProxyScenario("http1-128", NginxBackend.Body.SMALL, Transport.PLAIN, new ClosedLoopRequests(64)),
+            new ProxyScenario(
+                    "http1-128-50%", NginxBackend.Body.SMALL, Transport.PLAIN, new FixedRateRequests(256, 50, 0)),
+            new ProxyScenario(
+                    "http1-128-80%", NginxBackend.Body.SMALL, Transport.PLAIN, new FixedRateRequests(256, 80, 0)),
+            new ProxyScenario("http1-64k", NginxBackend.Body.LARGE, Transport.PLAIN, new WrkLoad(64)),
+            new ProxyScenario("tls-128", NginxBackend.Body.SMALL, Transport.TLS, new WrkLoad(64)),
+            new ProxyScenario("tls-64k", NginxBackend.Body.LARGE, Transport.TLS, new WrkLoad(64)),
+            new ProxyScenario("h2-128", NginxBackend.Body.SMALL, Transport.TLS, new Http2StreamLoad(16, 10)),
+            new ProxyScenario("h2-64k", NginxBackend.Body.LARGE, Transport.TLS, new Http2StreamLoad(16, 10)),
+            new ProxyScenario("h2-endpoints", NginxBackend.Body.BY_HTTP2, Transport.PLAIN, new ClosedLoopRequests(64)),
+            new ProxyScenario(
+                    "http1-128-limited", NginxBackend.Body.LIMITED, Transport.PLAIN, new ClosedLoopRequests(64)),
+            new ProxyScenario("http1-128-serial", NginxBackend.Body.SMALL, Transport.PLAIN, new ClosedLoopRequests(1)),
+            new ProxyScenario("tls-handshake", NginxBackend.Body.SMALL, Transport.TLS, new TlsHandshakeLoad(200)));
+
+    /** For proxies that forward bytes. */
+    static final List<ProxyScenario> LAYER_4 = List.of(
+            new ProxyScenario("tcp-short", NginxBackend.Body.SMALL, Transport.PLAIN, new ConnectionPerRequestLoad(64)),
+            new ProxyScenario("tcp-message", NginxBackend.Body.SMALL, Transport.PLAIN, new ClosedLoopRequests(64)),
+            new ProxyScenario("tcp-serial", NginxBackend.Body.SMALL, Transport.PLAIN, new ClosedLoopRequests(1)),
+            new ProxyScenario("tcp-bulk", NginxBackend.Body.MEBIBYTE, Transport.PLAIN, new WrkLoad(16)),
+            new ProxyScenario("udp-message", NginxBackend.Body.SMALL, Transport.DATAGRAMS, new UdpEchoLoad(64)));
+
+    /** A subject's listeners. */
+    public enum Transport {
+        PLAIN,
+        TLS,
+        /** UDP, on the same port as {@link #PLAIN}, in front of the backend's port. */
+        DATAGRAMS
+    }
+
+    /** @param mostPerSecond what the slowest subject can take */
+    ProxyScenario at(double mostPerSecond) {
+        return load instanceof FixedRateRequests paced
+                ? new ProxyScenario(title, body, transport, paced.of(mostPerSecond))
+                : this;
+    }
+
+    boolean hasNewConnectionPerRequest() {
+        return load instanceof TlsHandshakeLoad || load instanceof ConnectionPerRequestLoad;
+    }
+
+    String url(ProxyEnvironment site) {
+        return switch (transport) {
+            case PLAIN -> "http://127.0.0.1:" + site.httpPort() + body.path();
+            case TLS -> "https://127.0.0.1:" + site.tlsPort() + body.path();
+            case DATAGRAMS -> "udp://" + site.httpPort() + "/" + site.backendPort();
+        };
+    }
+}

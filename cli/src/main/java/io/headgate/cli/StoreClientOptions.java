@@ -1,0 +1,324 @@
+package io.headgate.cli;
+
+import com.google.protobuf.ByteString;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.headgate.configuration.error.ConfigRejectedException;
+import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.configuration.yaml.Json;
+import io.headgate.etcd.EtcdConnection;
+import io.headgate.etcd.EtcdMethods;
+import io.headgate.etcd.EtcdProto.StatusRequest;
+import io.headgate.etcd.EtcdProto.StatusResponse;
+import io.headgate.member.QuorumDiagnosis;
+import io.headgate.member.StoreConnectionSettings;
+import io.headgate.member.StoreEndpoint;
+import io.headgate.member.StoreText;
+import io.headgate.store.AbortedException;
+import io.headgate.store.RefusedException;
+import io.headgate.store.Store;
+import io.headgate.store.Unavailable;
+import io.headgate.telemetry.RowCells;
+import io.headgate.telemetry.TextTable;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Spec.Target;
+import tools.jackson.dataformat.yaml.YAMLMapper;
+
+/**
+ * What all commands that talk to a store have in common: where it is, TLS, how long to wait, how to print. Endpoints
+ * are tried in turn until one answers; then all is asked of that one, as an answer that does not come does not mean
+ * that nothing was done.
+ */
+public final class StoreClientOptions {
+    /** How long an endpoint may take to say how it is before the next is tried. */
+    private static final Duration GREETING = Duration.ofSeconds(2);
+
+    private static final DurationBounds TIMEOUT = new DurationBounds(Duration.ofMillis(1), Duration.ofDays(365));
+
+    @Spec(Target.MIXEE)
+    private CommandSpec spec = CommandSpec.create();
+
+    @Option(
+            names = "--endpoints",
+            paramLabel = "HOST:PORT",
+            split = ",",
+            converter = StoreEndpoint.Converter.class,
+            description =
+                    "Where members serve clients, tried in turn. Unless given: $HEADGATE_ENDPOINTS, the context in"
+                            + " use, 127.0.0.1:2379.")
+    private @Nullable List<StoreEndpoint> endpoints;
+
+    @Option(names = "--context", paramLabel = "NAME", description = "A store that headgate context lists.")
+    private @Nullable String context;
+
+    @Option(
+            names = "--cacert",
+            paramLabel = "FILE",
+            description = "Speak TLS, and trust only servers whose certificates this authority signed; system for those"
+                    + " that this machine trusts.")
+    private @Nullable Path authority;
+
+    @Option(names = "--cert", paramLabel = "FILE", description = "The certificate to show to the server.")
+    private @Nullable Path certificate;
+
+    @Option(names = "--key", paramLabel = "FILE", description = StoreTlsOptions.KEY)
+    private @Nullable Path key;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "How long to wait for an answer; 10s unless given. A number alone is seconds.")
+    private Duration timeout = Duration.ofSeconds(10);
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FORMAT",
+            description = "table, json or yaml; table unless given.")
+    private StoreOutputFormat format = StoreOutputFormat.TABLE;
+
+    /** Null until it is needed. */
+    private @Nullable StoreConnectionSettings access;
+
+    /** What a command does with a connection. */
+    @FunctionalInterface
+    public interface Work {
+        /** Gives the exit code. */
+        int with(Session session) throws IOException, InterruptedException;
+    }
+
+    /** What a command does with a store as a whole. */
+    @FunctionalInterface
+    public interface StoreWork {
+        /** Gives the exit code. */
+        int with(Store store) throws InterruptedException;
+    }
+
+    /** Does it with whichever members answer, if one does; says on the error stream what went wrong. */
+    public int withStore(StoreWork work) throws InterruptedException {
+        return run(_ -> inStore(work));
+    }
+
+    private int inStore(StoreWork work) throws InterruptedException {
+        try (Store store = connected()) {
+            return work.with(store);
+        } catch (ConfigRejectedException refused) {
+            return failed(refused.reasons().toArray(String[]::new));
+        } catch (Unavailable unavailable) {
+            return failed(
+                    Objects.requireNonNullElse(QuorumDiagnosis.of(access()), String.valueOf(unavailable.getMessage()))
+                            + (unavailable.definite()
+                                    ? "; nothing was changed"
+                                    : "; it may have been done: headgate history tells"));
+        } catch (AbortedException | RefusedException | IllegalStateException failed) {
+            return failed(String.valueOf(failed.getMessage()));
+        } catch (IOException e) {
+            throw wrongFiles(e);
+        }
+    }
+
+    private Store connected() throws IOException {
+        try (var _ = waiting(() -> "connecting to " + access())) {
+            return access().connect(timeout());
+        }
+    }
+
+    /** Tells who watches what is waited for, until it is closed. */
+    ProgressReporter waiting(Supplier<String> words) {
+        return ProgressReporter.watched(spec, words);
+    }
+
+    /** One endpoint that answers. */
+    public final class Session {
+        private final StoreEndpoint endpoint;
+        private final EtcdConnection connection;
+
+        private Session(StoreEndpoint endpoint, EtcdConnection connection) {
+            this.endpoint = endpoint;
+            this.connection = connection;
+        }
+
+        public StoreEndpoint endpoint() {
+            return endpoint;
+        }
+
+        public EtcdConnection connection() {
+            return connection;
+        }
+
+        public <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
+            return connection.call(method, request, timeout());
+        }
+    }
+
+    /** Does it at the first endpoint that answers; says on the error stream what went wrong. */
+    public int run(Work work) throws InterruptedException {
+        List<String> silent = new ArrayList<>();
+        for (StoreEndpoint endpoint : endpoints()) {
+            try (EtcdConnection connection = connect(endpoint)) {
+                try (var _ = waiting(() -> "waiting for an answer of " + endpoint)) {
+                    // With nobody left to ask there is no hurry.
+                    boolean isLast = silent.size() == endpoints().size() - 1;
+                    Duration patience = isLast ? timeout() : greeting();
+                    connection.call(EtcdMethods.STATUS, StatusRequest.getDefaultInstance(), patience);
+                } catch (StatusRuntimeException e) {
+                    silent.add(endpoint + ": " + StoreText.reason(e.getStatus()));
+                    continue;
+                }
+                return work(work, new Session(endpoint, connection));
+            }
+        }
+        return failed("nobody answers: " + String.join("; ", silent)
+                + " (expected: a member of a store; --endpoints says where, --cacert that it speaks TLS)");
+    }
+
+    private int work(Work work, Session session) throws InterruptedException {
+        try {
+            return work.with(session);
+        } catch (StatusRuntimeException e) {
+            return failed(session.endpoint() + ": " + StoreText.reason(e.getStatus()) + unknown(e.getStatus()));
+        } catch (IOException e) {
+            return failed(e.getMessage() == null ? e.toString() : e.getMessage());
+        }
+    }
+
+    /** How one endpoint is; a status that it does not give is an exception. */
+    public StatusResponse status(EtcdConnection connection) {
+        return connection.call(EtcdMethods.STATUS, StatusRequest.getDefaultInstance(), greeting());
+    }
+
+    public List<StoreEndpoint> endpoints() {
+        return access().endpoints();
+    }
+
+    /** All endpoints together, for who wants a store and not a member. */
+    public StoreConnectionSettings access() {
+        StoreConnectionSettings known = access;
+        if (known == null) {
+            checkOptions();
+            known = found();
+            access = known;
+        }
+        return known;
+    }
+
+    private StoreConnectionSettings found() {
+        // What is in scripts for etcdctl holds for the commands that do what it does.
+        boolean isEtcdctl = spec.qualifiedName().startsWith("headgate store ");
+        var defaults = new StoreDefaults(
+                System.getenv(),
+                isEtcdctl ? List.of("HEADGATE_", "ETCDCTL_") : List.of("HEADGATE_"),
+                ContextCommand::own);
+        try {
+            return defaults.access(new StoreDefaults.Said(endpoints, authority, certificate, key), context);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+        } catch (ConfigRejectedException refused) {
+            throw new ParameterException(spec.commandLine(), String.join("\n", refused.reasons()), refused);
+        }
+    }
+
+    public EtcdConnection connect(StoreEndpoint endpoint) {
+        try {
+            return access().connection(endpoint);
+        } catch (IOException | IllegalArgumentException e) {
+            throw wrongFiles(e);
+        }
+    }
+
+    /** The files of TLS are not what they should be. */
+    ParameterException wrongFiles(Exception e) {
+        return new ParameterException(
+                spec.commandLine(), "--cacert, --cert, --key: " + (e.getMessage() == null ? e : e.getMessage()), e);
+    }
+
+    private void checkOptions() {
+        check("--timeout", timeout, TIMEOUT);
+        if (certificate == null && key != null) {
+            throw new ParameterException(spec.commandLine(), "--key without --cert (expected: the key's certificate)");
+        }
+    }
+
+    /** @throws ParameterException if what was given for an option is not in the range */
+    public void check(String option, Duration given, DurationBounds range) {
+        DurationConverter.check(spec, option, given, range);
+    }
+
+    /** Whether TLS is spoken there: where it was asked for, by scheme or by files. */
+    public boolean isTls(StoreEndpoint endpoint) {
+        return endpoint.isTls() || access().tls() != null;
+    }
+
+    public Duration timeout() {
+        return timeout;
+    }
+
+    private Duration greeting() {
+        return timeout().compareTo(GREETING) < 0 ? timeout() : GREETING;
+    }
+
+    public StoreOutputFormat format() {
+        return format;
+    }
+
+    /** Prints what a command got: as a table, or as a document. */
+    public void print(String table, Object document) {
+        switch (format) {
+            case TABLE -> print(table);
+            case JSON -> print(new String(Json.page(document), StandardCharsets.UTF_8));
+            case YAML -> print(new YAMLMapper().writeValueAsString(document));
+        }
+    }
+
+    /** Prints a row for each endpoint that has answered. */
+    public void printEndpoints(List<RowCells> rows) {
+        print(
+                rows.isEmpty() ? "" : TextTable.of(rows).render(),
+                Map.of("endpoints", rows.stream().map(RowCells::json).toList()));
+    }
+
+    /** Prints as it is. */
+    public void print(String text) {
+        PrintWriter out = spec.commandLine().getOut();
+        out.print(text);
+        out.flush();
+    }
+
+    /** Says what went wrong, a line each. */
+    public int failed(String... lines) {
+        return CommandError.say(spec, lines);
+    }
+
+    /** Says something that is no part of the output. */
+    public void warn(String message) {
+        CommandError.say(spec, message);
+    }
+
+    /** An argument's bytes. */
+    public static ByteString bytes(String text) {
+        return ByteString.copyFromUtf8(text);
+    }
+
+    private static String unknown(Status status) {
+        return switch (status.getCode()) {
+            case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, UNKNOWN, INTERNAL ->
+                " (if it was a write, it may have been done)";
+            default -> "";
+        };
+    }
+}

@@ -1,0 +1,145 @@
+package io.headgate.cli;
+
+import io.headgate.configuration.error.ConfigRejectedException;
+import io.headgate.configuration.read.ReferencedFiles;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.configuration.yaml.ProblemCollector;
+import io.headgate.configuration.yaml.SpellingSuggestions;
+import io.headgate.configuration.yaml.TextFile;
+import io.headgate.configuration.yaml.TextRule;
+import io.headgate.configuration.yaml.YamlNode.Mapping;
+import io.headgate.configuration.yaml.YamlReader;
+import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.member.StoreConnectionSettings;
+import io.headgate.node.config.NodeFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stores that somebody works with, each by a name, in a file of their own: who has one need not say at each command
+ * where the store is. Immutable.
+ *
+ * <pre>
+ * current: lab
+ * contexts:
+ *   lab: { endpoints: ["127.0.0.1:2379"] }
+ *   shop: { endpoints: ["https://10.0.0.1:2379", "https://10.0.0.2:2379"], ca: ca.pem, cert: me.pem, key: me.key }
+ * </pre>
+ *
+ * @param file may not be there
+ * @param current the one that commands use; null: none
+ * @param stores each written as a node's file says where its store is; files are beside this one
+ * @param unusable those whose certificates or keys cannot be read, with what is wrong; the others can be used
+ */
+public record StoreContexts(
+        Path file,
+        @Nullable String current,
+        SortedMap<String, StoreConnectionSettings> stores,
+        SortedMap<String, List<String>> unusable) {
+    private static final Pattern CURRENT = Pattern.compile("(?m)^current:.*$");
+
+    public StoreContexts {
+        stores = Collections.unmodifiableSortedMap(new TreeMap<>(stores));
+        unusable = Collections.unmodifiableSortedMap(new TreeMap<>(unusable));
+    }
+
+    /** Where the file is. */
+    public static Path place(Map<String, String> environment, String home) {
+        String named = environment.get("HEADGATE_CONTEXTS");
+        if (named != null) {
+            return Path.of(named);
+        }
+        String folder = environment.get("XDG_CONFIG_HOME");
+        return (folder == null ? Path.of(home, ".config") : Path.of(folder)).resolve("headgate/contexts.yaml");
+    }
+
+    /**
+     * Reads them; none if there is no file.
+     *
+     * @throws ConfigRejectedException with all that is wrong in it
+     */
+    public static StoreContexts read(Path file) {
+        if (!Files.exists(file)) {
+            return new StoreContexts(file, null, new TreeMap<>(), new TreeMap<>());
+        }
+        var problems = new ProblemCollector();
+        StoreContexts read = null;
+        try {
+            if (YamlReader.read(file.toString(), TextFile.read(file), problems) instanceof Mapping root) {
+                ReferencedFiles files = ReferencedFiles.beside(file, _ -> {});
+                read = new YamlValue(root, "", problems).object(section -> {
+                    String current = section.read("current", value -> value.text(TextRule.NAME));
+                    var stores = new TreeMap<String, StoreConnectionSettings>();
+                    var unusable = new TreeMap<String, List<String>>();
+                    for (YamlValue.Named named : Objects.requireNonNullElse(
+                            section.read("contexts", YamlValue::named), List.<YamlValue.Named>of())) {
+                        ProblemCollector own = new ProblemCollector();
+                        StoreConnectionSettings store =
+                                NodeFile.store(files, root, named.value().toldTo(own));
+                        if (own.refused() && own.sorted().stream().allMatch(StoreContexts::isOfAFile)) {
+                            unusable.put(named.name(), own.texts());
+                        } else {
+                            problems.addAll(own);
+                        }
+                        if (store != null) {
+                            stores.put(named.name(), store);
+                        }
+                    }
+                    return new StoreContexts(file, current, stores, unusable);
+                });
+            }
+        } catch (IOException e) {
+            throw new ConfigRejectedException(List.of(String.valueOf(e.getMessage())));
+        }
+        if (read == null || problems.refused()) {
+            throw new ConfigRejectedException(problems.texts());
+        }
+        return read;
+    }
+
+    /** A certificate that has moved is a matter of its own context: the file says what it should. */
+    private static boolean isOfAFile(ConfigProblem problem) {
+        return problem.kind() == ConfigProblem.Kind.FILE;
+    }
+
+    /**
+     * One of them.
+     *
+     * @throws ConfigRejectedException if there is none of that name, or if its files cannot be read
+     */
+    public StoreConnectionSettings store(String name) {
+        List<String> wrong = unusable.get(name);
+        if (wrong != null) {
+            throw new ConfigRejectedException(wrong);
+        }
+        StoreConnectionSettings store = stores.get(name);
+        if (store == null) {
+            List<String> names = List.copyOf(stores.keySet());
+            throw new ConfigRejectedException(
+                    List.of("context " + name + ProblemCollector.didYouMean(SpellingSuggestions.to(name, names))
+                            + " (expected: "
+                            + (names.isEmpty() ? "contexts in " + file : "one of " + ProblemCollector.listed(names))
+                            + ")"));
+        }
+        return store;
+    }
+
+    /** Has commands use another one from now on; what else is in the file stays as it is written. */
+    public void use(String name) throws IOException {
+        store(name);
+        String text = TextFile.read(file);
+        String line = "current: " + name;
+        Matcher before = CURRENT.matcher(text);
+        TextFile.replace(file, before.find() ? before.replaceFirst(line) : line + "\n" + text);
+    }
+}

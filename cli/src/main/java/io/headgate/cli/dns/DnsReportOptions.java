@@ -1,0 +1,90 @@
+package io.headgate.cli.dns;
+
+import io.headgate.cli.AdminClient;
+import io.headgate.cli.AdminOptions;
+import io.headgate.cli.CommandError;
+import io.headgate.cli.OutputOption;
+import io.headgate.configuration.model.EndpointAddress;
+import io.headgate.configuration.yaml.Json;
+import io.headgate.node.dns.DnsExplainer;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.ConnectException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+
+/** Whom {@code headgate dns} asks, a running node or a file, and how it prints the answer. */
+final class DnsReportOptions {
+
+    @Mixin
+    private AdminOptions node = new AdminOptions();
+
+    @Option(
+            names = {"-f", "--file"},
+            paramLabel = "FILE",
+            description = "Ask this configuration file instead of a running node. What is down is not known then.")
+    private @Nullable Path file;
+
+    @Mixin
+    private OutputOption output = new OutputOption();
+
+    /** An answer that is none: what is wrong. */
+    private record Refusal(String error) {}
+
+    /**
+     * Asks and prints.
+     *
+     * @param path of the node's page, with the query
+     * @param type what the page is
+     * @param ofFile the same from a file
+     * @param text the same for people
+     * @return the exit code
+     */
+    <T> int ask(
+            CommandSpec spec, String path, Class<T> type, Function<DnsExplainer, T> ofFile, Function<T, String> text) {
+        Path local = file;
+        try {
+            Function<T, String> shown = switch (output.format()) {
+                case TABLE -> text;
+                case JSON -> answer -> new String(Json.page(answer), StandardCharsets.UTF_8);
+            };
+            PrintWriter out = spec.commandLine().getOut();
+            out.print(
+                    local == null
+                            ? ofNode(node.client(spec), path).told(type, shown)
+                            : shown.apply(ofFile.apply(DnsExplainer.ofFile(AdminOptions.read(spec, local)))));
+            out.flush();
+            return CommandLine.ExitCode.OK;
+        } catch (IOException | IllegalArgumentException e) {
+            return CommandError.say(spec, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static AdminClient.Reply ofNode(AdminClient client, String path) throws IOException {
+        EndpointAddress address = client.address();
+        AdminClient.Reply reply;
+        try {
+            reply = client.get(path);
+        } catch (ConnectException e) {
+            throw new IOException(
+                    "nobody answers on " + address + " (expected: a node that runs with admin: { bind: \"" + address
+                            + "\" }, or --file FILE)",
+                    e);
+        }
+        if (reply.status() != 200) {
+            throw new IOException(reply.told(Refusal.class, Refusal::error));
+        }
+        return reply;
+    }
+
+    static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+}

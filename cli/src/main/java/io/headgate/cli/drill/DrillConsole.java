@@ -1,0 +1,127 @@
+package io.headgate.cli.drill;
+
+import io.headgate.cli.ConfigCommit;
+import io.headgate.cli.StoreClientOptions;
+import io.headgate.configuration.error.ConfigRejectedException;
+import io.headgate.configuration.yaml.TextFile;
+import io.headgate.drill.DrillCoordinator;
+import io.headgate.drill.plan.DrillPlan;
+import io.headgate.drill.report.DrillPage;
+import io.headgate.drill.report.DrillReport;
+import io.headgate.drill.run.DrillStore;
+import io.headgate.drill.run.OperatorSignal;
+import io.headgate.store.Store;
+import java.io.Console;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** What commands have in common that carry out a drill: options, questions, and what is printed at the end. */
+final class DrillConsole {
+    @Mixin
+    private StoreClientOptions client = new StoreClientOptions();
+
+    @Option(names = "--yes", description = "Say yes to all that the plan asks.")
+    private boolean isYes;
+
+    @Option(names = "--report", paramLabel = "FILE", description = "Write a page with a timeline, as HTML.")
+    private @Nullable Path page;
+
+    @Option(
+            names = "--folder",
+            paramLabel = "DIR",
+            description = "For copies and logs; ~/.local/state/headgate/drills unless given.")
+    private Path folder = DrillCommand.folder();
+
+    /** A drill that is carried out. */
+    @FunctionalInterface
+    interface Work {
+        DrillReport with(DrillCoordinator drills) throws IOException, InterruptedException;
+    }
+
+    StoreClientOptions client() {
+        return client;
+    }
+
+    /** Carries out a drill whose journal others need. */
+    int runKept(DrillPlan plan, Work work) throws InterruptedException {
+        return DrillCommand.withJournal(plan, folder, client, store -> run(store, work));
+    }
+
+    /** Carries out one that ends with this process. */
+    int runHere(DrillPlan plan, Work work) throws InterruptedException {
+        return DrillCommand.withStore(plan, client, store -> run(store, work));
+    }
+
+    /** Carries out one of which only the nodes' store knows the plan. */
+    int runShared(Work work) throws InterruptedException {
+        return client.withStore(store -> run(store, work));
+    }
+
+    /** Gives the exit code: 0 if it went as planned. */
+    private int run(Store store, Work work) throws InterruptedException {
+        var drills = new DrillStore(store);
+        var around = new DrillCoordinator.Environment(
+                store,
+                folder,
+                ConfigCommit.user(),
+                DrillCommand.headgate(),
+                (run, step, question) -> ask(drills, run, step, question),
+                client::warn);
+        try {
+            DrillReport report = work.with(new DrillCoordinator(around));
+            if (page != null) {
+                TextFile.replace(page, DrillPage.html(report, history(drills, report)));
+            }
+            client.print(DrillText.report(report), report);
+            return report.succeeded() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
+        } catch (ConfigRejectedException refused) {
+            return client.failed(refused.reasons().toArray(String[]::new));
+        } catch (IOException e) {
+            return client.failed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    static List<DrillReport> history(DrillStore drills, DrillReport report) {
+        return drills.reports().stream()
+                .filter(each -> each.run().plan().equals(report.run().plan()))
+                .toList();
+    }
+
+    /** Java 25 has no console where there is no terminal, as Java 21 had none; those between had one. */
+    @SuppressWarnings("SystemConsoleNull")
+    private void ask(DrillStore drills, long run, String step, String question) {
+        client.warn(step + ": " + question);
+        if (isYes) {
+            drills.say(run, new OperatorSignal(OperatorSignal.YES, step, ConfigCommit.user()));
+            return;
+        }
+        client.warn("yes or no, here or by headgate drill confirm " + step);
+        Console console = System.console();
+        if (console != null && console.isTerminal()) {
+            // A line cannot be waited for with an end, and the process must not wait for this one.
+            Thread.ofPlatform().daemon().name("drill-question").start(() -> listen(console, drills, run, step));
+        }
+    }
+
+    private static void listen(Console console, DrillStore drills, long run, String step) {
+        for (String line = console.readLine(); line != null; line = console.readLine()) {
+            String word = line.strip().toLowerCase(Locale.ROOT);
+            if (word.equals("yes") || word.equals("no")) {
+                drills.say(
+                        run,
+                        new OperatorSignal(
+                                word.equals("yes") ? OperatorSignal.YES : OperatorSignal.NO,
+                                step,
+                                ConfigCommit.user()));
+                return;
+            }
+            console.printf("yes or no%n");
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package io.headgate.cli.store;
+
+import io.headgate.cli.CommandSpecs;
+import io.headgate.member.MemberSelector;
+import io.headgate.member.MemberValues;
+import io.headgate.node.config.MemberConfig;
+import io.headgate.node.config.NodeFile;
+import io.headgate.node.config.SecretFile;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * Which member of which cluster, and where its folder is: what {@code serve}, {@code restore} and {@code import} are
+ * told alike.
+ */
+final class MemberOptions {
+    private @Nullable String name;
+    private @Nullable Path data;
+    private @Nullable Map<String, URI> cluster;
+    private final @Nullable String token;
+
+    /** As they were given. */
+    MemberOptions(ParseResult given) {
+        name = given.matchedOptionValue("--name", null);
+        data = given.matchedOptionValue("--data", null);
+        cluster = given.matchedOptionValue("--cluster", null);
+        token = given.matchedOptionValue("--token", null);
+    }
+
+    /** Adds these options to a command. */
+    static void describe(CommandSpec spec) {
+        CommandSpecs.add(
+                spec,
+                CommandSpecs.option("--name", "NAME", String.class, "The member's name; default unless given."),
+                CommandSpecs.option(
+                        "--data",
+                        "DIR",
+                        Path.class,
+                        "The member's folder; NAME.store in the current one unless given."),
+                CommandSpecs.option(
+                                "--cluster",
+                                "NAME=URL",
+                                Map.class,
+                                "All members of a cluster that begins and their peer URLs; this one alone unless"
+                                        + " given.")
+                        .auxiliaryTypes(String.class, URI.class)
+                        .splitRegex(","),
+                CommandSpecs.option(
+                        "--token",
+                        "TEXT",
+                        String.class,
+                        "What tells this cluster from another one with the same members; headgate unless given."));
+    }
+
+    /** Takes all of it from the file of a node that keeps the store. {@code --data} is the node's folder then. */
+    void takeFrom(NodeFile node, MemberConfig member, List<String> problems) {
+        if (name != null || cluster != null || token != null) {
+            problems.add("--node with --name, --cluster or --token (expected: --node alone, as its file says them)");
+        }
+        name = node.name();
+        cluster = member.founders(node.name());
+        data = member.folder(
+                data == null ? SecretFile.defaultFolder(System.getenv(), System.getProperty("user.home", "")) : data);
+    }
+
+    String name() {
+        return origin().nameOrDefault();
+    }
+
+    Path path() {
+        return data == null ? Path.of(name() + ".store") : data;
+    }
+
+    /**
+     * Who begins here, by name, and in which folder: the member that is named; if none is, and none has the usual name,
+     * all of the cluster, each in NAME.store.
+     */
+    SortedMap<String, Path> founders() {
+        Map<String, URI> all = cluster;
+        if (all == null || !areAll()) {
+            return new TreeMap<>(Map.of(name(), path()));
+        }
+        var founders = new TreeMap<String, Path>();
+        Path parent = data == null ? Path.of("") : data;
+        all.keySet().forEach(member -> founders.put(member, parent.resolve(member + ".store")));
+        return founders;
+    }
+
+    private boolean areAll() {
+        return name == null && cluster != null && !cluster.containsKey(name());
+    }
+
+    /** As given. */
+    @Nullable
+    Map<String, URI> cluster() {
+        return cluster;
+    }
+
+    MemberSelector origin() {
+        return new MemberSelector(name, cluster, token);
+    }
+
+    /** Adds what is wrong with the options. */
+    void problems(List<String> problems, URI peer, boolean isJoining) {
+        nameProblems(problems);
+        Map<String, URI> founders = cluster;
+        if (founders != null && !isJoining) {
+            clusterProblems(problems, founders, String.valueOf(peer.getScheme()), "this member's --listen-peer is");
+            membershipProblems(problems, founders);
+        }
+    }
+
+    /** Adds what is wrong with the options for {@link #founders}, which nobody listens for yet. */
+    void foundersProblems(List<String> problems) {
+        nameProblems(problems);
+        Map<String, URI> founders = cluster;
+        if (founders == null) {
+            return;
+        }
+        String scheme = String.valueOf(founders.values().iterator().next().getScheme());
+        clusterProblems(problems, founders, scheme, "the first one is");
+        if (!areAll()) {
+            membershipProblems(problems, founders);
+        }
+    }
+
+    private void nameProblems(List<String> problems) {
+        if (name != null && name.isBlank()) {
+            problems.add("--name: '" + name + "' (expected: a name)");
+        }
+    }
+
+    private void membershipProblems(List<String> problems, Map<String, URI> founders) {
+        if (!founders.containsKey(name())) {
+            problems.add("--cluster: no " + name() + " (expected: this member among " + founders.keySet()
+                    + "; --name says which it is)");
+        }
+    }
+
+    private static void clusterProblems(
+            List<String> problems, Map<String, URI> founders, String scheme, String asWhat) {
+        founders.forEach((member, url) -> {
+            if (!MemberValues.isUrl(url)) {
+                problems.add("--cluster: " + member + "=" + url + " (expected: NAME=http://HOST:PORT)");
+            } else if (!scheme.equals(url.getScheme())) {
+                problems.add("--cluster: " + member + "=" + url + " (expected: " + scheme + "://, as " + asWhat + ")");
+            }
+        });
+        if (founders.values().stream().distinct().count() < founders.size()) {
+            problems.add("--cluster: " + founders + " (expected: a URL of its own for each member)");
+        }
+    }
+}

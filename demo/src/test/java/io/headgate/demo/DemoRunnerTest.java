@@ -1,0 +1,87 @@
+package io.headgate.demo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Test;
+
+/** Time passes for real, but what clients see is made up. */
+class DemoRunnerTest {
+    private static final Duration DURATION = Duration.ofSeconds(1);
+
+    /** Far more than there are in the time that the script gives. */
+    private static final int TICKS_UNTIL_IT_SHOWS = 6;
+
+    private final StringWriter said = new StringWriter();
+
+    /** Plays one step, with clients that first see one backend and then another one. */
+    private boolean play(String promised, String idle, String first, String then) throws InterruptedException {
+        var step = new DemoStep(0, "the step", "words", Set.of(), List.of(promised), List.of(idle), "", false);
+        return play(
+                List.of(step),
+                (tick, tally) -> tally.answered(tick <= TICKS_UNTIL_IT_SHOWS ? first : then, /* latencyNanos= */ 1));
+    }
+
+    /** @param seen records what the clients saw in a tick; ticks count from 1 */
+    private boolean play(List<DemoStep> script, BiConsumer<Integer, DemoTally> seen) throws InterruptedException {
+        var clients = new DemoClients() {
+            private int taken;
+
+            @Override
+            public DemoTally take() {
+                taken++;
+                var tally = new DemoTally();
+                seen.accept(taken, tally);
+                return tally;
+            }
+
+            @Override
+            public void close() {}
+        };
+        return new DemoRunner(
+                        new DemoScreen.Lines(new PrintWriter(said)),
+                        () -> {},
+                        clients,
+                        /* backends= */ List.of(),
+                        /* nodes= */ List.of(),
+                        script,
+                        new LinkedBlockingQueue<>())
+                .play(DURATION);
+    }
+
+    @Test
+    void aStepIsWaitedForUntilItShowsWhatItPromises() throws Exception {
+        assertThat(play("west-1", "north-1", "east-1", "west-1"))
+                .as(said.toString())
+                .isTrue();
+    }
+
+    @Test
+    void aCutOffLastsUntilItsClientsStopLosingRequests() throws Exception {
+        List<DemoStep> script = List.of(
+                new DemoStep(0, "cut off", "words", Set.of(), List.of("west"), List.of(), "east", false),
+                new DemoStep(50, "next", "words", Set.of(), List.of("west"), List.of(), "", false));
+
+        boolean passed = play(script, (tick, tally) -> {
+            tally.answered("west-1", /* latencyNanos= */ 1);
+            if (tick <= TICKS_UNTIL_IT_SHOWS) {
+                tally.lost("east", System.nanoTime());
+            }
+        });
+
+        assertThat(passed).as(said.toString()).isTrue();
+    }
+
+    @Test
+    void whoShouldBeIdleMayTakeLongerToBecomeSo() throws Exception {
+        assertThat(play("west-1", "east-1", "east-1", "west-1"))
+                .as(said.toString())
+                .isTrue();
+    }
+}

@@ -1,0 +1,484 @@
+package io.headgate.autoscale;
+
+import io.headgate.autoscale.activation.ActivationQueues;
+import io.headgate.autoscale.activation.DemandSampler;
+import io.headgate.autoscale.actuator.AdvisoryActuator;
+import io.headgate.autoscale.actuator.CommandActuator;
+import io.headgate.autoscale.actuator.KubernetesActuator;
+import io.headgate.autoscale.actuator.KubernetesClusters;
+import io.headgate.autoscale.actuator.LocalActuators;
+import io.headgate.autoscale.actuator.LocalReplicaHost;
+import io.headgate.autoscale.actuator.PodSizeAdjuster;
+import io.headgate.autoscale.actuator.ReplicaCountAdjuster;
+import io.headgate.autoscale.actuator.WorkloadAdjuster;
+import io.headgate.autoscale.control.Actuator;
+import io.headgate.autoscale.control.ConfiguredPrometheusSource;
+import io.headgate.autoscale.control.ManualOverride;
+import io.headgate.autoscale.control.PoolLoad;
+import io.headgate.autoscale.control.ReplicaEndpoint;
+import io.headgate.autoscale.control.ScalingController;
+import io.headgate.autoscale.control.ScalingDecision;
+import io.headgate.autoscale.control.ScalingKeys;
+import io.headgate.autoscale.control.ScalingPlan;
+import io.headgate.autoscale.control.ScalingSnapshot;
+import io.headgate.autoscale.metrics.UsageSource;
+import io.headgate.configuration.DynamicEndpoints;
+import io.headgate.configuration.filter.spi.FilterProvider;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.ScalingConfig;
+import io.headgate.configuration.model.ScalingConfig.Actuator.Advise;
+import io.headgate.configuration.model.ScalingConfig.Actuator.Exec;
+import io.headgate.configuration.model.ScalingConfig.Actuator.Kubernetes;
+import io.headgate.configuration.model.ScalingConfig.Actuator.Local;
+import io.headgate.fleet.StandaloneControllerHost;
+import io.headgate.fleet.leader.SingletonController;
+import io.headgate.proxy.Proxy;
+import io.headgate.proxy.health.HealthFeed;
+import io.headgate.proxy.stats.EndpointStats;
+import io.headgate.store.Store;
+import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's part in scaling. The thread that puts configurations in force calls {@link #prepare}, {@link #open} and
+ * {@link #adopt}, in this order; any thread may look. Nothing runs before a configuration scales something.
+ */
+public final class Autoscaler implements AutoCloseable {
+    /** Other nodes hear at once that a replica leaves, and within two looks if they have missed it. */
+    private static final Duration FLEET_GRACE = Duration.ofSeconds(5);
+
+    private static final Duration LONE_GRACE = Duration.ofMillis(50);
+
+    private final Environment around;
+    private final InstantSource clock = InstantSource.system();
+    private final long process = clock.millis();
+    private final ScalingController loop;
+    private final ActivationQueues doors;
+    private final DemandSampler demand;
+    private final KubernetesClusters clusters;
+    private final LocalActuators local;
+    private final ScaledPoolEndpoints pools;
+
+    private volatile List<ScalingPlan> plans = List.of();
+    private volatile @Nullable Proxy proxy;
+    private HealthFeed.@Nullable Subscription hearing;
+
+    /** Has the loop look; does nothing before there is one. */
+    private volatile Runnable lookAround = () -> {};
+
+    /** Null while nothing is scaled, and where nodes share a store. Guarded by this. */
+    private @Nullable StandaloneControllerHost lone;
+
+    /** Whether another process of the node has the replicas. Guarded by this. */
+    private boolean waits;
+
+    private volatile boolean isEnding;
+
+    /** Whose pools are served, and whose were before the last change. Confined to the configuration's thread. */
+    private @Nullable Configuration served;
+
+    private @Nullable Configuration before;
+
+    /**
+     * Where a node is.
+     *
+     * @param node its name; null: it shares nothing with others
+     * @param store that it shares; null: none
+     * @param host that its replicas listen on, so that all nodes reach them
+     * @param folder of the configuration
+     * @param data where it keeps what outlives it
+     * @param waits whether another process of the node is there until {@link #begin}
+     * @param held sites whose sizes are to stay, and why, by that store; besides those that are drained
+     * @param changed told when endpoints have come or gone; must not wait
+     */
+    public record Environment(
+            @Nullable String node,
+            @Nullable SharedStore store,
+            InetAddress host,
+            Path folder,
+            Path data,
+            boolean waits,
+            EventLog events,
+            Function<Store, Map<String, String>> held,
+            Runnable changed) {}
+
+    /** A store that nodes share. */
+    @FunctionalInterface
+    public interface SharedStore {
+        /** A connection of its own, to be closed. */
+        Store connect() throws IOException;
+    }
+
+    public Autoscaler(Environment around) {
+        this.around = around;
+        waits = around.waits();
+        var news = new Semaphore(0);
+        doors = new ActivationQueues(news::release);
+        demand = new DemandSampler(doors, clock, news, this::lookAround);
+        clusters = new KubernetesClusters(around.folder(), this::changed, this::problem);
+        local = new LocalActuators(
+                new LocalReplicaHost(
+                        around.host(), around.folder(), around.data().resolve("scaling")),
+                around.node() == null ? LONE_GRACE : FLEET_GRACE,
+                this::isUsed,
+                this::changed);
+        pools = new ScaledPoolEndpoints(around.node(), clusters, local);
+        loop = new ScalingController(Objects.requireNonNullElse(around.node(), "here"), new Scaled());
+    }
+
+    /** What a node that shares a store with others has to run. */
+    public SingletonController<?> loop() {
+        return loop;
+    }
+
+    /**
+     * Where nodes share a store: whatever cannot wait is told so.
+     *
+     * @param now has the node's loops look at once; must not wait
+     */
+    public void lookBy(Runnable now) {
+        lookAround = now;
+    }
+
+    private void lookAround() {
+        lookAround.run();
+    }
+
+    /** Serves by this proxy from now on. */
+    public void connect(Proxy by) {
+        proxy = by;
+        doors.connect(by);
+    }
+
+    /** Returns the provider of the filters that count demand, and hold requests while their pool has no replica. */
+    public FilterProvider filterProvider() {
+        return doors;
+    }
+
+    /** The endpoints that pools have at the moment. */
+    public DynamicEndpoints endpoints() {
+        return pools;
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Configurations.
+
+    /** A configuration is about to come into force: no request shall find an empty pool. */
+    public void prepare(Configuration next) {
+        before = served;
+        doors.closeEmpty(next);
+    }
+
+    /** Its pools are served, or those of before again: who has waited for a replica goes on if there is one. */
+    public void open(Configuration now) {
+        served = now;
+        doors.serve(now);
+    }
+
+    /** It does not come into force: what was prepared for it is undone. */
+    public void stay() {
+        Configuration again = before;
+        served = again;
+        if (again == null) {
+            doors.openReady();
+        } else {
+            doors.serve(again);
+        }
+    }
+
+    /** It is in force, all of it. */
+    public void adopt(Configuration now) {
+        List<ScalingPlan> next = pools.plans(now);
+        if (!plans.equals(next)) {
+            plans = next;
+            clusters.follow(plans.stream()
+                    .map(plan -> plan.config().actuator())
+                    .filter(Kubernetes.class::isInstance)
+                    .map(Kubernetes.class::cast)
+                    .filter(cluster -> cluster.service() != null)
+                    .toList());
+        }
+        if (!isWaiting()) {
+            local.endLeft(plans);
+        }
+        if (!plans.isEmpty()) {
+            run();
+            lookAround();
+        }
+    }
+
+    private synchronized boolean isWaiting() {
+        return waits;
+    }
+
+    /** The process that has had the replicas until now has left them. */
+    public void begin() {
+        synchronized (this) {
+            waits = false;
+        }
+        local.takeOver();
+        local.endLeft(plans);
+        if (!plans.isEmpty()) {
+            run();
+        }
+    }
+
+    private synchronized void run() {
+        if (waits || isEnding) {
+            return;
+        }
+        Proxy by = proxy;
+        if (hearing == null && by != null) {
+            demand.start();
+            // Behind the workers, which were there before.
+            hearing = by.health().listen(task -> Thread.ofVirtual().start(task), _ -> doors.openReady());
+        }
+        if (around.node() == null && lone == null) {
+            var alone = new StandaloneControllerHost(
+                    "here", null, List.of(loop), ScalingKeys.ALL, around.data().resolve("scaling.json"));
+            lone = alone;
+            lookAround = alone::lookAround;
+        }
+    }
+
+    private void changed() {
+        around.changed().run();
+        lookAround();
+    }
+
+    private boolean isUsed(String pool, String endpoint) {
+        Proxy by = proxy;
+        if (by == null || isEnding) {
+            return false;
+        }
+        if (doors.isServed(pool, endpoint)) {
+            return true;
+        }
+        EndpointStats counted =
+                by.stats().endpoints().getOrDefault(pool, Map.of()).get(endpoint);
+        return counted != null && counted.inFlight() > 0;
+    }
+
+    private void problem(String why) {
+        around.events().publish(NodeEvent.Kind.PROBLEM, why);
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // What the loop asks.
+
+    private final class Scaled implements ScalingController.Node {
+        @Override
+        public List<ScalingPlan> plans() {
+            return plans;
+        }
+
+        @Override
+        public Map<String, PoolLoad> uses() {
+            return demand.uses(plans);
+        }
+
+        @Override
+        public long process() {
+            return process;
+        }
+
+        @Override
+        public Map<String, List<ReplicaEndpoint>> replicas() {
+            Map<String, List<ReplicaEndpoint>> replicas = new TreeMap<>();
+            for (ScalingPlan plan : plans) {
+                List<ReplicaEndpoint> serving = plan.isLocal() ? local.own(plan.name()) : List.of();
+                if (!serving.isEmpty()) {
+                    replicas.put(plan.name(), serving);
+                }
+            }
+            return replicas;
+        }
+
+        @Override
+        public Actuator actuator(ScalingPlan plan) {
+            return switch (plan.config().actuator()) {
+                case Advise() -> new AdvisoryActuator(plan);
+                case Exec command ->
+                    new CommandActuator(plan, command, around.folder(), this::isReady, Autoscaler.this::lookAround);
+                case Kubernetes cluster ->
+                    new KubernetesActuator(plan, cluster, clusters, work(plan, cluster), Autoscaler.this::lookAround);
+                case Local processes -> local.of(plan, processes);
+            };
+        }
+
+        private boolean isReady(ScalingPlan plan, ScalingDecision order) {
+            return !plan.listsReplicas()
+                    || doors.areWell(plan.config().pool(), plan.config().site(), order.size());
+        }
+
+        private WorkloadAdjuster work(ScalingPlan plan, Kubernetes cluster) {
+            return plan.config().isResized()
+                    ? new PodSizeAdjuster(plan, cluster, clusters)
+                    : new ReplicaCountAdjuster(cluster, clusters, size -> hasReplicas(cluster, size));
+        }
+
+        private boolean hasReplicas(Kubernetes cluster, int size) {
+            return cluster.service() == null
+                    || clusters.replicas(cluster).stream()
+                                    .filter(each -> !each.isLeaving())
+                                    .count()
+                            >= size;
+        }
+
+        @Override
+        public @Nullable UsageSource usage(ScalingPlan plan) {
+            ScalingConfig.Metrics metrics = plan.config().metrics();
+            return metrics == null ? null : new ConfiguredPrometheusSource(metrics, around.folder());
+        }
+
+        @Override
+        public void hear(
+                Map<String, ScalingDecision> orders, Map<String, Map<String, List<ReplicaEndpoint>>> replicas) {
+            if (pools.hear(new ScalingSnapshot(orders, Map.of(), replicas))) {
+                around.changed().run();
+            }
+        }
+
+        @Override
+        public void tell(ScalingPlan plan, ScalingDecision before, ScalingDecision now) {
+            String words = ScalingChangeMessage.of(plan, before, now);
+            if (words != null) {
+                SequencedMap<String, Object> fields = new LinkedHashMap<>();
+                fields.put("scaling", plan.name());
+                fields.put("pool", plan.config().pool());
+                fields.put("from", (long) before.size());
+                fields.put("to", (long) now.size());
+                fields.put("reason", now.problem() == null ? now.why() : now.problem());
+                around.events().publish(NodeEvent.Kind.SCALING, "scaling " + plan.name() + ": " + words, fields);
+            }
+        }
+
+        @Override
+        public Map<String, String> held(Store store) {
+            return around.held().apply(store);
+        }
+
+        @Override
+        public void problem(String why) {
+            Autoscaler.this.problem(why);
+        }
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // What people see and want.
+
+    /** What there is to see, in the order of the configuration. */
+    public List<ScalingStatus> rows() {
+        return plans.stream()
+                .map(plan -> new ScalingStatus(
+                        plan,
+                        pools.order(plan.name()),
+                        doors.serving(plan.config().pool(), plan.config().site()),
+                        demand.use(plan.config().pool())))
+                .toList();
+    }
+
+    /**
+     * Has a target have a size for a while, whatever its load is.
+     *
+     * @param name of the target, or of a pool that no other target scales
+     * @param by who asks for it
+     * @return what was written down
+     * @throws IllegalArgumentException saying what is accepted
+     * @throws IOException if the store cannot be reached
+     */
+    public Wanted want(String name, int size, Duration time, String by) throws IOException {
+        ScalingPlan plan = OverrideValidator.of(plans, name, size);
+        var wish = new ManualOverride(size, clock.millis() + time.toMillis(), by);
+        write(store -> ScalingController.want(store, plan.name(), wish));
+        return new Wanted(plan.name(), size, wish.until().toString());
+    }
+
+    /** As {@link #want}: the load decides again. */
+    public Wanted release(String name) throws IOException {
+        ScalingPlan plan = OverrideValidator.of(plans, name);
+        write(store -> ScalingController.want(store, plan.name(), null));
+        return new Wanted(plan.name(), null, null);
+    }
+
+    /**
+     * What a person has said about a target.
+     *
+     * @param size null: the load decides
+     * @param until in ISO 8601; null likewise
+     */
+    public record Wanted(
+            String scaling,
+            @Nullable Integer size,
+            @Nullable String until) {}
+
+    private void write(Consumer<Store> change) throws IOException {
+        SharedStore shared = around.store();
+        if (shared == null) {
+            change.accept(ownStore());
+        } else {
+            try (Store store = shared.connect()) {
+                change.accept(store);
+            }
+        }
+        lookAround();
+    }
+
+    private synchronized Store ownStore() throws IOException {
+        if (lone == null) {
+            throw new IOException("the node ends, or has not begun to scale");
+        }
+        return lone.store();
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+
+    /** Leaves replicas, and what is known of them, to the next process of the node. */
+    public void leave() {
+        stop();
+        local.letGo();
+        clusters.close();
+    }
+
+    private void stop() {
+        isEnding = true;
+        demand.end();
+        StandaloneControllerHost alone;
+        synchronized (this) {
+            alone = lone;
+            lone = null;
+            if (hearing != null) {
+                hearing.close();
+            }
+        }
+        lookAround = () -> {};
+        if (alone != null) {
+            alone.close();
+        }
+    }
+
+    /** Ends all replicas on this machine. To be called when the last client has left. */
+    @Override
+    public void close() {
+        if (!isEnding) {
+            stop();
+            local.end();
+            clusters.close();
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package io.headgate.autoscale;
+
+import io.headgate.autoscale.actuator.KubernetesClusters;
+import io.headgate.autoscale.actuator.LocalActuators;
+import io.headgate.autoscale.control.ReplicaEndpoint;
+import io.headgate.autoscale.control.ScalingDecision;
+import io.headgate.autoscale.control.ScalingPlan;
+import io.headgate.autoscale.control.ScalingSnapshot;
+import io.headgate.configuration.DynamicEndpoints;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.EndpointAddress;
+import io.headgate.configuration.model.EndpointConfig;
+import io.headgate.configuration.model.NamedObjects;
+import io.headgate.configuration.model.PoolConfig;
+import io.headgate.configuration.model.ScalingConfig.Actuator.Advise;
+import io.headgate.configuration.model.ScalingConfig.Actuator.Exec;
+import io.headgate.configuration.model.ScalingConfig.Actuator.Kubernetes;
+import io.headgate.configuration.model.ScalingConfig.Actuator.Local;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+
+/** Which endpoints pools have, by what is known of their replicas. */
+@SuppressWarnings("ReferenceEquality") // a configuration that was read again is another one
+final class ScaledPoolEndpoints implements DynamicEndpoints {
+    private final @Nullable String node;
+    private final KubernetesClusters clusters;
+    private final LocalActuators local;
+
+    /** Those that were asked for last, and the objects that they are made of: they may come into force, or not. */
+    private volatile Candidate candidate = new Candidate(null, List.of());
+
+    /** Written by the loop's thread. */
+    private volatile ScalingSnapshot sizes = ScalingSnapshot.UNKNOWN;
+
+    private record Candidate(@Nullable NamedObjects objects, List<ScalingPlan> plans) {}
+
+    /** @param node its name; null: it shares nothing with others */
+    ScaledPoolEndpoints(@Nullable String node, KubernetesClusters clusters, LocalActuators local) {
+        this.node = node;
+        this.clusters = clusters;
+        this.local = local;
+    }
+
+    /** Whether that is news. */
+    boolean hear(ScalingSnapshot next) {
+        boolean isNews = !next.equals(sizes);
+        sizes = next;
+        return isNews;
+    }
+
+    /** Null before anything was decided. */
+    @Nullable
+    ScalingDecision order(String target) {
+        return sizes.order(target);
+    }
+
+    /** What a configuration scales, which was compiled last or is another one. */
+    List<ScalingPlan> plans(Configuration now) {
+        Candidate last = candidate;
+        // Nobody has asked for the endpoints of a configuration without pools.
+        return now.objects() == last.objects() ? last.plans() : ScalingPlan.of(now);
+    }
+
+    @Override
+    public List<EndpointConfig> of(Configuration written, PoolConfig pool) {
+        Candidate its = candidate;
+        if (its.objects() != written.objects()) {
+            its = new Candidate(written.objects(), ScalingPlan.of(written));
+            candidate = its;
+        }
+        List<ScalingPlan> scaling = its.plans().stream()
+                .filter(plan -> plan.config().pool().equals(pool.name()))
+                .toList();
+        if (scaling.isEmpty()) {
+            return pool.endpoints();
+        }
+        SequencedMap<EndpointAddress, EndpointConfig> all = new LinkedHashMap<>();
+        pool.endpoints().forEach(endpoint -> all.put(endpoint.address(), endpoint));
+        for (ScalingPlan plan : scaling) {
+            ScalingDecision order = sizes.order(plan.name());
+            if (plan.listsReplicas() && order != null) {
+                leaveOut(all, plan, order);
+            }
+            for (ReplicaEndpoint replica : replicas(plan)) {
+                var address = new EndpointAddress(replica.host(), replica.port());
+                all.putIfAbsent(
+                        address,
+                        new EndpointConfig(
+                                pool.source(), address, plan.config().site(), /* weight= */ 1, replica.isLeaving()));
+            }
+        }
+        return List.copyOf(all.values());
+    }
+
+    /**
+     * Of the endpoints that are listed for each replica there may be, those that are not there. Where health is checked
+     * new ones are in the pool at once, and get clients when they answer; elsewhere they wait for whoever starts them.
+     */
+    private static void leaveOut(
+            SequencedMap<EndpointAddress, EndpointConfig> all, ScalingPlan plan, ScalingDecision order) {
+        int inUse = plan.pool().health() == null ? order.present() : order.inUse();
+        int index = 0;
+        for (EndpointConfig endpoint : List.copyOf(all.values())) {
+            if (!Objects.equals(endpoint.site(), plan.config().site())) {
+                continue;
+            }
+            if (index >= inUse) {
+                all.remove(endpoint.address());
+            } else if (index >= order.size()) {
+                all.put(endpoint.address(), endpoint.leaving());
+            }
+            index++;
+        }
+    }
+
+    private List<ReplicaEndpoint> replicas(ScalingPlan plan) {
+        return switch (plan.config().actuator()) {
+            case Kubernetes cluster -> clusters.replicas(cluster);
+            case Local _ -> {
+                List<ReplicaEndpoint> found = new ArrayList<>(local.replicas(plan.name()));
+                sizes.replicas(plan.name()).forEach((other, its) -> {
+                    if (!other.equals(node)) {
+                        its.stream().filter(each -> !isLoopback(each)).forEach(found::add);
+                    }
+                });
+                yield found;
+            }
+            case Advise _, Exec _ -> List.of();
+        };
+    }
+
+    /** Whoever said so means its own machine. */
+    private static boolean isLoopback(ReplicaEndpoint replica) {
+        return replica.host().startsWith("127.") || replica.host().equals("0:0:0:0:0:0:0:1");
+    }
+}

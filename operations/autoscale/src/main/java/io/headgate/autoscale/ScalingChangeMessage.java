@@ -1,0 +1,74 @@
+package io.headgate.autoscale;
+
+import io.headgate.autoscale.control.ScalingDecision;
+import io.headgate.autoscale.control.ScalingDecision.Stage;
+import io.headgate.autoscale.control.ScalingPlan;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** What has become of a target's size, in words for people. Stateless. */
+final class ScalingChangeMessage {
+    private ScalingChangeMessage() {}
+
+    /** One sentence about what is new; null if nothing is worth one. */
+    static @Nullable String of(ScalingPlan plan, ScalingDecision before, ScalingDecision now) {
+        String change = change(plan, before, now);
+        if (change != null) {
+            return change;
+        }
+        if (now.notice() != null && !now.notice().equals(before.notice())) {
+            return amount(plan, now.size()) + "; " + now.notice();
+        }
+        return Objects.equals(now.held(), before.held())
+                ? null
+                : now.held() == null
+                        ? "follows its load again"
+                        : "stays at " + amount(plan, now.size()) + ", as " + now.held();
+    }
+
+    private static @Nullable String change(ScalingPlan plan, ScalingDecision before, ScalingDecision now) {
+        if (plan.isAdvice()) {
+            boolean isAdvice = now.number() != before.number() && !now.past().isEmpty();
+            return isAdvice ? "would have " + amount(plan, now.past().getFirst().to()) + ": " + now.why() : null;
+        }
+        if (now.stage() == Stage.STOPPED && before.stage() != Stage.STOPPED) {
+            return "is no longer scaled: " + now.problem();
+        }
+        if (now.problem() != null && now.failures() > before.failures() && now.size() == before.size()) {
+            return amount(plan, now.size()) + " cannot be had yet: " + now.problem();
+        }
+        if (now.number() != before.number()) {
+            return decided(plan, before, now);
+        }
+        return now.stage() == Stage.SETTLED && before.stage() != Stage.SETTLED ? settled(plan, before, now) : null;
+    }
+
+    private static @Nullable String settled(ScalingPlan plan, ScalingDecision before, ScalingDecision now) {
+        if (plan.config().isResized()) {
+            return "each replica has " + amount(plan, now.size());
+        }
+        return switch (before.stage()) {
+            case GROWING -> {
+                long seconds = Duration.ofMillis(now.sinceMillis() - before.sinceMillis())
+                        .toSeconds();
+                yield amount(plan, now.size()) + (now.size() == 1 ? " serves" : " serve") + ", after " + seconds + " s";
+            }
+            case SHRINKING, UNDOING ->
+                now.size() == 0 ? "sleeps" : amount(plan, now.size()) + (now.size() == 1 ? " is left" : " are left");
+            case SETTLED, DRAINING, STOPPED -> null;
+        };
+    }
+
+    private static String decided(ScalingPlan plan, ScalingDecision before, ScalingDecision now) {
+        String change = before.size() + " to " + amount(plan, now.size()) + ": " + now.why();
+        return now.stage() == Stage.DRAINING
+                ? change + "; those that stop keep their clients for "
+                        + ScalingPlan.shown(plan.config().behavior().drain())
+                : change;
+    }
+
+    private static String amount(ScalingPlan plan, int size) {
+        return plan.config().isResized() ? "size " + size : size == 1 ? "1 replica" : size + " replicas";
+    }
+}

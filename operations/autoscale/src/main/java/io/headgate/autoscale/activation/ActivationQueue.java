@@ -1,0 +1,186 @@
+package io.headgate.autoscale.activation;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.headgate.autoscale.activation.PoolLoadMeter.Counts;
+import io.headgate.configuration.model.ScalingConfig.ScaleToZero;
+import io.headgate.http.RequestPath;
+import io.headgate.proxy.filter.ExchangeListener;
+import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.filter.QueueTurn;
+import io.headgate.proxy.filter.RequestQueue;
+import io.headgate.proxy.message.LocalResponse;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where requests of a scaled pool pass. While the pool has no replica it is closed, and they wait before it. Event
+ * loops ask it; whoever serves the configuration opens and closes it.
+ *
+ * <p>A request that passes while the pool has a replica costs two additions and no allocation.
+ */
+final class ActivationQueue {
+    /** What requests may bring with them that wait, all together. */
+    private static final long MOST_WAITING_BYTES = 64L << 20;
+
+    private static final String ASLEEP = "asleep";
+    private static final FilterResult PROBE_RESPONSE = new FilterResult.Respond(LocalResponse.empty(200, ASLEEP));
+
+    private final String pool;
+    private final Runnable called;
+    private final ExchangeListener completions = new Completions();
+    private final FilterResult counted = new FilterResult.Continue(completions);
+
+    private final LongAdder admitted = new LongAdder();
+    private final LongAdder ended = new LongAdder();
+    private final LongAdder refused = new LongAdder();
+    private final LongAdder overQuota = new LongAdder();
+
+    /** Written by whoever serves the configuration, read by event loops. */
+    private volatile boolean isOpen;
+
+    /** As {@link #isOpen}. */
+    private volatile Rules rules;
+
+    /** What a configuration says of it. */
+    private record Rules(RequestQueue queue, long waitNanos, LocalResponse tooLate, List<byte[]> probes) {
+        static Rules of(String pool, ScaleToZero sleep) {
+            return new Rules(
+                    new RequestQueue(ActivationQueue.queue(pool), sleep.maxWaiting(), MOST_WAITING_BYTES),
+                    sleep.maxWait().toNanos(),
+                    LocalResponse.error(503, ASLEEP)
+                            .with(
+                                    "retry-after",
+                                    Long.toString(Math.max(1, sleep.maxWait().toSeconds()))),
+                    sleep.probes().stream()
+                            .map(path -> path.getBytes(ISO_8859_1))
+                            .toList());
+        }
+    }
+
+    /**
+     * A closed one.
+     *
+     * @param called told of each request that begins to wait, on its event loop; must not wait
+     */
+    ActivationQueue(String pool, ScaleToZero sleep, Runnable called) {
+        this.pool = pool;
+        this.called = called;
+        rules = Rules.of(pool, sleep);
+    }
+
+    /** What {@link io.headgate.proxy.Proxy#admit} calls those who wait. */
+    static String queue(String pool) {
+        return "scaling." + pool;
+    }
+
+    String pool() {
+        return pool;
+    }
+
+    void become(ScaleToZero sleep) {
+        rules = Rules.of(pool, sleep);
+    }
+
+    boolean isOpen() {
+        return isOpen;
+    }
+
+    void open(boolean isFromNowOn) {
+        isOpen = isFromNowOn;
+    }
+
+    /**
+     * Decides about a request that the limits have admitted.
+     *
+     * @param earlier the hold that the limits have placed on it, or null
+     */
+    FilterResult decide(FilterResult.@Nullable Hold earlier, RequestPath path, long nowNanos) {
+        if (isProbe(path)) {
+            // A health probe is no demand, and wakes no pool.
+            return isOpen ? FilterResult.CONTINUE : PROBE_RESPONSE;
+        }
+        boolean isClosed = !isOpen;
+        admitted.increment();
+        if (isClosed) {
+            called.run();
+        }
+        if (earlier != null && earlier.turn() != null) {
+            // A request that waits for a concurrency limit stays in that limit's queue.
+            return new FilterResult.Hold(
+                    earlier.queue(),
+                    earlier.untilNanos(),
+                    earlier.rejection(),
+                    completions,
+                    new OpenTurn(earlier.turn()));
+        }
+        if (isClosed) {
+            // This replaces a delay by a rate limit.
+            Rules now = rules;
+            return new FilterResult.Hold(now.queue, nowNanos + now.waitNanos, now.tooLate, completions);
+        }
+        return counted;
+    }
+
+    /** Counts a request that an earlier filter has responded to, if that was a rejection by a limit. */
+    void countSkipped(LocalResponse response) {
+        switch (response.reason()) {
+            case "overloaded" -> refused.increment();
+            // More replicas would not admit a client that exceeds its own quota.
+            case "limited" -> overQuota.increment();
+            default -> {}
+        }
+    }
+
+    private boolean isProbe(RequestPath path) {
+        List<byte[]> probes = rules.probes;
+        for (int i = 0; i < probes.size(); i++) {
+            byte[] probe = probes.get(i);
+            if (Arrays.equals(path.comparedOctets(), path.comparedFrom(), path.comparedTo(), probe, 0, probe.length)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Comes when the limits have room, and there is somebody to go to. */
+    private final class OpenTurn implements QueueTurn {
+        private final QueueTurn limits;
+
+        private OpenTurn(QueueTurn limits) {
+            this.limits = limits;
+        }
+
+        @Override
+        public int rank() {
+            return limits.rank();
+        }
+
+        @Override
+        public Answer poll(long nowNanos) {
+            return isOpen ? limits.poll(nowNanos) : Answer.ONE_WAITS;
+        }
+    }
+
+    /** Counts the requests that have ended. */
+    private final class Completions implements ExchangeListener {
+        @Override
+        public void onComplete(int status, long endpointNanos) {
+            ended.increment();
+            // A 503 that no endpoint has sent means that there was no room.
+            if (status == 503 && endpointNanos == 0) {
+                refused.increment();
+            }
+        }
+    }
+
+    Counts counts() {
+        // Ends first, so that there are never more of them than requests.
+        long over = ended.sum();
+        long all = admitted.sum();
+        long inProgress = Math.max(0, all - over);
+        return new Counts(all, inProgress, isOpen ? 0 : inProgress, refused.sum(), overQuota.sum());
+    }
+}

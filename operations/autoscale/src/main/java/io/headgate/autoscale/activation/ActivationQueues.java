@@ -1,0 +1,212 @@
+package io.headgate.autoscale.activation;
+
+import io.headgate.balance.EndpointHealth;
+import io.headgate.configuration.filter.spi.FilterProvider;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.EndpointConfig;
+import io.headgate.configuration.model.ObjectKind;
+import io.headgate.configuration.model.PoolConfig;
+import io.headgate.configuration.model.RouteConfig;
+import io.headgate.configuration.model.ScalingConfig;
+import io.headgate.proxy.Proxy;
+import io.headgate.proxy.filter.FilterContext;
+import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.filter.HttpFilter;
+import io.headgate.proxy.health.HealthPeers;
+import io.headgate.proxy.message.LocalResponse;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The doors of all scaled pools. One opens when the pool has a replica that serves, and closes before the last one
+ * goes, so that no request finds nobody. Guarded by this object's lock; event loops have the doors themselves.
+ */
+public final class ActivationQueues implements FilterProvider {
+    private final Runnable called;
+    private final Map<String, ActivationQueue> doors = new TreeMap<>();
+
+    /** Pools as they are served, by their names. */
+    private Map<String, PoolConfig> served = Map.of();
+
+    /** Pools that had no replica, whose doors therefore wait until one is well. */
+    private final Set<String> emptied = new HashSet<>();
+
+    /** Null before there is one. */
+    private @Nullable Proxy proxy;
+
+    /** @param called told when somebody waits at a closed door; must not wait */
+    public ActivationQueues(Runnable called) {
+        this.called = called;
+    }
+
+    public synchronized void connect(Proxy itsProxy) {
+        proxy = itsProxy;
+    }
+
+    @Override
+    public ObjectKind<?> kind() {
+        return ObjectKind.SCALING;
+    }
+
+    @Override
+    public Factory prepare(Configuration frontDoor) {
+        List<ScalingConfig> scaled = frontDoor.all(ObjectKind.SCALING);
+        return scaled.isEmpty() ? Factory.NONE : (_, route) -> filter(scaled, route);
+    }
+
+    private @Nullable HttpFilter filter(List<ScalingConfig> scaled, RouteConfig route) {
+        Map<String, ActivationQueue> byPool = new HashMap<>();
+        for (ScalingConfig each : scaled) {
+            if (route.pools().contains(each.pool())) {
+                byPool.put(each.pool(), door(each));
+            }
+        }
+        return byPool.isEmpty() ? null : new ScaleToZeroFilter(Map.copyOf(byPool));
+    }
+
+    /** The filter of a route with at least one scaled pool: counts demand, and holds requests while a pool is empty. */
+    private record ScaleToZeroFilter(Map<String, ActivationQueue> byPool) implements HttpFilter {
+        @Override
+        public FilterResult onRequest(FilterContext request) {
+            ActivationQueue door = byPool.get(Objects.requireNonNull(request.poolName()));
+            return door == null
+                    ? FilterResult.CONTINUE
+                    : door.decide(request.hold(), request.path(), request.nowNanos());
+        }
+
+        @Override
+        public void onSkipped(FilterContext request, LocalResponse response) {
+            ActivationQueue door = byPool.get(Objects.requireNonNull(request.poolName()));
+            if (door != null) {
+                door.countSkipped(response);
+            }
+        }
+    }
+
+    private synchronized ActivationQueue door(ScalingConfig config) {
+        return doors.computeIfAbsent(config.pool(), pool -> new ActivationQueue(pool, config.sleep(), called));
+    }
+
+    /** These pools are about to be served: doors close of those that will have nobody. */
+    public synchronized void closeEmpty(Configuration next) {
+        for (PoolConfig pool : next.pools()) {
+            ActivationQueue door = doors.get(pool.name());
+            if (door != null && !hasReplica(pool)) {
+                door.open(false);
+                emptied.add(pool.name());
+            }
+        }
+    }
+
+    /** These pools are served now. */
+    public void serve(Configuration now) {
+        synchronized (this) {
+            Map<String, PoolConfig> pools = new HashMap<>();
+            Map<String, ScalingConfig> scaled = new HashMap<>();
+            now.all(ObjectKind.SCALING).forEach(config -> scaled.putIfAbsent(config.pool(), config));
+            now.pools().stream()
+                    .filter(pool -> scaled.containsKey(pool.name()))
+                    .forEach(pool -> pools.put(pool.name(), pool));
+            served = pools;
+            scaled.forEach((pool, config) -> door(config).become(config.sleep()));
+            doors.keySet().retainAll(pools.keySet());
+            emptied.retainAll(pools.keySet());
+        }
+        openReady();
+    }
+
+    private static boolean hasReplica(PoolConfig pool) {
+        return pool.endpoints().stream().anyMatch(endpoint -> !endpoint.drain());
+    }
+
+    /**
+     * Opens the doors of pools that have somebody who serves, and lets those in who wait. Not for an event loop; behind
+     * the workers, when they hear of health.
+     */
+    public void openReady() {
+        Proxy to = connected();
+        if (to == null) {
+            return;
+        }
+        for (ActivationQueue door : openAll(to)) {
+            // Behind whoever saw the door closed: each loop does one thing at a time.
+            to.admit(ActivationQueue.queue(door.pool()), Integer.MAX_VALUE);
+        }
+    }
+
+    private synchronized @Nullable Proxy connected() {
+        return proxy;
+    }
+
+    private synchronized List<ActivationQueue> openAll(Proxy at) {
+        List<ActivationQueue> ready = doors.values().stream()
+                .filter(door -> !door.isOpen() && isReady(door, at))
+                .toList();
+        ready.forEach(door -> {
+            door.open(true);
+            emptied.remove(door.pool());
+        });
+        return ready;
+    }
+
+    private boolean isReady(ActivationQueue door, Proxy at) {
+        PoolConfig pool = served.get(door.pool());
+        return pool != null
+                && pool.endpoints().stream()
+                        .filter(endpoint -> !endpoint.drain())
+                        .anyMatch(endpoint -> pool.health() == null
+                                || !emptied.contains(pool.name())
+                                || isHealthy(at, pool.name(), endpoint));
+    }
+
+    synchronized List<ActivationQueue> all() {
+        return List.copyOf(doors.values());
+    }
+
+    /** How many endpoints at a site get new clients. */
+    public synchronized long serving(String pool, @Nullable String site) {
+        PoolConfig its = served.get(pool);
+        return its == null
+                ? 0
+                : its.endpoints().stream()
+                        .filter(each -> Objects.equals(each.site(), site) && !each.drain())
+                        .count();
+    }
+
+    /** Whether an endpoint is among those that are served. */
+    public synchronized boolean isServed(String pool, String endpoint) {
+        PoolConfig its = served.get(pool);
+        return its != null
+                && its.endpoints().stream().anyMatch(each -> each.id().equals(endpoint));
+    }
+
+    /** Whether the first replicas that a pool lists at a site are well, as many as this. */
+    public boolean areWell(String pool, @Nullable String site, int replicas) {
+        Proxy at = connected();
+        PoolConfig its = served(pool);
+        // Without a check new ones come into the pool when whoever starts them says that they are there.
+        return at != null && its != null && (its.health() == null || well(at, its, site, replicas) == replicas);
+    }
+
+    private synchronized @Nullable PoolConfig served(String pool) {
+        return served.get(pool);
+    }
+
+    private static long well(Proxy at, PoolConfig pool, @Nullable String site, int replicas) {
+        return pool.endpoints().stream()
+                .filter(endpoint -> Objects.equals(endpoint.site(), site))
+                .limit(replicas)
+                .filter(endpoint -> isHealthy(at, pool.name(), endpoint))
+                .count();
+    }
+
+    private static boolean isHealthy(Proxy at, String pool, EndpointConfig endpoint) {
+        return at.health().health(new HealthPeers.Endpoint(pool, endpoint.id())) == EndpointHealth.HEALTHY;
+    }
+}

@@ -1,0 +1,109 @@
+package io.headgate.autoscale.activation;
+
+import io.headgate.autoscale.control.PoolLoad;
+import io.headgate.autoscale.control.ScalingPlan;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks ten times a second how many requests are in progress, on a thread of its own, and says at once when somebody
+ * finds no capacity. Any thread may ask.
+ */
+public final class DemandSampler {
+    private static final Duration SAMPLE = Duration.ofMillis(100);
+
+    /** How often it is said that requests are refused, which may go on for long: the loop looks by itself, too. */
+    private static final long REFUSALS_MILLIS = 1_000;
+
+    private final ActivationQueues doors;
+    private final InstantSource clock;
+    private final Runnable isShort;
+    private final Map<String, PoolLoadMeter> meters = new ConcurrentHashMap<>();
+    private final Semaphore news;
+    private volatile boolean isEnding;
+
+    /** Guarded by this. */
+    private @Nullable Thread thread;
+
+    /**
+     * Does nothing before {@link #start}.
+     *
+     * @param news has a permit when somebody waits at a door
+     * @param isShort told that requests wait or are refused; must not wait
+     */
+    public DemandSampler(ActivationQueues doors, InstantSource clock, Semaphore news, Runnable isShort) {
+        this.doors = doors;
+        this.clock = clock;
+        this.news = news;
+        this.isShort = isShort;
+    }
+
+    /** Goes on if it has begun. */
+    public synchronized void start() {
+        if (thread == null) {
+            thread = Thread.ofPlatform().daemon().name("headgate-demand").start(this::run);
+        }
+    }
+
+    private void run() {
+        try {
+            long refused = 0;
+            long toldMillis = 0;
+            boolean wasWaitedFor = false;
+            while (!isEnding) {
+                long nowMillis = clock.millis();
+                long refusedNow = 0;
+                boolean isWaitedFor = false;
+                for (ActivationQueue door : doors.all()) {
+                    PoolLoadMeter.Counts counts = door.counts();
+                    meters.computeIfAbsent(door.pool(), _ -> new PoolLoadMeter())
+                            .sample(counts, nowMillis);
+                    refusedNow += counts.refused();
+                    isWaitedFor |= counts.waiting() > 0;
+                }
+                boolean isRefusing = refusedNow > refused && nowMillis - toldMillis >= REFUSALS_MILLIS;
+                if (isRefusing || (isWaitedFor && !wasWaitedFor)) {
+                    toldMillis = nowMillis;
+                    isShort.run();
+                }
+                refused = refusedNow;
+                wasWaitedFor = isWaitedFor;
+                if (news.tryAcquire(SAMPLE.toNanos(), TimeUnit.NANOSECONDS)) {
+                    news.drainPermits();
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** What clients want of a pool; null before it was looked at. */
+    public @Nullable PoolLoad use(String pool) {
+        PoolLoadMeter meter = meters.get(pool);
+        return meter == null ? null : meter.use();
+    }
+
+    /** What they want of the pools that are scaled. */
+    public Map<String, PoolLoad> uses(List<ScalingPlan> plans) {
+        Map<String, PoolLoad> uses = new TreeMap<>();
+        for (ScalingPlan plan : plans) {
+            PoolLoad its = use(plan.config().pool());
+            if (its != null) {
+                uses.put(plan.config().pool(), its);
+            }
+        }
+        return uses;
+    }
+
+    public void end() {
+        isEnding = true;
+        news.release();
+    }
+}

@@ -1,0 +1,34 @@
+package io.headgate.autoscale.actuator;
+
+import io.headgate.autoscale.control.ActuationStatus;
+import io.headgate.autoscale.control.Actuator;
+import io.headgate.autoscale.control.ScalingDecision;
+import io.headgate.autoscale.control.ScalingPlan;
+
+/** Changes nothing: what it is told stands in the log and in the status. */
+public final class AdvisoryActuator implements Actuator {
+    private ScalingPlan plan;
+
+    public AdvisoryActuator(ScalingPlan plan) {
+        this.plan = plan;
+    }
+
+    @Override
+    public ActuationStatus follow(ScalingDecision order) {
+        return ActuationStatus.DONE;
+    }
+
+    @Override
+    public boolean become(ScalingPlan next) {
+        plan = next;
+        return next.isAdvice();
+    }
+
+    @Override
+    public Integer found() {
+        return plan.listed();
+    }
+
+    @Override
+    public void close() {}
+}

@@ -1,0 +1,74 @@
+package io.headgate.autoscale.backtest;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The moving window of Google's Autopilot for processors: K. Rzadca et al., "Autopilot: workload autoscaling at Google"
+ * (2020). A percentile of usage with a half-life of twelve hours and a margin, and of that the greatest within the last
+ * hour. The paper weighs usage by its height for some jobs; here every minute counts alike.
+ */
+final class AutopilotPolicy implements SimulatedPolicy {
+    private static final int HALF_LIFE = 12 * 60;
+    private static final int EVERY = 5;
+    private static final int LOOKS = 60 / EVERY;
+    private static final double[] PARTS = {0.9, 0.95, 0.98, 0.995, 1};
+    private static final double[] MARGINS = {0, 0.1, 0.15, 0.5, 1, 2, 4};
+
+    private final DecayingHistogram histogram = new DecayingHistogram(HALF_LIFE);
+    private final double[] percentiles = new double[PARTS.length];
+
+    /** Of the last hour, for each percentile. */
+    private final double[][] lately = new double[PARTS.length][LOOKS];
+
+    @Override
+    public List<String> settings() {
+        var settings = new ArrayList<String>();
+        for (double margin : MARGINS) {
+            for (double part : PARTS) {
+                settings.add(DecayingHistogram.name(part) + " + " + Math.round(100 * margin) + "%");
+            }
+        }
+        return settings;
+    }
+
+    @Override
+    public void play(DemandChunk chunk, PolicyRun[] runs) {
+        double[][] greatest = new double[PARTS.length][chunk.looks(EVERY)];
+        long nextLook = chunk.firstLook(EVERY);
+        int look = 0;
+        for (int i = 0; i < chunk.demand().length; i++) {
+            histogram.add(chunk, i);
+            if (chunk.first() + i == nextLook) {
+                look(nextLook, greatest, look++);
+                nextLook += EVERY;
+            }
+        }
+        for (int setting = 0; setting < runs.length; setting++) {
+            play(1 + MARGINS[setting / PARTS.length], greatest[setting % PARTS.length], chunk, runs[setting]);
+        }
+    }
+
+    private void look(long minute, double[][] greatest, int look) {
+        histogram.percentiles(PARTS, percentiles);
+        int now = (int) Math.floorMod(minute / EVERY, (long) LOOKS);
+        for (int part = 0; part < PARTS.length; part++) {
+            lately[part][now] = percentiles[part];
+            double most = 0;
+            for (double each : lately[part]) {
+                most = Math.max(most, each);
+            }
+            greatest[part][look] = most;
+        }
+    }
+
+    private static void play(double margin, double[] percentiles, DemandChunk chunk, PolicyRun run) {
+        double before = 0;
+        for (int look = 0; look < percentiles.length; look++) {
+            if (percentiles[look] != before) {
+                before = percentiles[look];
+                run.order(PolicyComparison.whole(before * margin), chunk.firstLook(EVERY) + (long) look * EVERY, chunk);
+            }
+        }
+    }
+}

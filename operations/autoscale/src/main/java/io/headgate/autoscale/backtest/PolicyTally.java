@@ -1,0 +1,22 @@
+package io.headgate.autoscale.backtest;
+
+/** What has become of one setting on one service, in steps of size and minutes. Confined to its owner. */
+final class PolicyTally {
+    /** Steps that were paid for, times minutes in which the demand was known. */
+    double paid;
+
+    /** Demand that found no capacity, likewise. */
+    double lost;
+
+    long shortMinutes;
+    int changes;
+
+    /** Changes that take the one before back within {@link PolicyRun#BACK_WITHIN}. */
+    int oscillations;
+
+    /** Steps that were given back. */
+    double returned;
+
+    /** The same, times the minutes since the load had fallen. */
+    double returnedLate;
+}

@@ -1,0 +1,104 @@
+package io.headgate.autoscale.backtest;
+
+import io.headgate.autoscale.recommend.Minutes;
+
+/**
+ * One service's samples as the demand of each minute, in order. A sample holds until the next one, if that is not much
+ * later than samples are apart; after that nothing is known, which is NaN. Confined to its owner.
+ */
+final class TraceResampler {
+    /** Minutes that are given on at once: the state of a service then stays in the processor's cache. */
+    static final int CHUNK = 24 * 60;
+
+    /** A year that was mistyped must not become a million minutes. */
+    private static final int LONGEST_GAP = 366 * 24 * 60;
+
+    /** Takes the minutes. */
+    interface Reader {
+        /**
+         * Takes some.
+         *
+         * @param demand of {@code count} minutes from {@code first} on; NaN where it is not known
+         */
+        void read(long first, double[] demand, int count);
+    }
+
+    private final int everyMinutes;
+    private final Reader reader;
+    private final double[] demand = new double[CHUNK];
+
+    /** The minute of {@code demand[0]}. */
+    private long first;
+
+    private int count;
+
+    /** The newest sample, whose minutes are not in {@code demand} yet. */
+    private double value = Double.NaN;
+
+    private long minute = Long.MIN_VALUE;
+
+    private long lastMillis = Long.MIN_VALUE;
+
+    /** @param everyMinutes samples are apart, most of the time */
+    TraceResampler(int everyMinutes, Reader reader) {
+        this.everyMinutes = everyMinutes;
+        this.reader = reader;
+    }
+
+    /**
+     * Adds a sample. Of several within a minute the greatest counts.
+     *
+     * @param amount NaN if it is not known
+     * @return false if it is earlier than the one before, or more than a year later; then nothing was added
+     */
+    boolean add(long millis, double amount) {
+        long at = Minutes.at(millis);
+        if (minute == Long.MIN_VALUE) {
+            first = at;
+        } else if (millis < lastMillis || at - minute > LONGEST_GAP) {
+            return false;
+        } else if (at == minute) {
+            value = value >= amount ? value : amount >= 0 ? amount : value;
+            lastMillis = millis;
+            return true;
+        } else {
+            holdUntil(at);
+        }
+        minute = at;
+        value = amount;
+        lastMillis = millis;
+        return true;
+    }
+
+    /** Half as much again is a late sample, more is a missing one. */
+    private void holdUntil(long at) {
+        long held = 2 * (at - minute) <= 3L * everyMinutes ? at : Math.min(at, minute + everyMinutes);
+        for (; minute < held; minute++) {
+            put(value);
+        }
+        for (; minute < at; minute++) {
+            put(Double.NaN);
+        }
+    }
+
+    private void put(double amount) {
+        demand[count++] = amount;
+        if (count == CHUNK) {
+            flush();
+        }
+    }
+
+    private void flush() {
+        reader.read(first, demand, count);
+        first += count;
+        count = 0;
+    }
+
+    /** No sample follows. */
+    void end() {
+        if (minute != Long.MIN_VALUE) {
+            holdUntil(minute + everyMinutes);
+            flush();
+        }
+    }
+}

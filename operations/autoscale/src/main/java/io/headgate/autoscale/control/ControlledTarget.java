@@ -1,0 +1,68 @@
+package io.headgate.autoscale.control;
+
+import io.headgate.autoscale.metrics.UsageSource;
+import java.time.Instant;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A target while it is this node's turn. Confined to the thread that runs the loops. */
+final class ControlledTarget {
+    private final long token;
+    private final TargetSizer demand;
+
+    /** Null before there is somebody to ask. */
+    private @Nullable UsagePoller measurer;
+
+    private long keptMillis;
+
+    /** @param token of the turn */
+    ControlledTarget(long token, TargetSizer demand, long nowMillis) {
+        this.token = token;
+        this.demand = demand;
+        keptMillis = nowMillis;
+    }
+
+    long token() {
+        return token;
+    }
+
+    TargetSizer demand() {
+        return demand;
+    }
+
+    /** When the store was last told what is known of the load. */
+    long keptMillis() {
+        return keptMillis;
+    }
+
+    void kept(long nowMillis) {
+        keptMillis = nowMillis;
+    }
+
+    /**
+     * Hears what replicas use, if there is news.
+     *
+     * @param source gives null while there is nobody to ask
+     */
+    void measure(Supplier<@Nullable UsageSource> source, Instant now) {
+        UsagePoller its = measurer;
+        if (its == null) {
+            UsageSource found = source.get();
+            if (found == null) {
+                return;
+            }
+            its = new UsagePoller(demand.plan().name(), found);
+            measurer = its;
+        }
+        UsagePoller.Found found = its.take(now);
+        if (found != null) {
+            demand.measured(found.reading(), found.kills(), now.toEpochMilli());
+        }
+    }
+
+    void end() {
+        if (measurer != null) {
+            measurer.close();
+        }
+    }
+}

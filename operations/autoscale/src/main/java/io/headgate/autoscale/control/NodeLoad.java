@@ -1,0 +1,25 @@
+package io.headgate.autoscale.control;
+
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What the clients of a node have wanted, as it stands in the store under the node's lease.
+ *
+ * @param process by which two runs of a node are told apart: their counters begin anew
+ * @param pools by their names
+ */
+record NodeLoad(long process, Map<String, PoolLoad> pools) {
+    NodeLoad {
+        pools = new TreeMap<>(pools);
+    }
+
+    /** Whether others should hear of it. */
+    boolean isNews(NodeLoad told, long restMillis) {
+        return told.pools.size() != pools.size()
+                || pools.entrySet().stream().anyMatch(each -> {
+                    PoolLoad before = told.pools.get(each.getKey());
+                    return before == null || each.getValue().isNews(before, restMillis);
+                });
+    }
+}

@@ -1,9 +1,0 @@
-package io.headgate.autoscale.control;
-
-/**
- * Where a replica serves that is no part of the configuration.
- *
- * @param host an address
- * @param isLeaving whether it only keeps the clients that it has
- */
-public record Replica(String host, int port, boolean isLeaving) {}

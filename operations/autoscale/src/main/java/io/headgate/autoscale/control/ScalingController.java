@@ -1,0 +1,403 @@
+package io.headgate.autoscale.control;
+
+import io.headgate.autoscale.control.ScalingDecision.Stage;
+import io.headgate.autoscale.control.ScalingKeys.SavedRecommender;
+import io.headgate.autoscale.metrics.UsageSource;
+import io.headgate.autoscale.recommend.RecommenderState;
+import io.headgate.fleet.leader.ControllerContext;
+import io.headgate.fleet.leader.LeaderLease;
+import io.headgate.fleet.leader.SingletonController;
+import io.headgate.fleet.membership.NodeReport;
+import io.headgate.store.Bytes;
+import io.headgate.store.IsolationLevel;
+import io.headgate.store.KeyRange;
+import io.headgate.store.KeyValue;
+import io.headgate.store.Store;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has capacity follow demand. Every node tells the store what its clients want, and hears how large the targets are;
+ * the node that has the turn decides.
+ *
+ * <p>For each target, at each look: the order in force is read, {@link TargetSizer} says what is needed, {@link
+ * ScalingStateMachine} what follows from that, and this is written down before the {@link Actuator} hears of it. So
+ * whoever has the turn next knows what may have been begun, and tells its own actuator the same again.
+ *
+ * <p>Confined to the thread that runs the loops; {@link Node} says what others see of it.
+ */
+public final class ScalingController implements SingletonController<ControllerContext> {
+    /** How often at least a recommender's state is stored: nodes keep ten minutes of what it has not seen. */
+    private static final Duration KEPT = Duration.ofMinutes(5);
+
+    /** What a store takes as one value, with some room. */
+    private static final int MOST_STATE_BYTES = 1 << 20;
+
+    /** Whoever has written so many unreadable values goes on. */
+    private static final int MOST_UNREADABLE = 100;
+
+    /** Nodes are this wrong at most about when they were last used. */
+    private static final Duration LONGEST_REST = Duration.ofMinutes(1);
+
+    private final String name;
+    private final Node node;
+    private final NodeReportPublisher news;
+    private final Map<String, ControlledTarget> handled = new TreeMap<>();
+    private final Map<String, Actuator> actuators = new TreeMap<>();
+    private ScalingSnapshot sizes = ScalingSnapshot.UNKNOWN;
+
+    /** Of the last turn. */
+    private long token;
+
+    /** Values of the store that people have heard of. */
+    private final Set<String> unreadable = new HashSet<>();
+
+    /** The node that a loop works for. Called on the loop's thread; must not wait. */
+    public interface Node {
+        /** What is scaled. */
+        List<ScalingPlan> plans();
+
+        /** What its clients want, by pool. */
+        Map<String, PoolLoad> uses();
+
+        /** Tells its runs apart. */
+        long process();
+
+        /** Replicas that it runs, by target. */
+        Map<String, List<ReplicaEndpoint>> replicas();
+
+        /** Who makes a target as large as it is to be. */
+        Actuator actuator(ScalingPlan plan);
+
+        /** How large targets are. */
+        void hear(Map<String, ScalingDecision> orders, Map<String, Map<String, List<ReplicaEndpoint>>> replicas);
+
+        /** A decision of this node. */
+        void tell(ScalingPlan plan, ScalingDecision before, ScalingDecision now);
+
+        /** Who knows what replicas use, if that is not who starts them; null: it is. */
+        default @Nullable UsageSource usage(ScalingPlan plan) {
+            return null;
+        }
+
+        /** Sites whose sizes are to stay, and why, besides those that the configuration drains. */
+        default Map<String, String> held(Store store) {
+            return Map.of();
+        }
+
+        /** Something that people should look at. */
+        default void problem(String why) {}
+    }
+
+    /** @param name of the node */
+    public ScalingController(String name, Node node) {
+        this.name = name;
+        this.node = node;
+        news = new NodeReportPublisher(name);
+    }
+
+    /** The orders in force, by target, as a store has them. */
+    public static SortedMap<String, ScalingDecision> orders(Store store) {
+        return new TreeMap<>(ScalingKeys.sizes(store, _ -> {}).orders());
+    }
+
+    /** A size that a person wants of a target from now on; null: the load decides again. */
+    public static void want(Store store, String target, @Nullable ManualOverride wish) {
+        if (wish == null) {
+            store.delete(KeyRange.of(ScalingKeys.wish(target)));
+        } else {
+            store.put(ScalingKeys.wish(target), ScalingKeys.value(wish));
+        }
+    }
+
+    @Override
+    public String name() {
+        return "scaling";
+    }
+
+    /** A pool that wakes, and one that has just woken, are waited for. */
+    @Override
+    public List<KeyRange> urgent() {
+        return node.plans().isEmpty() ? List.of() : List.of(ScalingKeys.SIZES);
+    }
+
+    @Override
+    public List<ControllerContext> look(ControllerContext sight) {
+        List<ScalingPlan> plans = node.plans();
+        forgetOthers(plans);
+        if (plans.isEmpty()) {
+            return List.of();
+        }
+        news.tell(sight, new NodeLoad(node.process(), node.uses()), node.replicas(), restMillis(plans));
+        hear(sight.store());
+        for (ScalingPlan plan : plans) {
+            ScalingDecision order = sizes.order(plan.name());
+            // Whoever has the turn now has its own replicas running by then. Those here may be of an earlier process.
+            if (plan.isLocal() && order != null && order.stage() == Stage.SETTLED && !name.equals(order.node())) {
+                actuator(plan).rest();
+            }
+        }
+        return List.of(sight);
+    }
+
+    private void forgetOthers(List<ScalingPlan> plans) {
+        Set<String> names = new HashSet<>();
+        plans.forEach(plan -> names.add(plan.name()));
+        handled.entrySet().removeIf(each -> {
+            boolean isGone = !names.contains(each.getKey());
+            if (isGone) {
+                each.getValue().end();
+            }
+            return isGone;
+        });
+        actuators.entrySet().removeIf(each -> {
+            boolean isGone = !names.contains(each.getKey());
+            if (isGone) {
+                each.getValue().close();
+            }
+            return isGone;
+        });
+    }
+
+    /** A quarter of the shortest time after which a pool sleeps: nobody needs to know more exactly. */
+    private static long restMillis(List<ScalingPlan> plans) {
+        return plans.stream()
+                .filter(plan -> plan.config().maySleep())
+                .mapToLong(plan -> plan.config().sleep().after().toMillis() / 4)
+                .reduce(LONGEST_REST.toMillis(), Math::min);
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // On every node.
+
+    private void hear(Store store) {
+        sizes = ScalingKeys.sizes(store, this::unreadable);
+        node.hear(sizes.orders(), sizes.replicas());
+    }
+
+    /** Said once, however often it is read. */
+    private void unreadable(String why) {
+        if (unreadable.size() < MOST_UNREADABLE && unreadable.add(why)) {
+            node.problem(why);
+        }
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // On the node that has the turn.
+
+    @Override
+    public void act(ControllerContext sight, LeaderLease turn) {
+        if (turn.token() != token) {
+            // Whoever had the turn may have decided something after this node has looked, and before it got the turn.
+            hear(sight.store());
+            token = turn.token();
+        }
+        Map<String, NodeLoad> uses = new HashMap<>();
+        for (KeyValue found : sight.store().range(ScalingKeys.NODES, 0)) {
+            ScalingKeys.read(found, NodeLoad.class, this::unreadable)
+                    .ifPresent(use -> uses.put(ScalingKeys.node(found), use));
+        }
+        List<ScalingPlan> plans = plans(sight.store());
+        Map<String, ScalingDecision> orders = new HashMap<>();
+        for (ScalingPlan plan : plans) {
+            ScalingDecision order = order(plan, sight.now().toEpochMilli());
+            if (order != null) {
+                orders.put(plan.name(), order);
+                hear(plan, plans, order, uses, sight, turn);
+            }
+        }
+        // Before anything is decided: otherwise a node that has just got the turn would give the reserves away.
+        SiteReserve.tell(
+                handled.values().stream().map(ControlledTarget::demand).toList(),
+                sight.now().toEpochMilli());
+        for (ScalingPlan plan : plans) {
+            ScalingDecision order = orders.get(plan.name());
+            if (order != null) {
+                steer(plan, order, restMillis(plans), sight, turn);
+            }
+        }
+        Set<String> left = new HashSet<>(sizes.orders().keySet());
+        left.addAll(sizes.wishes().keySet());
+        plans.forEach(plan -> left.remove(plan.name()));
+        left.forEach(target -> forget(target, sight.store(), turn));
+    }
+
+    /** What is scaled, with what keeps sizes besides the configuration. */
+    private List<ScalingPlan> plans(Store store) {
+        Map<String, String> held = node.held(store);
+        return node.plans().stream()
+                .map(plan -> plan.held(
+                        held.get(Objects.requireNonNullElse(plan.config().site(), ""))))
+                .toList();
+    }
+
+    private static void forget(String target, Store store, LeaderLease turn) {
+        boolean _ = store.run(IsolationLevel.SERIALIZABLE, transaction -> {
+            turn.check(transaction);
+            transaction.delete(ScalingKeys.order(target));
+            transaction.delete(ScalingKeys.wish(target));
+            transaction.delete(ScalingKeys.target(target));
+            return true;
+        });
+    }
+
+    /** The one in force, or the size that was found; null while nobody knows that. */
+    private @Nullable ScalingDecision order(ScalingPlan plan, long nowMillis) {
+        ScalingDecision known = sizes.order(plan.name());
+        Integer size = known == null ? actuator(plan).found() : (Integer) known.size();
+        return known != null || size == null ? known : ScalingDecision.first(size, plan, nowMillis);
+    }
+
+    private void hear(
+            ScalingPlan plan,
+            List<ScalingPlan> plans,
+            ScalingDecision order,
+            Map<String, NodeLoad> uses,
+            ControllerContext sight,
+            LeaderLease turn) {
+        ControlledTarget its = handled(plan, order, sight, turn);
+        if (plan.isMeasured()) {
+            Actuator actuator = actuator(plan);
+            its.measure(() -> usage(plan, actuator), sight.now());
+        }
+        its.demand()
+                .hear(
+                        order,
+                        uses,
+                        nodes(plan, plans, sight.nodes()),
+                        sight.now().toEpochMilli());
+    }
+
+    private void steer(
+            ScalingPlan plan, ScalingDecision order, long restMillis, ControllerContext sight, LeaderLease turn) {
+        long nowMillis = sight.now().toEpochMilli();
+        Actuator actuator = actuator(plan);
+        ControlledTarget its = handled(plan, order, sight, turn);
+        its.demand().want(wish(plan, sight, turn), nowMillis);
+        RequiredSize need = its.demand().need(order, restMillis, nowMillis);
+        ScalingDecision next = ScalingStateMachine.next(order, need, actuator.follow(order), plan, name, nowMillis);
+        if (!next.equals(sizes.order(plan.name()))) {
+            write(sight.store(), turn, ScalingKeys.order(plan.name()), ScalingKeys.value(next));
+            sizes = sizes.with(plan.name(), next);
+            node.hear(sizes.orders(), sizes.replicas());
+            node.tell(plan, order, next);
+            actuator.follow(next);
+        }
+        if (nowMillis - its.keptMillis() >= KEPT.toMillis() || next.number() != order.number()) {
+            keep(its, sight.store(), turn, nowMillis);
+        }
+    }
+
+    private @Nullable UsageSource usage(ScalingPlan plan, Actuator actuator) {
+        UsageSource elsewhere = node.usage(plan);
+        return elsewhere == null ? actuator.usage() : elsewhere;
+    }
+
+    /** What a person wants; taken away when its time is over. */
+    private @Nullable ManualOverride wish(ScalingPlan plan, ControllerContext sight, LeaderLease turn) {
+        ManualOverride wish = sizes.wish(plan.name());
+        if (wish != null && wish.isOver(sight.now().toEpochMilli())) {
+            Bytes key = ScalingKeys.wish(plan.name());
+            boolean _ = sight.store().run(IsolationLevel.SERIALIZABLE, transaction -> {
+                turn.check(transaction);
+                boolean isStill = transaction
+                        .get(key)
+                        .filter(found -> found.value().equals(ScalingKeys.value(wish)))
+                        .isPresent();
+                if (isStill) {
+                    transaction.delete(key);
+                }
+                return isStill;
+            });
+            return null;
+        }
+        return wish;
+    }
+
+    private Actuator actuator(ScalingPlan plan) {
+        Actuator known = actuators.get(plan.name());
+        if (known != null && known.become(plan)) {
+            return known;
+        }
+        if (known != null) {
+            known.close();
+        }
+        Actuator next = node.actuator(plan);
+        actuators.put(plan.name(), next);
+        return next;
+    }
+
+    private ControlledTarget handled(
+            ScalingPlan plan, ScalingDecision order, ControllerContext sight, LeaderLease turn) {
+        ControlledTarget before = handled.get(plan.name());
+        boolean isSameTurn = before != null && before.token() == turn.token();
+        if (before != null && isSameTurn && before.demand().plan().equals(plan)) {
+            return before;
+        }
+        RecommenderState known;
+        if (before != null && isSameTurn) {
+            // Another configuration: what is known of the load stays known, if it is looked at in the same way.
+            boolean isAlike = before.demand().plan().measure().equals(plan.measure());
+            known = isAlike ? before.demand().state() : null;
+        } else {
+            known = sight.store()
+                    .get(ScalingKeys.target(plan.name()))
+                    .flatMap(found -> ScalingKeys.read(found, SavedRecommender.class, this::unreadable))
+                    .filter(found -> found.measure().equals(plan.measure()))
+                    .map(SavedRecommender::state)
+                    .orElse(null);
+        }
+        if (before != null) {
+            before.end();
+        }
+        long nowMillis = sight.now().toEpochMilli();
+        var its = new ControlledTarget(turn.token(), new TargetSizer(plan, known, order.size(), nowMillis), nowMillis);
+        handled.put(plan.name(), its);
+        return its;
+    }
+
+    /** Nodes whose clients a target serves: those of its site, if other sites have targets for the same pool. */
+    private static Set<String> nodes(ScalingPlan plan, List<ScalingPlan> plans, List<NodeReport> all) {
+        Set<String> nodes = new HashSet<>();
+        for (NodeReport each : all) {
+            String site = each.site();
+            boolean isElsewhere = !plan.isOnly()
+                    && !Objects.equals(site, plan.config().site())
+                    && plans.stream()
+                            .anyMatch(other ->
+                                    other.config().pool().equals(plan.config().pool())
+                                            && Objects.equals(other.config().site(), site));
+            if (!isElsewhere) {
+                nodes.add(each.node());
+            }
+        }
+        return nodes;
+    }
+
+    private static void keep(ControlledTarget its, Store store, LeaderLease turn, long nowMillis) {
+        ScalingPlan plan = its.demand().plan();
+        Bytes value = ScalingKeys.value(
+                new SavedRecommender(plan.measure(), its.demand().state()));
+        if (value.size() <= MOST_STATE_BYTES) {
+            write(store, turn, ScalingKeys.target(plan.name()), value);
+        }
+        its.kept(nowMillis);
+    }
+
+    /** Only if it is still this node's turn. */
+    private static void write(Store store, LeaderLease turn, Bytes key, Bytes value) {
+        boolean _ = store.run(IsolationLevel.SERIALIZABLE, transaction -> {
+            turn.check(transaction);
+            transaction.put(key, value);
+            return true;
+        });
+    }
+}

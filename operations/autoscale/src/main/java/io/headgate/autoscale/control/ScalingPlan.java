@@ -1,0 +1,169 @@
+package io.headgate.autoscale.control;
+
+import io.headgate.autoscale.recommend.AllowedSizes;
+import io.headgate.autoscale.recommend.RecommenderSettings;
+import io.headgate.autoscale.recommend.ScalingResource;
+import io.headgate.autoscale.recommend.ScalingTarget;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.ObjectKind;
+import io.headgate.configuration.model.PoolConfig;
+import io.headgate.configuration.model.ScalingConfig;
+import io.headgate.configuration.model.ScalingConfig.Actuator;
+import io.headgate.configuration.model.ScalingConfig.Behavior;
+import io.headgate.configuration.model.SiteConfig;
+import io.headgate.configuration.yaml.DurationBounds;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A target as a configuration has it.
+ *
+ * @param pool as it is written down
+ * @param isOnly whether no other target scales that pool
+ * @param held why the size is to stay as it is; null if it is not
+ */
+public record ScalingPlan(
+        ScalingConfig config,
+        PoolConfig pool,
+        boolean isOnly,
+        @Nullable String held) {
+    /** Later samples are of no use with windows that are shorter. */
+    private static final Duration LATENESS = Duration.ofMinutes(5);
+
+    /** All targets of a configuration, in its order. */
+    public static List<ScalingPlan> of(Configuration frontDoor) {
+        List<ScalingConfig> all = frontDoor.all(ObjectKind.SCALING);
+        return all.stream()
+                .map(config -> new ScalingPlan(
+                        config,
+                        frontDoor.pool(config.pool()).orElseThrow(),
+                        all.stream()
+                                        .filter(other -> other.pool().equals(config.pool()))
+                                        .count()
+                                == 1,
+                        held(frontDoor, config.site())))
+                .toList();
+    }
+
+    /** A site that is being emptied, or is lost, has to bear its own again at any moment. */
+    private static @Nullable String held(Configuration frontDoor, @Nullable String site) {
+        return frontDoor.sites().stream()
+                .filter(each -> each.name().equals(site))
+                .filter(SiteConfig::isDrained)
+                .findFirst()
+                .map(each -> "site " + each.name() + " is drained")
+                .orElse(null);
+    }
+
+    /** The same while something that no configuration says keeps its size; null: nothing does. */
+    ScalingPlan held(@Nullable String why) {
+        return held != null || why == null ? this : new ScalingPlan(config, pool, isOnly, why);
+    }
+
+    public String name() {
+        return config.name();
+    }
+
+    /** The fewest replicas of a pool that is awake. */
+    public int leastAwake() {
+        return Math.max(1, config.least());
+    }
+
+    /** Whether the node that has the turn runs the replicas itself. */
+    public boolean isLocal() {
+        return config.actuator() instanceof Actuator.Local;
+    }
+
+    /** Whether nobody changes the size. */
+    public boolean isAdvice() {
+        return config.actuator() instanceof Actuator.Advise;
+    }
+
+    /** Whether a change may follow before the last one is carried out. A program runs to its end first. */
+    boolean takesOrdersAnyTime() {
+        return !(config.actuator() instanceof Actuator.Exec);
+    }
+
+    /** How many endpoints the pool has at the target's site, as it is written down. */
+    public int listed() {
+        return (int) pool.endpoints().stream()
+                .filter(endpoint -> Objects.equals(endpoint.site(), config.site()))
+                .count();
+    }
+
+    /**
+     * Whether the pool lists an endpoint for each replica that there may be, so that the first ones are in use and the
+     * others wait.
+     */
+    public boolean listsReplicas() {
+        return config.actuator() instanceof Actuator.Exec && !config.isResized() && listed() >= config.most();
+    }
+
+    public ScalingTarget target() {
+        return new ScalingTarget(
+                name(),
+                config.isResized() ? ScalingTarget.Shape.REPLICA_SIZE : ScalingTarget.Shape.REPLICAS,
+                units(config.replica()),
+                config.isResized()
+                        ? new AllowedSizes.Ladder(config.sizes().stream()
+                                .map(Integer::doubleValue)
+                                .toList())
+                        : new AllowedSizes.Steps(1),
+                leastAwake(),
+                config.most());
+    }
+
+    /** What a size of 1 has of each resource. */
+    public static Map<ScalingResource, Double> units(ScalingConfig.Replica replica) {
+        var units = new EnumMap<ScalingResource, Double>(ScalingResource.class);
+        if (replica.requests() != null) {
+            units.put(ScalingResource.REQUESTS, replica.requests().doubleValue());
+        }
+        if (replica.cores() != null) {
+            units.put(ScalingResource.CPU, replica.cores());
+        }
+        if (replica.bytes() != null) {
+            units.put(ScalingResource.MEMORY, replica.bytes().doubleValue());
+        }
+        return units;
+    }
+
+    /** Whether anything else than requests decides, which the front door does not know. */
+    boolean isMeasured() {
+        return config.replica().cores() != null || config.replica().bytes() != null;
+    }
+
+    RecommenderSettings settings() {
+        Behavior behavior = config.behavior();
+        Duration small = behavior.smallWindow();
+        return new RecommenderSettings(
+                new RecommenderSettings.Windows(
+                        small,
+                        behavior.largeWindow(),
+                        behavior.median(),
+                        small.compareTo(LATENESS) < 0 ? small : LATENESS),
+                RecommenderSettings.DEFAULT.load(),
+                RecommenderSettings.DEFAULT.memory(),
+                new RecommenderSettings.Pace(behavior.evaluate(), behavior.coolDown(), Double.POSITIVE_INFINITY));
+    }
+
+    /** The same as long as what is known of the load can be gone on with. */
+    String measure() {
+        return Integer.toHexString(
+                (settings().windows() + " " + config.replica() + config.metrics() + config.sizes()).hashCode());
+    }
+
+    /** The same for the same settings, wherever they are written; another one for others. */
+    String fingerprint() {
+        String text = config.toString().replace(config.source().toString(), "");
+        return Integer.toHexString(text.hashCode());
+    }
+
+    public static String shown(Duration duration) {
+        return DurationBounds.format(duration);
+    }
+}

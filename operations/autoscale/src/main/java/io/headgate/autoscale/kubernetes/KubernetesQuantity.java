@@ -1,0 +1,75 @@
+package io.headgate.autoscale.kubernetes;
+
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * An amount as Kubernetes writes it: {@code 250m} is a quarter, {@code 1.5Gi} are 1,610,612,736, {@code 1e3} are 1,000.
+ * An {@code E} with digits after it is an exponent, one without is exa.
+ */
+public final class KubernetesQuantity {
+    private static final Pattern FORM =
+            Pattern.compile("([+-]?(?:[0-9]+(?:\\.[0-9]*)?|\\.[0-9]+))(?:([eE][+-]?[0-9]{1,3})|([a-zA-Z]{1,2}))?");
+
+    private static final Map<String, BigDecimal> UNITS = Map.ofEntries(
+            unit("n", 10, -9),
+            unit("u", 10, -6),
+            unit("m", 10, -3),
+            unit("k", 10, 3),
+            unit("M", 10, 6),
+            unit("G", 10, 9),
+            unit("T", 10, 12),
+            unit("P", 10, 15),
+            unit("E", 10, 18),
+            unit("Ki", 2, 10),
+            unit("Mi", 2, 20),
+            unit("Gi", 2, 30),
+            unit("Ti", 2, 40),
+            unit("Pi", 2, 50),
+            unit("Ei", 2, 60));
+
+    private KubernetesQuantity() {}
+
+    private static Map.Entry<String, BigDecimal> unit(String name, int base, int power) {
+        return Map.entry(
+                name,
+                power < 0
+                        ? BigDecimal.ONE.movePointLeft(-power)
+                        : BigDecimal.valueOf(base).pow(power));
+    }
+
+    /**
+     * Reads one.
+     *
+     * @throws IllegalArgumentException if it is none
+     */
+    public static BigDecimal parse(String text) {
+        Matcher form = FORM.matcher(text);
+        if (form.matches()) {
+            String exponent = form.group(2);
+            String unit = form.group(3);
+            BigDecimal number = new BigDecimal(form.group(1) + (exponent == null ? "" : exponent));
+            if (unit == null) {
+                return number;
+            }
+            BigDecimal factor = UNITS.get(unit);
+            if (factor != null) {
+                return number.multiply(factor);
+            }
+        }
+        throw new IllegalArgumentException("\"" + text + "\" (expected: a quantity such as 250m, 1.5Gi or 1e3)");
+    }
+
+    /** Cores, up to the next thousandth: Kubernetes knows no smaller part. */
+    public static String ofCores(double cores) {
+        return BigDecimal.valueOf(cores).movePointRight(3).setScale(0, RoundingMode.CEILING) + "m";
+    }
+
+    /** Bytes, up to the next whole one. */
+    public static String ofBytes(double bytes) {
+        return BigDecimal.valueOf(bytes).setScale(0, RoundingMode.CEILING).toPlainString();
+    }
+}

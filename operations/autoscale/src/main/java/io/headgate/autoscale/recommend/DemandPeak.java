@@ -1,0 +1,15 @@
+package io.headgate.autoscale.recommend;
+
+/**
+ * The greatest demand of a time.
+ *
+ * @param units of size that would have been full
+ * @param atMillis the minute in which it was, as milliseconds since 1970
+ */
+public record DemandPeak(double units, long atMillis) {
+    public DemandPeak {
+        if (!(units >= 0) || Double.isInfinite(units)) {
+            throw new IllegalArgumentException("units: " + units + " (expected: 0 or more)");
+        }
+    }
+}

@@ -1,0 +1,242 @@
+package io.headgate.autoscale.recommend;
+
+import io.headgate.autoscale.recommend.RecommenderInput.Usage;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a target's replicas use of one resource, as one demand for each minute and its peaks.
+ *
+ * <p>A minute stays open until no sample of it can come any more, so that samples in any order make the same peaks. Of
+ * open minutes there is what is known so far. Smoothing is a median, not a mean: a burst shorter than half of it is not
+ * seen at all, and a longer one in its full height. Where replicas have a size, each is smoothed by itself and the
+ * greatest counts; where there are more or fewer of them, their sum is smoothed, because one that takes over from
+ * another must not count twice.
+ *
+ * <p>Confined to its owner. Memory: a number for each replica and minute of the median and the lateness, and
+ * {@link MonotonicQueue}.
+ */
+final class ResourceDemand {
+    private final ScalingResource resource;
+    private final double unit;
+    private final boolean isShared;
+    private final int median;
+    private final int window;
+    private final Map<String, double[]> replicas = new TreeMap<>();
+    private final double[] sorted;
+    private final MonotonicQueue peaks = MonotonicQueue.greatest();
+    private final SampleCoverage presence;
+
+    private final int ringLength;
+
+    /** The last minute whose peak is settled; grows. */
+    private long closed = Long.MIN_VALUE;
+
+    ResourceDemand(ScalingResource resource, ScalingTarget target, RecommenderSettings.Windows windows) {
+        this.resource = resource;
+        unit = target.unit().getOrDefault(resource, 1.0);
+        isShared = target.shape() == ScalingTarget.Shape.REPLICAS;
+        median = Minutes.in(windows.median());
+        window = Minutes.in(windows.large());
+        presence = new SampleCoverage(window);
+        sorted = new double[median];
+        ringLength = median + Minutes.in(windows.lateness()) + 2;
+    }
+
+    /** A sample that is too late, or of a minute to come, is left out. */
+    void add(Usage usage) {
+        add(usage.replica(), usage.amount(), Minutes.at(usage.atMillis()));
+    }
+
+    void add(String replica, double amount, long minute) {
+        if (minute <= closed || minute > closed + ringLength - median) {
+            return;
+        }
+        double[] ring = replicas.computeIfAbsent(replica, _ -> emptyRing());
+        int index = index(minute);
+        ring[index] = ring[index] >= amount ? ring[index] : amount;
+    }
+
+    private double[] emptyRing() {
+        double[] ring = new double[ringLength];
+        Arrays.fill(ring, Double.NaN);
+        return ring;
+    }
+
+    private int index(long minute) {
+        return (int) Math.floorMod(minute, (long) ringLength);
+    }
+
+    /** Settles the minutes up to this one. To be called before samples of later ones are added. */
+    void close(long until) {
+        if (closed == Long.MIN_VALUE) {
+            closed = until;
+            return;
+        }
+        long last = Math.min(until, closed + ringLength);
+        while (closed < last) {
+            closed++;
+            double smoothed = smoothed(closed);
+            if (smoothed >= 0) {
+                peaks.add(closed, smoothed);
+                presence.add(closed);
+            }
+            forget(closed - median + 1);
+        }
+        closed = Math.max(closed, until);
+        peaks.forgetBefore(closed - window);
+    }
+
+    private void forget(long minute) {
+        int index = index(minute);
+        for (Iterator<double[]> all = replicas.values().iterator(); all.hasNext(); ) {
+            double[] ring = all.next();
+            if (ring[index] >= 0) {
+                ring[index] = Double.NaN;
+                if (isEmpty(ring)) {
+                    all.remove();
+                }
+            }
+        }
+    }
+
+    private static boolean isEmpty(double[] ring) {
+        for (double amount : ring) {
+            if (amount >= 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The greatest since a minute, in units of size; null if nothing is known. */
+    @Nullable
+    DemandPeak since(long from, long now) {
+        int first = peaks.since(from);
+        double most = first < 0 ? Double.NaN : peaks.value(first);
+        long at = first < 0 ? from : peaks.minute(first);
+        for (long open = Math.max(closed + 1, from); open <= now; open++) {
+            double its = smoothed(open);
+            if (its >= 0 && !(most > its)) {
+                most = its;
+                at = open;
+            }
+        }
+        return most >= 0 ? new DemandPeak(most, at * Minutes.MILLIS) : null;
+    }
+
+    /**
+     * The part of the minutes from {@code from} to before {@code now} of which something is known. The one that is not
+     * over would be a large part of a short window.
+     */
+    double known(long from, long now) {
+        int known = presence.count(from, Math.min(closed, now - 1));
+        for (long open = Math.max(closed + 1, from); open < now; open++) {
+            known += smoothed(open) >= 0 ? 1 : 0;
+        }
+        return (double) known / (now - from);
+    }
+
+    /** Whether there is anything within the large window. */
+    boolean isKnown() {
+        return peaks.since(closed - window) >= 0;
+    }
+
+    /** The greatest of the minutes that are still open, not smoothed; 0 if nothing is known. */
+    double latest(long now) {
+        double most = 0;
+        for (long open = closed + 1; open <= now; open++) {
+            double its = raw(open);
+            most = its > most ? its : most;
+        }
+        return most;
+    }
+
+    /** NaN if nothing is known of the minutes of its median. */
+    private double smoothed(long minute) {
+        if (isShared) {
+            int known = 0;
+            for (long each = minute - median + 1; each <= minute; each++) {
+                known = insert(known, raw(each));
+            }
+            return middle(known);
+        }
+        double most = Double.NaN;
+        for (double[] ring : replicas.values()) {
+            int known = 0;
+            for (long each = minute - median + 1; each <= minute; each++) {
+                known = insert(known, ring[index(each)] / unit);
+            }
+            double its = middle(known);
+            most = most >= its ? most : its;
+        }
+        return most;
+    }
+
+    private int insert(int known, double amount) {
+        if (!(amount >= 0)) {
+            return known;
+        }
+        int at = known;
+        while (at > 0 && sorted[at - 1] > amount) {
+            sorted[at] = sorted[at - 1];
+            at--;
+        }
+        sorted[at] = amount;
+        return known + 1;
+    }
+
+    /** The upper one of two: too large a size costs less than too small a one. */
+    private double middle(int known) {
+        return known == 0 ? Double.NaN : sorted[known / 2];
+    }
+
+    /** What {@link #restore} needs besides the samples of open minutes. */
+    RecommenderState.Seen seen() {
+        return new RecommenderState.Seen(closed, presence.last(), peaks.list(), presence.bits());
+    }
+
+    /** The samples that are still needed, in the order of names and minutes. */
+    List<Usage> recent() {
+        var recent = new ArrayList<Usage>();
+        replicas.forEach((replica, ring) -> {
+            for (long minute = closed - median + 2; minute < closed - median + 2 + ringLength; minute++) {
+                double amount = ring[index(minute)];
+                if (amount >= 0) {
+                    recent.add(new Usage(replica, resource, amount, minute * Minutes.MILLIS));
+                }
+            }
+        });
+        return recent;
+    }
+
+    void restore(RecommenderState.Seen seen, List<Usage> recent) {
+        closed = seen.closedMinute();
+        peaks.restore(seen.peaks());
+        presence.restore(seen.lastMinute(), seen.present());
+        for (Usage usage : recent) {
+            if (usage.resource() == resource) {
+                replicas.computeIfAbsent(usage.replica(), _ -> emptyRing())[index(Minutes.at(usage.atMillis()))] =
+                        usage.amount();
+            }
+        }
+    }
+
+    /** Of all replicas in one minute, not smoothed; NaN if nothing is known. */
+    private double raw(long minute) {
+        int index = index(minute);
+        double all = Double.NaN;
+        for (double[] ring : replicas.values()) {
+            double its = ring[index] / unit;
+            if (its >= 0) {
+                all = !(all >= 0) ? its : isShared ? all + its : Math.max(all, its);
+            }
+        }
+        return all;
+    }
+}

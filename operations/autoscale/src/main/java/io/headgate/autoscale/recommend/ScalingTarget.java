@@ -1,0 +1,57 @@
+package io.headgate.autoscale.recommend;
+
+import java.util.EnumMap;
+import java.util.Map;
+
+/**
+ * What is scaled: the replicas of a pool at one site.
+ *
+ * @param name for people, such as {@code api@east}
+ * @param shape whether there are more replicas or larger ones
+ * @param unit what a size of 1 has of each resource: one replica's, or one core and its memory. A resource that is not
+ *     there is not looked at
+ * @param sizes to choose from
+ * @param least the smallest size that is ever asked for, more than 0
+ * @param most the largest
+ */
+public record ScalingTarget(
+        String name, Shape shape, Map<ScalingResource, Double> unit, AllowedSizes sizes, double least, double most) {
+    /** What a size is. */
+    public enum Shape {
+        /** How many replicas there are. They share the load, so their usage is added up. */
+        REPLICAS,
+        /** How large each replica is. The one with the greatest usage decides. */
+        REPLICA_SIZE
+    }
+
+    public ScalingTarget {
+        if (unit.isEmpty()) {
+            throw new IllegalArgumentException("unit: nothing (expected: what a size of 1 has of a resource)");
+        }
+        unit.forEach((resource, amount) -> {
+            if (!(amount > 0) || Double.isInfinite(amount)) {
+                throw new IllegalArgumentException("unit: " + amount + " of " + resource + " (expected: more than 0)");
+            }
+        });
+        unit = Map.copyOf(new EnumMap<>(unit));
+        if (!(least > 0 && least <= most) || Double.isInfinite(most)) {
+            throw new IllegalArgumentException(
+                    "sizes from " + least + " to " + most + " (expected: more than 0, the smallest first)");
+        }
+        if (sizes.atLeast(least) > most || sizes.atLeast(most) < least) {
+            throw new IllegalArgumentException(
+                    "sizes from " + least + " to " + most + " (expected: bounds with a size between them)");
+        }
+    }
+
+    /** Whether the size is within the bounds, with this much in reserve. */
+    boolean allows(double size, double reserved) {
+        return size >= Math.min(most, Math.max(least, reserved)) && size <= most;
+    }
+
+    /** The size that there is for these units, within the bounds, and no smaller than what is reserved. */
+    double fit(double units, double reserved) {
+        double next = sizes.atLeast(Math.min(most, Math.max(units, Math.max(least, reserved))));
+        return next > most ? sizes.atMost(most) : next;
+    }
+}

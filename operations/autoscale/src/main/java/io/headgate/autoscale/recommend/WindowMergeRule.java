@@ -1,0 +1,54 @@
+package io.headgate.autoscale.recommend;
+
+/**
+ * How the recommendations of the two windows become one: the merge table of "Smarter Auto-Scaling for ClickHouse: The
+ * Two-Window Approach". A row says whether the large and the small window ask for a larger size, a smaller one or none.
+ */
+public enum WindowMergeRule {
+    /** One step to the longer peak, instead of several. */
+    UP_UP(Pick.LARGE),
+    /** An old peak alone is no reason: what there was lately fits. */
+    UP_NONE(Pick.SMALL),
+    UP_DOWN(Pick.LARGE_IF_RISING),
+    /** Impossible, since the large window contains the small one. */
+    NONE_UP(Pick.NEITHER),
+    NONE_NONE(Pick.SMALL),
+    NONE_DOWN(Pick.LARGE_IF_RISING),
+    /** Impossible as well. */
+    DOWN_UP(Pick.NEITHER),
+    /** The small window has nothing to say: the target is idle or stopped. */
+    DOWN_NONE(Pick.LARGE),
+    /** The load has been less for long enough. */
+    DOWN_DOWN(Pick.SMALL);
+
+    /** Whose recommendation is taken. */
+    public enum Pick {
+        LARGE,
+        SMALL,
+        /** The large window's while the small one's rises, as before a daily peak; otherwise the small one's. */
+        LARGE_IF_RISING,
+        NEITHER
+    }
+
+    /** {@link #values} makes a copy for whoever asks. */
+    private static final WindowMergeRule[] ROWS = values();
+
+    private final Pick pick;
+
+    WindowMergeRule(Pick pick) {
+        this.pick = pick;
+    }
+
+    public Pick pick() {
+        return pick;
+    }
+
+    /** @param large its recommendation, {@code small} likewise, both compared with the current size */
+    public static WindowMergeRule of(double large, double small, double size) {
+        return ROWS[3 * column(large, size) + column(small, size)];
+    }
+
+    private static int column(double wanted, double size) {
+        return 1 - (int) Math.signum(wanted - size);
+    }
+}

@@ -1,0 +1,117 @@
+package io.headgate.autoscale.actuator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.autoscale.control.ActuationStatus;
+import io.headgate.autoscale.control.RequiredSize;
+import io.headgate.autoscale.control.ScalingDecision;
+import io.headgate.autoscale.control.ScalingPlan;
+import io.headgate.autoscale.control.ScalingPlans;
+import io.headgate.autoscale.control.ScalingStateMachine;
+import io.headgate.configuration.model.ScalingConfig.Actuator.Kubernetes;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class KubernetesActuatorTest {
+    private static final long PATIENCE_SECONDS = 30;
+
+    @AutoClose
+    private final FakeWorkloadApi cluster = new FakeWorkloadApi();
+
+    @AutoClose
+    private final KubernetesClusters clusters;
+
+    @AutoClose
+    private final KubernetesActuator actuator;
+
+    private final ScalingPlan plan;
+
+    /** Told of whatever the actuator finds. */
+    private final Semaphore news = new Semaphore(0);
+
+    private ScalingDecision order;
+
+    private long nowMillis;
+
+    KubernetesActuatorTest(@TempDir Path folder) throws Exception {
+        plan = ScalingPlans.of(
+                "max-replicas: 9, replica: { requests: 5 }, actuator: { kubernetes: { deployment: api, kubeconfig: "
+                        + cluster.kubeconfig(folder) + " } }");
+        order = ScalingDecision.first(2, plan, 0);
+        clusters = new KubernetesClusters(folder, () -> {}, problem -> {
+            throw new AssertionError(problem);
+        });
+        Kubernetes config = (Kubernetes) plan.config().actuator();
+        actuator = new KubernetesActuator(
+                plan, config, clusters, new ReplicaCountAdjuster(config, clusters, _ -> true), news::release);
+    }
+
+    private void await(BooleanSupplier isSo) throws InterruptedException {
+        while (!isSo.getAsBoolean()) {
+            assertThat(news.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+        }
+    }
+
+    /** As the loop does, at each look. */
+    private ActuationStatus follow(int needed) {
+        order = ScalingStateMachine.next(
+                order, new RequiredSize(needed, "load"), actuator.follow(order), plan, "n1", nowMillis);
+        return actuator.follow(order);
+    }
+
+    @Test
+    void aSizeIsFoundChangedOnceAndGivenUpWhenSomebodyPutsItsOwnBack() throws Exception {
+        await(() -> Integer.valueOf(2).equals(actuator.found()));
+        await(() -> follow(5).equals(ActuationStatus.DONE)
+                && order.stage() == ScalingDecision.Stage.SETTLED
+                && order.size() == 5);
+        assertThat(cluster.replicas).hasValue(5);
+        assertThat(cluster.patches).hasValue(1);
+
+        cluster.replicas.set(3);
+        ScalingDecision other = order.next(7, ScalingDecision.Stage.GROWING, new RequiredSize(7, "load"), 0);
+        order = other;
+        await(() -> actuator.follow(other) instanceof ActuationStatus.Contested);
+        assertThat(actuator.follow(other).toString())
+                .contains("somebody has set Deployment shop/api to 3 replicas (expected: 5 or 7)");
+        follow(7);
+        assertThat(order.stage()).isEqualTo(ScalingDecision.Stage.STOPPED);
+        assertThat(cluster.replicas).hasValue(3);
+    }
+
+    @Test
+    void whatAnAutoscalerSteersIsRefused() throws Exception {
+        cluster.hasAutoscaler = true;
+        await(() -> follow(5) instanceof ActuationStatus.Contested || order.stage() == ScalingDecision.Stage.STOPPED);
+        follow(5);
+        assertThat(order.problem()).isEqualTo("HorizontalPodAutoscaler old scales Deployment shop/api");
+        assertThat(cluster.patches).hasValue(0);
+    }
+
+    /** The order that has the pods stopped is late, and so are the next ones. */
+    @Test
+    void anApiThatIsAwayForLongIsWaitedFor() throws Exception {
+        await(() -> follow(5).equals(ActuationStatus.DONE)
+                && order.stage() == ScalingDecision.Stage.SETTLED
+                && order.size() == 5);
+        cluster.isAway = true;
+        await(() -> follow(3) instanceof ActuationStatus.Working(var why) && why.contains("503"));
+        for (int looks = 0; looks < 6; looks++) {
+            nowMillis += Duration.ofMinutes(6).toMillis();
+            follow(3);
+        }
+        assertThat(order.failures()).isGreaterThan(2);
+        assertThat(order.words()).startsWith("PROBLEM: replicas have not stopped within 5m");
+        assertThat(cluster.replicas).hasValue(5);
+        cluster.isAway = false;
+        await(() -> follow(3).equals(ActuationStatus.DONE) && order.stage() == ScalingDecision.Stage.SETTLED);
+        assertThat(order.words()).isEqualTo("load");
+        assertThat(cluster.replicas).hasValue(3);
+    }
+}

@@ -1,0 +1,57 @@
+package io.headgate.autoscale.control;
+
+import java.util.List;
+import java.util.Map;
+
+/** A node whose replicas somebody else runs, who does at once whatever is asked. */
+abstract class ScalingTestNode implements ScalingController.Node {
+    private final int found;
+
+    /** @param found how many replicas there are before anybody decides */
+    ScalingTestNode(int found) {
+        this.found = found;
+    }
+
+    ActuationStatus follow(ScalingDecision order) {
+        return ActuationStatus.DONE;
+    }
+
+    @Override
+    public long process() {
+        return 1;
+    }
+
+    @Override
+    public Map<String, List<ReplicaEndpoint>> replicas() {
+        return Map.of();
+    }
+
+    @Override
+    public Actuator actuator(ScalingPlan plan) {
+        return new Actuator() {
+            @Override
+            public ActuationStatus follow(ScalingDecision order) {
+                return ScalingTestNode.this.follow(order);
+            }
+
+            @Override
+            public boolean become(ScalingPlan next) {
+                return true;
+            }
+
+            @Override
+            public Integer found() {
+                return found;
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    @Override
+    public void hear(Map<String, ScalingDecision> orders, Map<String, Map<String, List<ReplicaEndpoint>>> replicas) {}
+
+    @Override
+    public void tell(ScalingPlan plan, ScalingDecision before, ScalingDecision now) {}
+}

@@ -1,0 +1,402 @@
+package io.headgate.autoscale.kubernetes;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.headgate.autoscale.metrics.ApiCredentials;
+import io.headgate.autoscale.metrics.RemoteApiTls;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The part of a cluster's API that Headgate uses, as Kubernetes documents it: versions and conflicts, lists in parts,
+ * the subresources scale and resize, watches with bookmarks and a history that is forgotten. {@code
+ * operations/autoscale/real-kubernetes} asks a real one the same, but for resize and metrics.
+ *
+ * <p>fabric8's server for tests is none for this: it speaks watches by WebSocket only, and answers for {@code scale}
+ * with the workload itself.
+ */
+final class FakeKubernetesApi implements AutoCloseable {
+    private static final JsonMapper JSON = new JsonMapper();
+
+    /** Fewer than are asked for, as a cluster may: so a few objects are a list in parts. */
+    private static final int PART = 2;
+
+    /** An event that whoever watches gets; null ends the watch. */
+    private record Event(long version, String path, ObjectNode document) {}
+
+    private final HttpServer server;
+
+    // Guarded by this.
+    private final Map<String, ObjectNode> objects = new TreeMap<>();
+    private final List<Event> history = new ArrayList<>();
+
+    /** What is left of lists, by what clients say to go on. */
+    private final Map<String, List<ObjectNode>> rests = new HashMap<>();
+
+    private long parts;
+    private long version = 100;
+    private long forgotten = 100;
+    private int watches;
+    private int refusals;
+    private boolean isOld;
+
+    /** Called before a patch is applied, so that a test can be somebody else who is faster. */
+    private Runnable beforePatch = () -> {};
+
+    /** Called before a list goes on. */
+    private Runnable beforePart = () -> {};
+
+    /** Everything that was patched, as paths, types and bodies. */
+    private final List<String> patches = new ArrayList<>();
+
+    FakeKubernetesApi() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
+        server.createContext("/", this::serve);
+        server.start();
+    }
+
+    KubernetesClient client() throws IOException {
+        return KubernetesClient.of(new KubernetesAccess(
+                "http://127.0.0.1:" + server.getAddress().getPort(),
+                new ApiCredentials.Anonymous(),
+                RemoteApiTls.ofMachine(),
+                "shop"));
+    }
+
+    /** Makes an object, or puts another in its place. */
+    synchronized void put(String path, String json) {
+        ObjectNode object = (ObjectNode) JSON.readTree(json);
+        ObjectNode metadata = object.withObject("metadata");
+        metadata.put("name", path.substring(path.lastIndexOf('/') + 1));
+        store(path, object);
+    }
+
+    private synchronized void store(String path, ObjectNode object) {
+        object.withObject("metadata").put("resourceVersion", Long.toString(++version));
+        ObjectNode before = objects.put(path, object);
+        tell(path, before == null ? "ADDED" : "MODIFIED", object);
+    }
+
+    synchronized void remove(String path) {
+        ObjectNode gone = objects.remove(path);
+        if (gone != null) {
+            ObjectNode last = gone.deepCopy();
+            last.withObject("metadata").put("resourceVersion", Long.toString(++version));
+            tell(path, "DELETED", last);
+        }
+    }
+
+    private void tell(String path, String type, ObjectNode object) {
+        ObjectNode document = JSON.createObjectNode().put("type", type);
+        document.set("object", object.deepCopy());
+        history.add(new Event(version, path, document));
+        notifyAll();
+    }
+
+    /** Tells whoever watches how far it is, without any news. */
+    synchronized void bookmark(String kind) {
+        version++;
+        ObjectNode object = JSON.createObjectNode();
+        object.withObject("metadata").put("resourceVersion", Long.toString(version));
+        tell(kind + "/", "BOOKMARK", object);
+    }
+
+    /** Nobody can go on from a version before this one. */
+    synchronized void forget() {
+        forgotten = version;
+        history.clear();
+        rests.clear();
+        endWatches();
+    }
+
+    synchronized void endWatches() {
+        watches++;
+        notifyAll();
+    }
+
+    /** The next requests get 503. */
+    synchronized void refuse(int requests) {
+        refusals = requests;
+    }
+
+    /** From now on it is one of Kubernetes 1.20, which knows slices by another version of their group. */
+    synchronized void age() {
+        isOld = true;
+    }
+
+    synchronized void beforePatch(Runnable action) {
+        beforePatch = action;
+    }
+
+    synchronized void beforePart(Runnable action) {
+        beforePart = action;
+    }
+
+    synchronized List<String> patches() {
+        return List.copyOf(patches);
+    }
+
+    synchronized JsonNode object(String path) {
+        return objects.getOrDefault(path, JSON.createObjectNode());
+    }
+
+    private void serve(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            String path = exchange.getRequestURI().getPath();
+            Map<String, String> query = query(exchange.getRequestURI().getRawQuery());
+            String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+            if (isRefused()) {
+                answer(exchange, 503, status(503, "the server is currently unable to handle the request"));
+            } else if (query.containsKey("watch")) {
+                watch(exchange, path, query);
+            } else if (exchange.getRequestMethod().equals("PATCH")) {
+                beforePatch.run();
+                patch(exchange, path, body);
+            } else {
+                if (query.containsKey("continue")) {
+                    beforePart.run();
+                }
+                get(exchange, path, query);
+            }
+        }
+    }
+
+    private synchronized boolean isRefused() {
+        return refusals-- > 0;
+    }
+
+    private static Map<String, String> query(@Nullable String raw) {
+        Map<String, String> query = new HashMap<>();
+        for (String field : raw == null ? new String[0] : raw.split("&")) {
+            String[] parts = field.split("=", 2);
+            query.put(parts[0], URLDecoder.decode(parts[1], StandardCharsets.UTF_8));
+        }
+        return query;
+    }
+
+    private static ObjectNode status(int code, String message) {
+        return JSON.createObjectNode()
+                .put("kind", "Status")
+                .put("message", message)
+                .put("code", code);
+    }
+
+    private static void answer(HttpExchange exchange, int status, JsonNode body) throws IOException {
+        byte[] json = JSON.writeValueAsBytes(body);
+        exchange.getResponseHeaders().add("Content-Type", "application/json");
+        exchange.sendResponseHeaders(status, json.length);
+        exchange.getResponseBody().write(json);
+    }
+
+    private synchronized void get(HttpExchange exchange, String path, Map<String, String> query) throws IOException {
+        if (path.endsWith("/scale")) {
+            ObjectNode workload = objects.get(path.substring(0, path.length() - "/scale".length()));
+            answer(exchange, workload == null ? 404 : 200, workload == null ? notFound(path) : scale(workload));
+            return;
+        }
+        if (objects.containsKey(path)) {
+            answer(exchange, 200, objects.get(path));
+            return;
+        }
+        String next = query.getOrDefault("continue", "");
+        if (next.isEmpty()) {
+            List<ObjectNode> found = objects.entrySet().stream()
+                    .filter(each -> each.getKey().startsWith(path + "/") && isMeant(each.getValue(), query))
+                    .map(Map.Entry::getValue)
+                    .toList();
+            if (found.isEmpty() && isOld && path.startsWith("/apis/discovery.k8s.io/v1/")) {
+                answer(exchange, 404, status(404, "the server could not find the requested resource"));
+            } else if (found.isEmpty() && !isKnown(path)) {
+                // A group of which no version is known is refused in plain text, all else in JSON.
+                exchange.getResponseHeaders().add("Content-Type", "text/plain; charset=utf-8");
+                exchange.sendResponseHeaders(404, 0);
+                exchange.getResponseBody().write("404 page not found\n".getBytes(StandardCharsets.US_ASCII));
+            } else {
+                answer(exchange, 200, part(found, Long.toString(version)));
+            }
+            return;
+        }
+        List<ObjectNode> rest = rests.remove(next);
+        if (rest == null) {
+            answer(exchange, 410, status(410, "The provided continue parameter is too old"));
+        } else {
+            answer(exchange, 200, part(rest, next.replaceFirst("-.*", "")));
+        }
+    }
+
+    /** The beginning of a list, and where the rest of it is, as it was then. */
+    private ObjectNode part(List<ObjectNode> found, String its) {
+        ObjectNode list = JSON.createObjectNode();
+        ObjectNode metadata = list.putObject("metadata").put("resourceVersion", its);
+        int length = Math.min(PART, found.size());
+        if (length < found.size()) {
+            String next = its + "-" + ++parts;
+            rests.put(next, found.subList(length, found.size()));
+            metadata.put("continue", next);
+        }
+        list.putArray("items").addAll(found.subList(0, length));
+        return list;
+    }
+
+    /** Kinds that every cluster has. */
+    private static boolean isKnown(String path) {
+        return path.matches("/api/v1/.*|/apis/(apps|autoscaling|discovery[.]k8s[.]io)/v1/.*");
+    }
+
+    /** @param path of a subresource */
+    private static ObjectNode notFound(String path) {
+        return status(404, path.replaceFirst(".*/([^/]+)/([^/]+)/[^/]+", "$1.apps \"$2\" not found"));
+    }
+
+    /** Knows selectors of the form {@code name=value}. */
+    private static boolean isMeant(JsonNode object, Map<String, String> query) {
+        for (String label : query.getOrDefault("labelSelector", "").split(",", -1)) {
+            String[] parts = label.split("=", 2);
+            if (parts.length == 2
+                    && !object.path("metadata")
+                            .path("labels")
+                            .path(parts[0])
+                            .asString("")
+                            .equals(parts[1])) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static ObjectNode scale(ObjectNode workload) {
+        ObjectNode scale = JSON.createObjectNode().put("kind", "Scale").put("apiVersion", "autoscaling/v1");
+        scale.putObject("metadata")
+                .put(
+                        "resourceVersion",
+                        workload.path("metadata").path("resourceVersion").asString(""));
+        scale.putObject("spec").set("replicas", workload.path("spec").path("replicas"));
+        scale.putObject("status")
+                .put("replicas", workload.path("status").path("replicas").asInt(0))
+                .put("selector", "app=" + workload.path("metadata").path("name").asString(""));
+        return scale;
+    }
+
+    private synchronized void patch(HttpExchange exchange, String path, String body) throws IOException {
+        String type = exchange.getRequestHeaders().getFirst("Content-Type");
+        patches.add(path + " " + type + " " + body);
+        String owner = path.substring(0, path.lastIndexOf('/'));
+        ObjectNode object = objects.get(owner);
+        if (object == null) {
+            answer(exchange, 404, notFound(path));
+            return;
+        }
+        JsonNode patch = JSON.readTree(body);
+        String expected = patch.path("metadata").path("resourceVersion").asString("");
+        if (!expected.isEmpty()
+                && !expected.equals(
+                        object.path("metadata").path("resourceVersion").asString(""))) {
+            answer(exchange, 409, status(409, "the object has been modified; please apply your changes to the latest"));
+            return;
+        }
+        ObjectNode next = object.deepCopy();
+        if (path.endsWith("/scale") && "application/merge-patch+json".equals(type)) {
+            next.withObject("spec").set("replicas", patch.path("spec").path("replicas"));
+        } else if (path.endsWith("/resize") && "application/strategic-merge-patch+json".equals(type)) {
+            resize(next, patch);
+        } else {
+            answer(exchange, 415, status(415, "the body of the request was in an unknown format"));
+            return;
+        }
+        store(owner, next);
+        answer(exchange, 200, path.endsWith("/scale") ? scale(next) : next);
+    }
+
+    /** Containers are merged by their names. */
+    private static void resize(ObjectNode pod, JsonNode patch) {
+        for (JsonNode changed : patch.path("spec").path("containers")) {
+            for (JsonNode container : pod.path("spec").path("containers")) {
+                if (container.path("name").equals(changed.path("name"))) {
+                    for (String amounts : List.of("requests", "limits")) {
+                        ObjectNode its =
+                                (ObjectNode) container.path("resources").path(amounts);
+                        changed.path("resources")
+                                .path(amounts)
+                                .properties()
+                                .forEach(each -> its.set(each.getKey(), each.getValue()));
+                    }
+                }
+            }
+        }
+    }
+
+    private void watch(HttpExchange exchange, String path, Map<String, String> query) throws IOException {
+        long from = Long.parseLong(query.getOrDefault("resourceVersion", "0"));
+        int its;
+        synchronized (this) {
+            its = watches;
+            if (from < forgotten) {
+                // Kubernetes' source says so by an event, its documentation also by the status of the answer.
+                if (from % 2 == 0) {
+                    answer(exchange, 410, status(410, "too old resource version"));
+                } else {
+                    ObjectNode error = JSON.createObjectNode().put("type", "ERROR");
+                    error.set("object", status(410, "too old resource version"));
+                    answer(exchange, 200, error);
+                }
+                return;
+            }
+        }
+        exchange.getResponseHeaders().add("Content-Type", "application/json");
+        exchange.sendResponseHeaders(200, 0);
+        OutputStream out = exchange.getResponseBody();
+        out.flush();
+        while (true) {
+            Event event = next(path, from, its, query);
+            if (event == null) {
+                return;
+            }
+            from = event.version();
+            out.write(JSON.writeValueAsBytes(event.document()));
+            out.write('\n');
+            out.flush();
+        }
+    }
+
+    /** Waits for it; null when the watch ends. */
+    private synchronized @Nullable Event next(String path, long after, int its, Map<String, String> query) {
+        while (watches == its) {
+            for (Event event : history) {
+                if (event.version() > after
+                        && event.path().startsWith(path + "/")
+                        && (event.path().endsWith("/")
+                                || isMeant(event.document().path("object"), query))) {
+                    return event;
+                }
+            }
+            try {
+                wait();
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                return null;
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public void close() {
+        endWatches();
+        server.stop(0);
+    }
+}

@@ -1,0 +1,194 @@
+package io.headgate.configuration;
+
+import io.headgate.configuration.compile.PersistenceSecretSource;
+import io.headgate.configuration.compile.SnapshotCompiler;
+import io.headgate.configuration.error.Attempt;
+import io.headgate.configuration.file.FileChangeDetector;
+import io.headgate.configuration.filter.spi.FilterProvider;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.read.ConfigCache;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.proxy.route.ProxySnapshot;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A configuration and what serves it: read, compiled and put in force whole or not at all, and again when its file, or
+ * a certificate, key or authority file that it names, changes. Whatever is wrong with one, or with what it names, is a
+ * reason to go on with what was in force. Confined to one thread at a time.
+ */
+public final class ConfigReloader {
+    /**
+     * Whoever serves the configuration, and tells people about it. Called on the thread of the {@link
+     * ConfigReloader}.
+     */
+    public interface Owner extends ReloadListener {
+        /**
+         * Puts a configuration in force, whole or not at all.
+         *
+         * @param snapshot what {@code frontDoor} compiles to
+         * @throws IOException saying why not; what was in force stays
+         */
+        void apply(Configuration frontDoor, ProxySnapshot snapshot) throws IOException;
+
+        /**
+         * Serves the configuration in force with other endpoints.
+         *
+         * @throws IOException saying why not; what was served before stays
+         */
+        default void refill(Configuration frontDoor, ProxySnapshot snapshot) throws IOException {
+            apply(frontDoor, snapshot);
+        }
+
+        /** Endpoints that are not written down. Asked for when there is a configuration. */
+        default DynamicEndpoints endpoints() {
+            return DynamicEndpoints.NONE;
+        }
+
+        /** Returns the providers of the filters whose state belongs to the node. */
+        default List<FilterProvider> filterProviders() {
+            return List.of();
+        }
+    }
+
+    private final ConfigSource source;
+    private final @Nullable String site;
+    private final PersistenceSecretSource secret;
+    private final Owner owner;
+
+    private final ConfigCache accepted = new ConfigCache();
+    private DynamicEndpoints.@Nullable Filling filling;
+    /** What is in force, as it is written down; null for nothing. */
+    private @Nullable Configuration written;
+
+    private @Nullable SnapshotCompiler compiler;
+    /** Written by the one thread, read by any. */
+    private volatile @Nullable Configuration inForce;
+
+    /** The files of the last reading. */
+    private final FileChangeDetector seen = new FileChangeDetector();
+
+    private long revision;
+
+    /**
+     * @param site the site whose endpoints are preferred; null: the first one of the first file that is accepted
+     * @param secret signs persistence cookies
+     */
+    public ConfigReloader(ConfigSource source, @Nullable String site, PersistenceSecretSource secret, Owner owner) {
+        this.source = source;
+        this.site = site;
+        this.secret = secret;
+        this.owner = owner;
+    }
+
+    /**
+     * Reads the configuration and puts it in force.
+     *
+     * @return false if it was refused; then what was in force stays, and the owner knows why
+     */
+    public boolean load() {
+        seen.forget();
+        return switch (Attempt.at(() -> source.read(seen::opening, accepted))) {
+            case Attempt.Made<ConfigResult>(ConfigResult.Valid(var frontDoor, var warnings)) -> {
+                warnings.forEach(owner::report);
+                yield apply(frontDoor);
+            }
+            case Attempt.Made<ConfigResult>(ConfigResult.Invalid(var problems)) -> {
+                problems.forEach(owner::report);
+                yield refused(problems.stream().map(ConfigProblem::toString).toList());
+            }
+            case Attempt.Failed<ConfigResult>(var why) -> refused(List.of(why));
+        };
+    }
+
+    /** Whether a file has changed since the last reading, which may have refused what it was then. */
+    public boolean hasChanged() {
+        return seen.haveChanged();
+    }
+
+    /** {@link #load}s if it {@link #hasChanged}, and looks whether there is another secret. */
+    public void loadIfChanged() {
+        secret.follow();
+        if (hasChanged()) {
+            load();
+        }
+    }
+
+    /**
+     * The configuration that is served. For any thread.
+     *
+     * @throws NullPointerException if none has been accepted yet
+     */
+    public Configuration inForce() {
+        return Objects.requireNonNull(inForce, "no configuration has been accepted yet");
+    }
+
+    private boolean apply(Configuration read) {
+        long next = source.revision(revision);
+        Attempt<Configuration> applied = Attempt.at(() -> {
+            Configuration filled = fill(read);
+            owner.apply(filled, compilerFor(filled).compile(filled, next));
+            return filled;
+        });
+        return switch (applied) {
+            case Attempt.Failed<Configuration>(var why) -> refused(List.of(why));
+            case Attempt.Made<Configuration>(var filled) -> {
+                revision = next;
+                written = read;
+                inForce = filled;
+                source.ended(List.of());
+                yield true;
+            }
+        };
+    }
+
+    private Configuration fill(Configuration frontDoor) {
+        DynamicEndpoints.Filling known = filling;
+        if (known == null) {
+            known = new DynamicEndpoints.Filling(owner.endpoints());
+            filling = known;
+        }
+        return known.fill(frontDoor);
+    }
+
+    /**
+     * Serves the endpoints that scaled pools have now; the configuration and its revision stay.
+     *
+     * @throws IOException saying why not; the endpoints of before are served on
+     */
+    public void refill() throws IOException {
+        Configuration known = written;
+        if (known == null) {
+            return;
+        }
+        Configuration filled = fill(known);
+        if (!filled.pools().equals(inForce().pools())) {
+            owner.refill(filled, compilerFor(filled).compile(filled, revision));
+            inForce = filled;
+        }
+    }
+
+    private boolean refused(List<String> problems) {
+        owner.refused(problems, revision);
+        source.ended(problems);
+        return false;
+    }
+
+    private SnapshotCompiler compilerFor(Configuration frontDoor) {
+        SnapshotCompiler known = compiler;
+        if (known == null) {
+            known = new SnapshotCompiler(ownSite(frontDoor), secret, owner.filterProviders());
+            compiler = known;
+        }
+        return known;
+    }
+
+    private String ownSite(Configuration frontDoor) {
+        if (site != null) {
+            return site;
+        }
+        return frontDoor.sites().isEmpty() ? "" : frontDoor.sites().getFirst().name();
+    }
+}

@@ -1,0 +1,47 @@
+package io.headgate.configuration.model;
+
+import io.headgate.configuration.yaml.IntRange;
+import io.headgate.configuration.yaml.SourcePosition;
+import java.time.Duration;
+import java.util.Set;
+
+/**
+ * How many requests may be under way at a time.
+ *
+ * @param min the limit is never below, {@code 1..max}; equal to {@code max}: it is fixed
+ * @param max and never above, {@code 1..1000000}
+ * @param retryAfter statuses of endpoints whose {@code Retry-After} is obeyed, 429 and 503 or one of them
+ * @param isShadow whether requests are counted, and nobody is refused
+ * @param maxWait how long a request may wait for its turn instead of being refused; zero: not at all
+ * @param maxWaiting how many may wait at a time, {@code 1..100000}
+ */
+public record ConcurrencyLimitConfig(
+        SourcePosition source,
+        String name,
+        int min,
+        int max,
+        int minSharePercent,
+        Set<Integer> retryAfter,
+        boolean isShadow,
+        Duration maxWait,
+        int maxWaiting)
+        implements NamedLimit {
+    public static final IntRange RANGE = new IntRange(1, 1_000_000);
+    public static final int DEFAULT_MIN = 1;
+    public static final int DEFAULT_MAX = 1_000;
+
+    public ConcurrencyLimitConfig {
+        RANGE.check("min", min);
+        RANGE.check("max", max);
+        if (min > max) {
+            throw new IllegalArgumentException(
+                    name + ".concurrency: min " + min + " (expected: at most max, " + max + ")");
+        }
+        retryAfter = Set.copyOf(retryAfter);
+    }
+
+    /** Whether the limit follows the latency of the endpoints. */
+    public boolean isAdaptive() {
+        return min < max;
+    }
+}

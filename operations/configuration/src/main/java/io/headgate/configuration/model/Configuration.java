@@ -1,0 +1,97 @@
+package io.headgate.configuration.model;
+
+import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.configuration.yaml.SourcePosition;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A whole, valid configuration. Immutable; every name in it refers to something in it; lists are in the order of the
+ * file.
+ *
+ * @param source where it begins
+ * @param objects those of the kinds that {@link ObjectKind} lists
+ * @param admin the admin listener; null: none
+ * @param sql where clients of PostgreSQL may ask; null: nowhere
+ * @param accessLog where requests are logged; null: nowhere
+ * @param announce how long a node that is told to stop says so before it takes no new connections, {@code 0s..10m}
+ * @param drain time given to running requests at shutdown, {@code 0s..1h}
+ * @param tunnelDrain the same for WebSockets and other upgraded connections, {@code drain..24h}
+ * @param dns null: no DNS is served
+ * @param listeners at least one unless there is {@code dns}, no two on overlapping addresses
+ * @param hosts no two with the same pattern
+ * @param pools names are unique
+ */
+public record Configuration(
+        SourcePosition source,
+        NamedObjects objects,
+        @Nullable AdminConfig admin,
+        @Nullable SqlConfig sql,
+        @Nullable AccessLogConfig accessLog,
+        Duration announce,
+        Duration drain,
+        Duration tunnelDrain,
+        @Nullable DnsConfig dns,
+        List<ListenerConfig> listeners,
+        List<HostConfig> hosts,
+        List<PoolConfig> pools) {
+
+    public static final DurationBounds ANNOUNCE = new DurationBounds(Duration.ZERO, Duration.ofMinutes(10));
+    public static final Duration DEFAULT_ANNOUNCE = Duration.ofSeconds(5);
+    public static final DurationBounds DRAIN = new DurationBounds(Duration.ZERO, Duration.ofHours(1));
+    public static final Duration DEFAULT_DRAIN = Duration.ofSeconds(30);
+    public static final DurationBounds TUNNEL_DRAIN = new DurationBounds(Duration.ZERO, Duration.ofHours(24));
+
+    public Configuration {
+        listeners = List.copyOf(listeners);
+        hosts = List.copyOf(hosts);
+        pools = List.copyOf(pools);
+        ANNOUNCE.check("announce", announce);
+        DRAIN.check("drain", drain);
+        TUNNEL_DRAIN.check("tunnel-drain", tunnelDrain);
+        if (listeners.isEmpty() && dns == null) {
+            throw new IllegalArgumentException("listeners: none (expected: at least one, or dns)");
+        }
+    }
+
+    /** The named sites; empty means one unnamed site. */
+    public List<SiteConfig> sites() {
+        return all(ObjectKind.SITES);
+    }
+
+    /** The objects of one kind, in the order of the file. */
+    public <T> List<T> all(ObjectKind<T> kind) {
+        return objects.all(kind);
+    }
+
+    /** The same with these pools, whose endpoints are others. */
+    public Configuration with(List<PoolConfig> filled) {
+        return new Configuration(
+                source, objects, admin, sql, accessLog, announce, drain, tunnelDrain, dns, listeners, hosts, filled);
+    }
+
+    /** The pool of that name. Linear time. */
+    public Optional<PoolConfig> pool(String name) {
+        return pools.stream().filter(pool -> pool.name().equals(name)).findFirst();
+    }
+
+    /** {@code 2 listeners, 1 host, 3 routes, 2 pools, 4 endpoints}. */
+    public String summary() {
+        int routes = hosts.stream().mapToInt(host -> host.routes().size()).sum();
+        int endpoints = pools.stream().mapToInt(pool -> pool.endpoints().size()).sum();
+        String http = String.join(
+                ", ",
+                counted(listeners.size(), "listener"),
+                counted(hosts.size(), "host"),
+                counted(routes, "route"),
+                counted(pools.size(), "pool"),
+                counted(endpoints, "endpoint"));
+        return dns == null ? http : http + ", " + counted(dns.zones().size(), "zone");
+    }
+
+    private static String counted(int count, String noun) {
+        return count + " " + noun + (count == 1 ? "" : "s");
+    }
+}

@@ -1,0 +1,13 @@
+package io.headgate.configuration.model;
+
+import io.headgate.configuration.yaml.SourcePosition;
+
+/** What routes and pools name to bound their requests. */
+public sealed interface NamedLimit permits RateLimitConfig, ConcurrencyLimitConfig {
+    SourcePosition source();
+
+    String name();
+
+    /** The part of it that less important requests get however many important ones come, {@code 0..100}. */
+    int minSharePercent();
+}

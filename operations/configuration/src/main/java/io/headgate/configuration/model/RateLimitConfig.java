@@ -1,0 +1,280 @@
+package io.headgate.configuration.model;
+
+import io.headgate.configuration.yaml.ConfigKeyword;
+import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.configuration.yaml.IntRange;
+import io.headgate.configuration.yaml.SourcePosition;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How many requests are let through, of each key or of all together. Routes and pools name the limits that they have.
+ *
+ * @param quota of each key
+ * @param key what tells one client from another, joined from all parts; at least one
+ * @param scope who counts
+ * @param away what a node does that cannot reach the store; of limits that all nodes keep together
+ * @param overrides quotas of single keys, by what the file calls them; only where the key has one part
+ * @param exempt clients that are not limited
+ * @param count statuses of responses that count; empty: every request does
+ * @param ban how long a key that is refused once gets nothing more; null: until there is something for it again
+ * @param isShadow whether requests are counted, and nobody is refused
+ * @param fields what a refused client is told besides {@code Retry-After}
+ * @param maxWait how long a request may be delayed instead of being refused; zero: not at all
+ * @param maxWaiting how many may be delayed at a time, {@code 1..100000}
+ * @param keys how many can be told apart, {@code 1..10000000}; more of them share a quota
+ * @param minSharePercent where it stands for what a pool can take
+ */
+public record RateLimitConfig(
+        SourcePosition source,
+        String name,
+        Quota quota,
+        List<KeyPart> key,
+        Missing missing,
+        Scope scope,
+        Away away,
+        Map<String, Quota> overrides,
+        List<CidrBlock> exempt,
+        Set<Integer> count,
+        @Nullable Duration ban,
+        boolean isShadow,
+        Fields fields,
+        Duration maxWait,
+        int maxWaiting,
+        int keys,
+        int minSharePercent)
+        implements NamedLimit {
+
+    public static final IntRange STATUS = new IntRange(200, 599);
+    public static final DurationBounds BAN = new DurationBounds(Duration.ofSeconds(1), Duration.ofDays(1));
+    public static final DurationBounds MAX_WAIT = new DurationBounds(Duration.ofMillis(1), Duration.ofMinutes(1));
+    public static final IntRange MAX_WAITING = new IntRange(1, 100_000);
+    public static final int DEFAULT_MAX_WAITING = 1_000;
+    public static final IntRange KEYS = new IntRange(1, 10_000_000);
+    public static final int DEFAULT_KEYS = 100_000;
+
+    public RateLimitConfig {
+        key = List.copyOf(key);
+        overrides = Map.copyOf(overrides);
+        exempt = List.copyOf(exempt);
+        count = Set.copyOf(count);
+        KEYS.check("keys", keys);
+    }
+
+    /** How many values say what a key is: one for each of its parts but {@code all}. */
+    public int keyValues() {
+        return (int) key.stream().filter(part -> !(part instanceof KeyPart.All)).count();
+    }
+
+    /** The same limit, kept by one node alone. */
+    public RateLimitConfig alone() {
+        return scope == Scope.NODE
+                ? this
+                : new RateLimitConfig(
+                        source,
+                        name,
+                        quota,
+                        key,
+                        missing,
+                        Scope.NODE,
+                        away,
+                        overrides,
+                        exempt,
+                        count,
+                        ban,
+                        isShadow,
+                        fields,
+                        maxWait,
+                        maxWaiting,
+                        keys,
+                        minSharePercent);
+    }
+
+    /**
+     * A rate and a burst.
+     *
+     * @param requests that come back in each {@code per}, {@code 1..10000000}
+     * @param burst how many may come at once, {@code 1..10000000}
+     */
+    public record Quota(int requests, Per per, int burst) {
+        public static final IntRange RANGE = new IntRange(1, 10_000_000);
+
+        public Quota {
+            RANGE.check("requests", requests);
+            RANGE.check("burst", burst);
+        }
+
+        public double perSecond() {
+            return (double) requests / per.seconds;
+        }
+
+        /** {@code 100/s}. */
+        public String rate() {
+            return requests + "/" + per.letter;
+        }
+    }
+
+    /** The unit of time in a rate. */
+    public enum Per {
+        SECOND('s', 1),
+        MINUTE('m', 60),
+        HOUR('h', 3_600),
+        DAY('d', 86_400);
+
+        private final char letter;
+        private final int seconds;
+
+        Per(char letter, int seconds) {
+            this.letter = letter;
+            this.seconds = seconds;
+        }
+
+        public char letter() {
+            return letter;
+        }
+
+        public int seconds() {
+            return seconds;
+        }
+    }
+
+    /** One part of a key: where a request has it. */
+    public sealed interface KeyPart {
+        /** As a file has it. */
+        default String written() {
+            return switch (this) {
+                case Client() -> "client";
+                case Host() -> "host";
+                case Route() -> "route";
+                case All() -> "all";
+                case Header(var name) -> "header:" + name;
+                case Cookie(var name) -> "cookie:" + name;
+                case Path(var segments) ->
+                    segments.stream()
+                            .map(segment -> "/" + (segment.isEmpty() ? "{}" : segment))
+                            .collect(Collectors.joining("", "path:", ""));
+            };
+        }
+
+        /** The client's address, by what trusted proxies say; of IPv6 the first 64 bits. */
+        record Client() implements KeyPart {}
+
+        /** The host that the request names, without port. */
+        record Host() implements KeyPart {}
+
+        /** The route that it takes. */
+        record Route() implements KeyPart {}
+
+        /** Nothing: all requests have one quota. */
+        record All() implements KeyPart {}
+
+        /** A header's value; {@code name} is lower case. */
+        record Header(String name) implements KeyPart {}
+
+        /** A cookie's value. */
+        record Cookie(String name) implements KeyPart {}
+
+        /**
+         * Segments of the path, where a template has names in braces: {@code /users/{user}}. What is behind the
+         * template does not matter.
+         *
+         * @param segments of the template; empty where the request's own is part of the key
+         */
+        record Path(List<String> segments) implements KeyPart {
+            public Path {
+                segments = List.copyOf(segments);
+            }
+        }
+    }
+
+    /** Who counts requests. */
+    public enum Scope implements ConfigKeyword {
+        /** Each node by itself. */
+        NODE("node"),
+        /** All nodes together. */
+        GLOBAL("global");
+
+        private final String word;
+
+        Scope(String word) {
+            this.word = word;
+        }
+
+        @Override
+        public String word() {
+            return word;
+        }
+    }
+
+    /** What a node does whose part of a global limit has ended, since it cannot reach the store. */
+    public enum Away implements ConfigKeyword {
+        /** It keeps that part. */
+        LAST("last"),
+        /** It has a small part that is its own in any case. */
+        HOLD("hold"),
+        /** It admits everything. */
+        OPEN("open"),
+        /** It admits nothing. */
+        CLOSED("closed");
+
+        private final String word;
+
+        Away(String word) {
+            this.word = word;
+        }
+
+        @Override
+        public String word() {
+            return word;
+        }
+    }
+
+    /** What becomes of requests that have no key. */
+    public enum Missing implements ConfigKeyword {
+        /** They share a quota. */
+        SHARED("shared"),
+        /** They are not limited. */
+        SKIP("skip");
+
+        private final String word;
+
+        Missing(String word) {
+            this.word = word;
+        }
+
+        @Override
+        public String word() {
+            return word;
+        }
+    }
+
+    /** What a refused client is told of its quota. */
+    public enum Fields implements ConfigKeyword {
+        /**
+         * {@code ResponseRateLimit} and {@code ResponseRateLimit-Policy}, as draft-ietf-httpapi-ratelimit-headers-11
+         * has them.
+         */
+        RATELIMIT("ratelimit"),
+        /**
+         * {@code X-ResponseRateLimit-Limit}, {@code X-ResponseRateLimit-Remaining} and {@code
+         * X-ResponseRateLimit-Reset}.
+         */
+        X_RATELIMIT("x-ratelimit"),
+        NONE("none");
+
+        private final String word;
+
+        Fields(String word) {
+            this.word = word;
+        }
+
+        @Override
+        public String word() {
+            return word;
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package io.headgate.configuration.objects;
+
+import io.headgate.configuration.model.ObjectKind;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What one object of a configuration is called: {@code pools/api} for an entry of {@code pools}, {@code dns} for a
+ * top-level key of which there is one. Ordered as people write a file.
+ *
+ * @param kind a top-level key
+ * @param name the entry's key; empty for the whole of a top-level key
+ */
+public record ConfigObjectId(String kind, String name) implements Comparable<ConfigObjectId> {
+    private static final List<String> REGISTERED =
+            ObjectKind.ALL.stream().map(ObjectKind::key).toList();
+
+    /** The top-level keys whose entries are objects. */
+    public static final List<String> NAMED = Stream.concat(
+                    REGISTERED.stream(), Stream.of("listeners", "hosts", "pools"))
+            .toList();
+
+    private static final List<String> ORDER = Stream.of(
+                    List.of("sites", "dns", "listeners", "hosts", "pools"),
+                    REGISTERED,
+                    List.of("admin", "sql", "access-log", "announce", "drain", "tunnel-drain"))
+            .flatMap(List::stream)
+            .distinct()
+            .toList();
+
+    private static final Comparator<ConfigObjectId> BY_KIND =
+            Comparator.comparingInt(ConfigObjectId::place).thenComparing(ConfigObjectId::kind);
+
+    /** Reads what {@link #toString} writes. */
+    public static ConfigObjectId parse(String text) {
+        int slash = text.indexOf('/');
+        return slash < 0
+                ? new ConfigObjectId(text, "")
+                : new ConfigObjectId(text.substring(0, slash), text.substring(slash + 1));
+    }
+
+    private int place() {
+        int place = ORDER.indexOf(kind);
+        return place < 0 ? ORDER.size() : place;
+    }
+
+    @Override
+    public int compareTo(ConfigObjectId other) {
+        return kind.equals(other.kind) ? name.compareTo(other.name) : BY_KIND.compare(this, other);
+    }
+
+    @Override
+    public String toString() {
+        return name.isEmpty() ? kind : kind + "/" + name;
+    }
+}

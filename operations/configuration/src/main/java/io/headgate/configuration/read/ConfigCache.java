@@ -1,0 +1,177 @@
+package io.headgate.configuration.read;
+
+import io.headgate.configuration.file.FileStamp;
+import io.headgate.configuration.file.StableFiles;
+import io.headgate.configuration.model.PoolConfig;
+import io.headgate.configuration.model.RouteConfig;
+import io.headgate.configuration.model.SoaConfig;
+import io.headgate.configuration.read.GeoIpSiteMap.Located;
+import io.headgate.configuration.yaml.YamlNode;
+import io.headgate.dns.wire.DnsName;
+import io.headgate.dns.wire.RecordData;
+import io.headgate.dns.wire.ResourceRecord;
+import io.headgate.dns.zone.Zone;
+import io.headgate.dns.zone.ZoneFile.Remark;
+import io.headgate.pki.CertifiedKey;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is costly in the last configuration that was accepted: its zones, its maps from databases, its certificates, its
+ * pools, and its hosts' routes. Another reading does again only what has changed. Confined to one thread.
+ */
+public final class ConfigCache {
+    /**
+     * All that a zone is compiled from.
+     *
+     * @param soa as written
+     * @param file that has most of the records; null: there is none
+     * @param hosts names that DNS answers for by site; how is no part of the compiled zone
+     */
+    record Sources(
+            DnsName apex,
+            int ttlSeconds,
+            SoaConfig soa,
+            List<DnsName> nameServers,
+            List<ResourceRecord> records,
+            @Nullable Path file,
+            List<DnsName> hosts) {}
+
+    /**
+     * A zone and what it says of itself.
+     *
+     * @param files that it has been read from
+     * @param warnings of what stands in them
+     */
+    record Compiled(
+            RecordData.Soa soa, Zone zone, List<DnsName> nameServers, StableFiles files, List<Remark> warnings) {}
+
+    /** All that a map is compiled from; without a stamp if the database was not there. */
+    record MapSources(Path database, Optional<FileStamp> stamp, GeoIpSiteMap places) {}
+
+    /** All that a certified key is read from; without a stamp if a file was not there. */
+    record KeySources(Path certificate, Optional<FileStamp> its, Path key, Optional<FileStamp> keys) {}
+
+    /** By the very node that was read: only parts of a shared configuration are not read from text again. */
+    private IdentityHashMap<YamlNode, PoolConfig> acceptedPools = new IdentityHashMap<>();
+
+    private IdentityHashMap<YamlNode, PoolConfig> usedPools = new IdentityHashMap<>();
+
+    /** Likewise. */
+    private IdentityHashMap<YamlNode, List<RouteConfig>> acceptedRoutes = new IdentityHashMap<>();
+
+    private IdentityHashMap<YamlNode, List<RouteConfig>> usedRoutes = new IdentityHashMap<>();
+
+    private Map<Sources, Compiled> accepted = Map.of();
+    private final Map<Sources, Compiled> used = new HashMap<>();
+    private Map<MapSources, Located> acceptedMaps = Map.of();
+    private final Map<MapSources, Located> usedMaps = new HashMap<>();
+
+    private Map<KeySources, CertifiedKey> acceptedKeys = Map.of();
+    private final Map<KeySources, CertifiedKey> usedKeys = new HashMap<>();
+
+    /**
+     * What was compiled from the same before, or else what {@code compiler} gives; null from it is not kept.
+     *
+     * @param opening told of each file before it is looked at
+     * @param compiler asked whether this was compiled before from other versions of its files
+     */
+    @Nullable
+    Compiled get(Sources sources, Consumer<Path> opening, Function<Boolean, @Nullable Compiled> compiler) {
+        Compiled known = accepted.get(sources);
+        Compiled compiled = known != null && known.files().areSame(opening) ? known : compiler.apply(known != null);
+        if (compiled != null) {
+            used.put(sources, compiled);
+        }
+        return compiled;
+    }
+
+    /** The map that was compiled from the same before; null if there is none. */
+    @Nullable
+    Located map(MapSources sources) {
+        Located known = acceptedMaps.get(sources);
+        if (known != null) {
+            usedMaps.put(sources, known);
+        }
+        return known;
+    }
+
+    /** Keeps a map that has just been compiled. */
+    void keep(MapSources sources, Located map) {
+        usedMaps.put(sources, map);
+    }
+
+    /** The key that was read from the same files before, by this reading too; null if there is none. */
+    @Nullable
+    CertifiedKey key(KeySources sources) {
+        CertifiedKey used = usedKeys.get(sources);
+        return used == null ? acceptedKeys.get(sources) : used;
+    }
+
+    /** Keeps a key with its certificates. */
+    void keep(KeySources sources, CertifiedKey key) {
+        usedKeys.put(sources, key);
+    }
+
+    /** The pool that was read from the same node before; null if there is none. */
+    @Nullable
+    PoolConfig pool(YamlNode node) {
+        PoolConfig known = acceptedPools.get(node);
+        if (known != null) {
+            usedPools.put(node, known);
+        }
+        return known;
+    }
+
+    /** Keeps a pool that depends on nothing but its node and the names of its limits. */
+    void keep(YamlNode node, PoolConfig pool) {
+        usedPools.put(node, pool);
+    }
+
+    /**
+     * The routes that were read from the same node before; null if there are none. Their pools and limits may be gone.
+     */
+    @Nullable
+    List<RouteConfig> routes(YamlNode node) {
+        return acceptedRoutes.get(node);
+    }
+
+    /** Keeps routes that depend on nothing but their node and the names of their pools and limits. */
+    void keep(YamlNode node, List<RouteConfig> routes) {
+        usedRoutes.put(node, routes);
+    }
+
+    /** Goes on from what another one has kept, which is not used any more. */
+    public void takeOver(ConfigCache other) {
+        accepted = other.accepted;
+        acceptedMaps = other.acceptedMaps;
+        acceptedKeys = other.acceptedKeys;
+        acceptedPools = other.acceptedPools;
+        acceptedRoutes = other.acceptedRoutes;
+    }
+
+    /**
+     * A file has been read to its end. What it did not use is forgotten if it was accepted; what only it used, if not.
+     */
+    public void end(boolean valid) {
+        if (valid) {
+            accepted = Map.copyOf(used);
+            acceptedMaps = Map.copyOf(usedMaps);
+            acceptedKeys = Map.copyOf(usedKeys);
+            acceptedPools = usedPools;
+            acceptedRoutes = usedRoutes;
+        }
+        usedPools = new IdentityHashMap<>();
+        usedRoutes = new IdentityHashMap<>();
+        used.clear();
+        usedMaps.clear();
+        usedKeys.clear();
+    }
+}

@@ -1,0 +1,47 @@
+package io.headgate.configuration.read;
+
+import io.headgate.configuration.file.FileStamp;
+import io.headgate.configuration.file.StableFiles;
+import io.headgate.dns.zone.ZoneFile;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+
+/**
+ * A zone file on disk.
+ *
+ * @param opening told of it before it is looked at
+ * @param seen gets it, and those that it includes
+ * @param isNewVersion whether another version of the zone is served
+ */
+record DiskZoneFile(Path path, Consumer<Path> opening, StableFiles seen, boolean isNewVersion)
+        implements ZoneFile.Text {
+    @Override
+    public String name() {
+        return path.toString();
+    }
+
+    @Override
+    public long octets() {
+        return FileStamp.of(path).map(FileStamp::size).orElse(0L);
+    }
+
+    @Override
+    public InputStream open() throws IOException {
+        opening.accept(path);
+        seen.add(path, isNewVersion);
+        if (Files.exists(path) && !Files.isRegularFile(path)) {
+            throw new FileNotFoundException(path + " is no file");
+        }
+        return Files.newInputStream(path);
+    }
+
+    /** Names are relative to the file that has them, as those of its own folder go with it. */
+    @Override
+    public ZoneFile.Text included(String name) {
+        return new DiskZoneFile(path.resolveSibling(name).normalize(), opening, seen, isNewVersion);
+    }
+}

@@ -1,0 +1,182 @@
+package io.headgate.configuration.read;
+
+import io.headgate.configuration.model.HealthCheckConfig;
+import io.headgate.configuration.model.HealthCheckConfig.Schedule;
+import io.headgate.configuration.model.HealthCheckConfig.StatusRange;
+import io.headgate.configuration.model.HealthCheckConfig.Target;
+import io.headgate.configuration.model.PoolConfig;
+import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.configuration.yaml.TextRule;
+import io.headgate.configuration.yaml.YamlSection;
+import io.headgate.configuration.yaml.YamlValue;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Reads how endpoints are checked. */
+final class HealthCheckReader {
+
+    private static final Pattern STATUSES =
+            Pattern.compile("[1-5][0-9]{2}(-[1-5][0-9]{2})?(,[1-5][0-9]{2}(-[1-5][0-9]{2})?)*");
+
+    private static final TextRule STATUS =
+            new TextRule(STATUSES, 128, "a status or range 100..599, or several, such as \"200-299,304\"");
+
+    private static final TextRule SERVICE =
+            new TextRule(Pattern.compile("[A-Za-z0-9_.]*"), 256, "a service such as package.Name, or \"\"");
+
+    private static final TextRule BODY = new TextRule(TextRule.ANY.pattern(), 1_024, "text of at most 1024 characters");
+
+    private static final TextRule PAYLOAD =
+            new TextRule(Pattern.compile("(?s).+"), 1_024, "text of 1..1024 characters");
+
+    private static final TextRule PAYLOAD_HEX = new TextRule(
+            Pattern.compile("(?:[0-9A-Fa-f]{2})+"), 1_024, "1..512 pairs of hexadecimal digits, such as \"1b00\"");
+
+    private HealthCheckReader() {}
+
+    /**
+     * Reads a mapping, or the path of an HTTP check alone.
+     *
+     * @param hasProxyProtocol whether the pool sends PROXY headers
+     */
+    static @Nullable HealthCheckConfig health(YamlValue value, PoolConfig.Protocol protocol, boolean hasProxyProtocol) {
+        if (value.isMapping()) {
+            return value.object(section -> health(section, protocol, hasProxyProtocol));
+        }
+        if (!value.isText()) {
+            return value.wrongType("a path such as /healthz, or a mapping");
+        }
+        String path = path(value);
+        var target = new Target(null, hasProxyProtocol);
+        return path == null
+                ? null
+                : new HealthCheckConfig.Http(path, StatusRange.DEFAULT, null, null, target, Schedule.DEFAULT);
+    }
+
+    private static @Nullable HealthCheckConfig health(
+            YamlSection section, PoolConfig.Protocol protocol, boolean hasProxyProtocol) {
+        Schedule schedule = schedule(section);
+        var status = section.read("status", StatusRange.DEFAULT, HealthCheckReader::statuses);
+        var body = section.read("body", value -> value.text(BODY));
+        var host = section.read("host", value -> value.text(TextRule.HOST));
+        String kind = section.exactlyOne("http", "tcp", "grpc", "udp", "dns");
+        Target target = target(section, kind, hasProxyProtocol);
+        if (kind == null) {
+            return null;
+        }
+        if (!kind.equals("http")) {
+            for (String key : List.of("status", "body", "host")) {
+                section.conflict(key, "with " + kind + " (expected: only with http)");
+            }
+        }
+        return switch (kind) {
+            case "http" -> {
+                String path = section.read("http", HealthCheckReader::path);
+                yield path == null ? null : new HealthCheckConfig.Http(path, status, body, host, target, schedule);
+            }
+            case "tcp" ->
+                section.read("tcp", value -> value.isTrue() ? new HealthCheckConfig.Tcp(target, schedule) : null);
+            case "udp" -> section.read("udp", value -> value.object(udp -> udp(udp, target, schedule)));
+            case "dns" -> {
+                String name = section.read("dns", HealthCheckReader::queryName);
+                yield name == null ? null : new HealthCheckConfig.Dns(name, target, schedule);
+            }
+            default -> {
+                String service = section.read("grpc", value -> value.text(SERVICE));
+                if (protocol != PoolConfig.Protocol.HTTP2) {
+                    section.conflict("grpc", "on a pool with protocol http1 (expected: protocol http2)");
+                }
+                yield service == null ? null : new HealthCheckConfig.Grpc(service, target, schedule);
+            }
+        };
+    }
+
+    /** As in HAProxy, a check on a separate port sends no PROXY header by default: it is usually a status page. */
+    private static Target target(YamlSection section, @Nullable String kind, boolean hasProxyProtocol) {
+        Integer port = section.read("port", value -> value.integer(Target.PORT));
+        if ("udp".equals(kind) || "dns".equals(kind)) {
+            section.conflict("proxy-protocol", "with " + kind + " (expected: only with http, tcp or grpc)");
+            return new Target(port, /* proxyProtocol= */ false);
+        }
+        boolean proxyProtocol = section.flag("proxy-protocol", hasProxyProtocol && port == null);
+        if (proxyProtocol && !hasProxyProtocol) {
+            section.conflict("proxy-protocol", "the pool has no proxy-protocol (expected: v1 or v2 on the pool)");
+        }
+        return new Target(port, proxyProtocol);
+    }
+
+    /** The name is absolute with or without a trailing dot, and is returned without one. */
+    private static @Nullable String queryName(YamlValue value) {
+        String text = value.text(TextRule.ANY);
+        if (text == null) {
+            return null;
+        }
+        String name = text.endsWith(".") ? text.substring(0, text.length() - 1) : text;
+        return TextRule.HOST.accepts(name) ? name : value.wrong(TextRule.HOST.expected());
+    }
+
+    private static @Nullable HealthCheckConfig udp(YamlSection section, Target target, Schedule schedule) {
+        boolean isHex = section.flag("hex", false);
+        String send = section.require("send", value -> payloadHex(value, isHex));
+        String expect = section.read("expect", "", value -> payloadHex(value, isHex));
+        boolean needsReply = section.flag("reply", true);
+        if (!needsReply) {
+            section.conflict("expect", "with reply: false (expected: only with reply: true)");
+        }
+        return send == null ? null : new HealthCheckConfig.Udp(send, expect, needsReply, target, schedule);
+    }
+
+    private static @Nullable String payloadHex(YamlValue value, boolean isHex) {
+        String text = value.text(isHex ? PAYLOAD_HEX : PAYLOAD);
+        return text == null || isHex ? text : HexFormat.of().formatHex(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** A request target: unlike the path of a route it may have a query. */
+    private static @Nullable String path(YamlValue value) {
+        return value.text(
+                new TextRule(Pattern.compile("/[!-~]*"), 1_024, "a path that begins with '/', such as /healthz"));
+    }
+
+    private static Schedule schedule(YamlSection section) {
+        Schedule otherwise = Schedule.DEFAULT;
+        Duration interval = section.duration("interval", otherwise.interval(), Schedule.INTERVAL);
+        Duration timeout = section.duration("timeout", shorter(interval, otherwise.timeout()), Schedule.TIMEOUT);
+        if (timeout.compareTo(interval) > 0) {
+            section.conflict(
+                    "timeout",
+                    DurationBounds.format(timeout) + " (expected: at most the interval, "
+                            + DurationBounds.format(interval) + ")");
+        }
+        return new Schedule(
+                interval,
+                shorter(interval, timeout),
+                section.integer("unhealthy", otherwise.unhealthy(), Schedule.COUNT),
+                section.integer("healthy", otherwise.healthy(), Schedule.COUNT));
+    }
+
+    private static Duration shorter(Duration a, Duration b) {
+        return a.compareTo(b) < 0 ? a : b;
+    }
+
+    private static @Nullable List<StatusRange> statuses(YamlValue value) {
+        String text = value.text(STATUS);
+        if (text == null) {
+            return null;
+        }
+        List<StatusRange> ranges = new ArrayList<>();
+        for (String range : text.split(",", -1)) {
+            int first = Integer.parseInt(range, 0, 3, 10);
+            int last = Integer.parseInt(range, range.length() - 3, range.length(), 10);
+            if (last < first) {
+                return value.wrong("ranges that go up");
+            }
+            ranges.add(new StatusRange(first, last));
+        }
+        return ranges;
+    }
+}

@@ -1,0 +1,76 @@
+package io.headgate.configuration.read;
+
+import io.headgate.configuration.model.ActionConfig;
+import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.model.RouteConfig;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** What each pool is used for, because not every setting of a pool suits every use. Not changed once made. */
+final class PoolReferences {
+
+    private final Map<String, String> connections = new HashMap<>();
+    private final Map<String, String> datagrams = new HashMap<>();
+    private final Map<String, List<ListenerConfig.Kernel>> forwarded = new HashMap<>();
+    private final Map<String, String> requests = new HashMap<>();
+
+    PoolReferences(List<ListenerConfig> listeners, List<HostConfig> hosts) {
+        for (ListenerConfig listener : listeners) {
+            switch (listener) {
+                case ListenerConfig.Http _, ListenerConfig.RateLimit _ -> {}
+                case ListenerConfig.Tcp tcp ->
+                    tcp.pools().forEach(pool -> connections.putIfAbsent(pool, "tcp listener " + tcp.name()));
+                case ListenerConfig.Kernel kernel ->
+                    forwarded
+                            .computeIfAbsent(kernel.pool(), _ -> new ArrayList<>())
+                            .add(kernel);
+                case ListenerConfig.Udp udp -> datagrams.putIfAbsent(udp.pool(), "udp listener " + udp.name());
+            }
+        }
+        for (HostConfig host : hosts) {
+            for (RouteConfig route : host.routes()) {
+                String user = "route " + route.name();
+                switch (route.action()) {
+                    case ActionConfig.ToPool(var pool, var _) -> requests.putIfAbsent(pool, user);
+                    case ActionConfig.Split(var pools, var _) ->
+                        pools.forEach(weighted -> requests.putIfAbsent(weighted.pool(), user));
+                    case ActionConfig.RedirectTo _, ActionConfig.Respond _ -> {}
+                }
+            }
+        }
+    }
+
+    /** The first that passes on connections or datagrams to the pool, such as {@code tcp listener pg}, or null. */
+    @Nullable
+    String ofLayer4(String pool) {
+        String user = connections.getOrDefault(pool, datagrams.get(pool));
+        return user == null ? ofKernel(pool) : user;
+    }
+
+    /** The first whose packets the kernel sends to the pool, such as {@code tcp listener pg}, or null. */
+    @Nullable
+    String ofKernel(String pool) {
+        return forwardedTo(pool).stream()
+                .findFirst()
+                .map(kernel -> kernel.protocol() + " listener " + kernel.name())
+                .orElse(null);
+    }
+
+    /** All whose packets the kernel sends to the pool. */
+    List<ListenerConfig.Kernel> forwardedTo(String pool) {
+        return forwarded.getOrDefault(pool, List.of());
+    }
+
+    /**
+     * The first whose clients do not have a connection of their own to the pool, such as {@code route api}, or null.
+     */
+    @Nullable
+    String withoutConnections(String pool) {
+        String user = requests.get(pool);
+        return user == null ? datagrams.get(pool) : user;
+    }
+}

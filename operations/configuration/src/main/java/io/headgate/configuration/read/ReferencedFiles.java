@@ -1,0 +1,296 @@
+package io.headgate.configuration.read;
+
+import io.headgate.configuration.file.AllowedDirectories;
+import io.headgate.configuration.file.FileStamp;
+import io.headgate.configuration.model.ListenerConfig.Certificate;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.SourcePosition;
+import io.headgate.configuration.yaml.TextFile;
+import io.headgate.configuration.yaml.TextRule;
+import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.pki.CertificateValidity;
+import io.headgate.pki.CertifiedKey;
+import io.headgate.pki.PemFile;
+import io.headgate.pki.TrustedCas;
+import io.headgate.proxy.tls.TlsLibrary;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.security.InvalidKeyException;
+import java.security.PrivateKey;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the files that a configuration names. Relative names are taken from the configuration's folder.
+ *
+ * @param folder absolute
+ * @param now when certificates have to be valid
+ * @param opening told of each file that matters to what comes of the reading, before it is looked at
+ * @param accepted what has been compiled before
+ * @param missing what to make of certificates, keys and authorities that are not there
+ * @param bounds where the files have to be; null: anywhere
+ * @param isFromOthers whether others than the node's owner write the configuration: they may not have it run any
+ *     program
+ */
+public record ReferencedFiles(
+        Path folder,
+        Instant now,
+        Consumer<Path> opening,
+        ConfigCache accepted,
+        Missing missing,
+        @Nullable AllowedDirectories bounds,
+        boolean isFromOthers) {
+
+    /** What to make of a file that is not there. */
+    public enum Missing {
+        /** It is an error: who reads this serves it. */
+        REFUSED,
+        /** The author is warned: it has to be where this will be served. */
+        ELSEWHERE
+    }
+
+    /** For who serves what it reads: a file that is not there is an error. */
+    public ReferencedFiles(Path folder, Instant now, Consumer<Path> opening, ConfigCache accepted) {
+        this(folder, now, opening, accepted, Missing.REFUSED, /* bounds= */ null, /* isFromOthers= */ false);
+    }
+
+    /** The same for a configuration from elsewhere, of which files of some folders only are taken; null: of any. */
+    public ReferencedFiles within(@Nullable AllowedDirectories folders) {
+        return new ReferencedFiles(folder, now, opening, accepted, missing, folders, /* isFromOthers= */ true);
+    }
+
+    /**
+     * For a file of which nothing is kept from the reading before.
+     *
+     * @param opening told of each file before it is looked at
+     */
+    public static ReferencedFiles beside(Path file, Consumer<Path> opening) {
+        Path folder = file.toAbsolutePath().normalize().getParent();
+        return new ReferencedFiles(
+                folder == null ? Path.of("").toAbsolutePath() : folder, Instant.now(), opening, new ConfigCache());
+    }
+
+    /** A million networks. */
+    private static final long MAX_MAP_BYTES = 64 << 20;
+
+    /** A file to append to: its folder exists and it is not itself a folder. */
+    @Nullable
+    Path writable(YamlValue value) {
+        Path path = path(value);
+        if (path == null) {
+            return null;
+        }
+        Path parent = path.getParent();
+        if (parent == null || !Files.isDirectory(parent)) {
+            String problem = path + ": its folder does not exist (expected: a file in an existing folder";
+            if (missing == Missing.REFUSED) {
+                return value.error(Kind.FILE, problem + ")");
+            }
+            value.warning(Kind.FILE, problem + " of every node)");
+            return path;
+        }
+        if (Files.isDirectory(path)) {
+            return value.error(Kind.FILE, path + " is a folder (expected: a file, or - for the standard output)");
+        }
+        if (!Files.isWritable(Files.exists(path) ? path : parent)) {
+            // Whoever serves this may be another user than who checks it.
+            value.warning(
+                    Kind.FILE,
+                    path + " cannot be written by " + System.getProperty("user.name")
+                            + " (expected: a file that who serves this can append to)");
+        }
+        return path;
+    }
+
+    /** The machine's authorities matter: they are read anew when they change, or are there at last. */
+    Path systemAuthorities() {
+        TrustedCas.systemFiles().forEach(opening);
+        return TrustedCas.SYSTEM;
+    }
+
+    /** A PEM file of one or more certificates, or the word {@code system}. */
+    @Nullable
+    Path authorities(YamlValue value) {
+        if (value.isWord("system")) {
+            return systemAuthorities();
+        }
+        Path path = path(value);
+        if (path == null || isElsewhere(path, value)) {
+            return path;
+        }
+        opening.accept(path);
+        return read(path, value, PemFile::certificates) == null ? null : path;
+    }
+
+    /** Whether a file has to be on the nodes and is not here, which is told. */
+    boolean isElsewhere(Path path, YamlValue value) {
+        boolean isElsewhere = missing == Missing.ELSEWHERE && !Files.exists(path);
+        if (isElsewhere) {
+            value.warning(
+                    Kind.FILE,
+                    path.getFileName() + " is not here (expected: a file of every node, beside its own configuration)");
+        }
+        return isElsewhere;
+    }
+
+    /**
+     * A certificate chain and its key.
+     *
+     * @param separateKey null: the key stands beside the certificates
+     */
+    @Nullable
+    Certificate certificate(SourcePosition at, YamlValue cert, @Nullable YamlValue separateKey) {
+        YamlValue key = separateKey == null ? cert : separateKey;
+        Path certPath = path(cert);
+        Path keyPath = separateKey == null ? certPath : path(separateKey);
+        if (certPath == null || keyPath == null) {
+            return null;
+        }
+        boolean isElsewhere = isElsewhere(certPath, cert);
+        if (separateKey != null) {
+            isElsewhere |= isElsewhere(keyPath, key);
+        }
+        if (isElsewhere) {
+            return new Certificate(at, certPath, keyPath, /* certified= */ null);
+        }
+        var sources = new ConfigCache.KeySources(certPath, stamp(certPath), keyPath, stamp(keyPath));
+        CertifiedKey known = accepted.key(sources);
+        CertifiedKey certified = known == null ? certified(certPath, cert, keyPath, key) : known;
+        if (certified == null) {
+            return null;
+        }
+        accepted.keep(sources, certified);
+        warnOfValidity(cert, certified.leaf());
+        return new Certificate(at, certPath, keyPath, certified);
+    }
+
+    private Optional<FileStamp> stamp(Path path) {
+        opening.accept(path);
+        return FileStamp.of(path);
+    }
+
+    private static @Nullable CertifiedKey certified(Path certPath, YamlValue cert, Path keyPath, YamlValue key) {
+        TlsLibrary.expect();
+        List<X509Certificate> chain = read(certPath, cert, PemFile::certificates);
+        PrivateKey privateKey = read(keyPath, key, PemFile::privateKey);
+        if (chain == null || privateKey == null) {
+            return null;
+        }
+        try {
+            CertifiedKey certified = CertifiedKey.of(privateKey, chain);
+            // Needed when clients ask for a name: here it can be told where they stand.
+            certified.leaf().getSubjectAlternativeNames();
+            return certified;
+        } catch (InvalidKeyException e) {
+            return key.error(Kind.FILE, keyPath + " " + e.getMessage());
+        } catch (CertificateParsingException e) {
+            return cert.error(
+                    Kind.FILE, certPath + ": " + e.getMessage() + " (expected: a certificate whose names can be read)");
+        }
+    }
+
+    /** A part of a PEM file. */
+    @FunctionalInterface
+    private interface Part<T> {
+        T of(PemFile file) throws IOException;
+    }
+
+    private static <T> @Nullable T read(Path path, YamlValue value, Part<T> part) {
+        try {
+            return part.of(PemFile.read(path));
+        } catch (IOException e) {
+            return value.error(Kind.FILE, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void warnOfValidity(YamlValue cert, X509Certificate leaf) {
+        CertificateValidity validity = CertificateValidity.of(leaf);
+        String concern = validity.concern(now);
+        if (concern != null) {
+            boolean isValid = !now.isBefore(validity.from()) && !now.isAfter(validity.until());
+            cert.warning(
+                    Kind.FILE,
+                    "the certificate " + concern + " (expected: "
+                            + (isValid ? "another one by then)" : "one that is valid now)"));
+        }
+    }
+
+    /** A file that others read. */
+    @Nullable
+    Path file(YamlValue value) {
+        Path path = path(value);
+        if (path != null) {
+            opening.accept(path);
+        }
+        return path;
+    }
+
+    /** What is in a map file. */
+    @Nullable
+    String mapText(Path path, YamlValue value) {
+        byte[] bytes = bytes(path, value, MAX_MAP_BYTES, "a map file");
+        try {
+            return bytes == null ? null : TextFile.decode(bytes);
+        } catch (TextFile.Undecodable e) {
+            return value.error(Kind.FILE, path + ", " + e.getMessage());
+        }
+    }
+
+    /** A program to be run: a file, or, where the node's owner names it, also what the system finds by its name. */
+    void program(YamlValue value) {
+        String name = value.text(TextRule.FILE);
+        if (name == null || (!isFromOthers && name.indexOf('/') < 0)) {
+            return;
+        }
+        if (isFromOthers && bounds == null) {
+            value.error(
+                    Kind.FILE,
+                    name + ": a program of the shared configuration (expected: node.files in this node's own file, with"
+                            + " the folder that the program is in)");
+            return;
+        }
+        Path path = path(value);
+        if (path != null && !isElsewhere(path, value) && !(Files.isRegularFile(path) && Files.isExecutable(path))) {
+            value.error(Kind.FILE, path + " (expected: a program that can be run)");
+        }
+    }
+
+    private @Nullable Path path(YamlValue value) {
+        String name = value.text(TextRule.FILE);
+        if (name == null) {
+            return null;
+        }
+        try {
+            Path path = folder.resolve(name).normalize();
+            return bounds == null || bounds.hold(path, value.at())
+                    ? path
+                    : value.error(
+                            Kind.FILE,
+                            path + " (expected: a file in " + bounds + ", as this node's node.files has it)");
+        } catch (InvalidPathException e) {
+            return value.wrong("a file name: " + e.getReason());
+        }
+    }
+
+    private static byte @Nullable [] bytes(Path path, YamlValue value, long maxBytes, String expected) {
+        try {
+            if (!Files.exists(path)) {
+                return value.error(Kind.FILE, path + " does not exist (expected: " + expected + ")");
+            }
+            if (!Files.isRegularFile(path) || Files.size(path) > maxBytes) {
+                return value.error(Kind.FILE, path + " (expected: " + expected + " of at most " + maxBytes + " bytes)");
+            }
+            return Files.readAllBytes(path);
+        } catch (IOException e) {
+            return value.error(
+                    Kind.FILE, path + " cannot be read: " + e + " (expected: " + expected + " that can be read)");
+        }
+    }
+}

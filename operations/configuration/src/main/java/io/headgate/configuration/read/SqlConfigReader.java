@@ -1,0 +1,49 @@
+package io.headgate.configuration.read;
+
+import io.headgate.configuration.model.AdminConfig;
+import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.model.SqlConfig;
+import io.headgate.configuration.yaml.YamlSection;
+import io.headgate.configuration.yaml.YamlValue;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/** Reads where clients of PostgreSQL may ask. */
+public final class SqlConfigReader {
+    private static final String PLACE_EXPECTED = "a loopback address, such as 127.0.0.1:5432, or cert and key beside"
+            + " it, and client-ca or admin.tokens for who may ask";
+
+    private SqlConfigReader() {}
+
+    /**
+     * The section {@code sql}, which nodes with a shared configuration may have in a file of their own; null if it is
+     * refused.
+     *
+     * @param admin whose tokens are passwords; null: there are none
+     */
+    public static @Nullable SqlConfig read(YamlSection section, ReferencedFiles files, @Nullable AdminConfig admin) {
+        InetSocketAddress bind = section.require("bind", AddressReader::bind);
+        YamlValue cert = section.find("cert");
+        YamlValue key = section.find("key");
+        if (cert == null) {
+            for (String alone : new String[] {"key", "client-ca"}) {
+                section.conflict(alone, "alone (expected: cert beside it)");
+            }
+        }
+        ListenerConfig.Certificate certificate = cert == null ? null : files.certificate(section.at(), cert, key);
+        Path authority = cert == null ? null : section.read("client-ca", files::authorities);
+        int connections = section.integer("connections", SqlConfig.DEFAULT_CONNECTIONS, SqlConfig.CONNECTIONS);
+        boolean isRead = (cert == null || certificate != null)
+                && (cert == null || section.has("client-ca") == (authority != null));
+        if (bind == null || !isRead) {
+            return null;
+        }
+        boolean knowsClients =
+                authority != null || (admin != null && !admin.tokens().isEmpty());
+        if (!bind.getAddress().isLoopbackAddress() && (certificate == null || !knowsClients)) {
+            return section.read("bind", value -> value.wrong(PLACE_EXPECTED));
+        }
+        return new SqlConfig(section.at(), bind, certificate, authority, connections);
+    }
+}

@@ -1,0 +1,255 @@
+package io.headgate.configuration.read;
+
+import io.headgate.configuration.model.AccessLogConfig;
+import io.headgate.configuration.model.AdminConfig;
+import io.headgate.configuration.model.AdminRole;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.DnsConfig;
+import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.model.NamedObjects;
+import io.headgate.configuration.model.ObjectKind;
+import io.headgate.configuration.model.SqlConfig;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.DeclaredNames;
+import io.headgate.configuration.yaml.TextRule;
+import io.headgate.configuration.yaml.YamlSection;
+import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.configuration.yaml.YamlValue.Named;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the top level: names first, so that everything after can refer to them. */
+public final class TopLevelReader {
+
+    private static final TextRule HASH =
+            new TextRule(Pattern.compile("[0-9a-f]{64}"), 64, "what headgate token prints: 64 hexadecimal digits");
+
+    private final ReferencedFiles files;
+
+    public TopLevelReader(ReferencedFiles files) {
+        this.files = files;
+    }
+
+    public @Nullable Configuration read(YamlSection top) {
+        top.notHere("of the file of a node that shares its configuration", "store", "node");
+        var objects = new NamedObjectsReader(top);
+        // A node may do nothing but answer DNS.
+        List<Named> listenerNames = NamedObjectsReader.named(
+                top.has("dns") ? top.find("listeners") : top.require("listeners", value -> value));
+        List<Named> hostNames = NamedObjectsReader.named(top.find("hosts"));
+        List<Named> poolNames = NamedObjectsReader.named(top.find("pools"));
+        DeclaredNames sites = objects.names(ObjectKind.SITES);
+        DeclaredNames limits = objects.names(ObjectKind.LIMITS);
+        DeclaredNames listeners = new DeclaredNames("listener", listenerNames);
+        DeclaredNames pools = new DeclaredNames("pool", poolNames);
+
+        NamedObjects named = objects.read();
+        var maps = new DnsMapReader(sites, files).read(top.find("dns"));
+        var admin = top.read("admin", value -> value.object(section -> admin(section, files)));
+        var sql = top.read("sql", value -> value.object(section -> SqlConfigReader.read(section, files, admin)));
+        var accessLog = top.read("access-log", value -> value.object(section -> accessLog(section, files)));
+        var announce = top.duration("announce", Configuration.DEFAULT_ANNOUNCE, Configuration.ANNOUNCE);
+        var drain = top.duration("drain", Configuration.DEFAULT_DRAIN, Configuration.DRAIN);
+        var tunnelDrain = tunnelDrain(top, drain);
+        var inquiries = new RateLimitListenerReader(limits, named.all(ObjectKind.LIMITS), files);
+        var listenerConfigs = NamedObjectsReader.all(listenerNames, new ListenerReader(pools, inquiries, files)::read);
+        var hostConfigs = new HostReader(
+                        listeners,
+                        withoutHosts(listenerConfigs),
+                        pools,
+                        limits,
+                        new HostDnsReader(sites, named.all(ObjectKind.SITES), maps),
+                        files.accepted())
+                .read(hostNames);
+        var dns = top.read("dns", value -> value.object(new DnsConfigReader(maps, hostConfigs, files)::read));
+        var users = new PoolReferences(listenerConfigs, hostConfigs);
+        var scaled = new ScalingValidator(
+                NamedObjectsReader.named(top.find(ObjectKind.SCALING.key())),
+                named.all(ObjectKind.SCALING),
+                pools,
+                sites,
+                users,
+                files);
+        var poolConfigs =
+                NamedObjectsReader.all(poolNames, new PoolReader(sites, limits, users, scaled::isFilled, files)::read);
+
+        if (!top.has("dns")) {
+            warnOfUnansweredHosts(hostNames);
+        }
+        Map<String, Named> entries = new HashMap<>();
+        listenerNames.forEach(entry -> entries.put(entry.name(), entry));
+        refuseOverlaps(top, admin, sql, dns, listenerConfigs, entries);
+        pools.warnOfUnused();
+        objects.warnOfUnused();
+        warnOfIdleListeners(listenerConfigs, hostConfigs, entries);
+        if (listenerNames.isEmpty()) {
+            top.read("listeners", value -> value.isMapping() ? value.wrong("at least one listener") : null);
+        }
+        if (listenerConfigs.isEmpty() && dns == null) {
+            return null;
+        }
+        return new Configuration(
+                top.at(),
+                named,
+                admin,
+                sql,
+                accessLog,
+                announce,
+                drain,
+                tunnelDrain,
+                dns,
+                listenerConfigs,
+                hostConfigs,
+                poolConfigs);
+    }
+
+    private static Duration tunnelDrain(YamlSection top, Duration drain) {
+        Duration tunnelDrain = top.duration("tunnel-drain", drain, Configuration.TUNNEL_DRAIN);
+        if (tunnelDrain.compareTo(drain) < 0) {
+            top.conflict("tunnel-drain", "shorter than drain (expected: at least " + drain.toSeconds() + "s)");
+        }
+        return tunnelDrain;
+    }
+
+    /**
+     * The section {@code admin}, which nodes with a shared configuration have in a file of their own; null if it is
+     * refused.
+     */
+    public static @Nullable AdminConfig admin(YamlSection section, ReferencedFiles files) {
+        InetSocketAddress bind = section.require("bind", AddressReader::bind);
+        YamlValue cert = section.find("cert");
+        YamlValue key = section.find("key");
+        if (cert == null && key != null) {
+            section.conflict("key", "alone (expected: cert beside it)");
+        }
+        ListenerConfig.Certificate certificate = cert == null ? null : files.certificate(section.at(), cert, key);
+        List<AdminConfig.Token> tokens = section.read("tokens", List.of(), TopLevelReader::tokens);
+        if (bind == null || (cert != null && certificate == null)) {
+            return null;
+        }
+        if (!bind.getAddress().isLoopbackAddress() && (certificate == null || tokens.isEmpty())) {
+            return section.read(
+                    "bind",
+                    value -> value.wrong(
+                            "a loopback address, such as 127.0.0.1:9901, or cert, key and tokens beside it"));
+        }
+        return new AdminConfig(section.at(), bind, certificate, tokens);
+    }
+
+    private static List<AdminConfig.Token> tokens(YamlValue value) {
+        return NamedObjectsReader.all(value.named(), entry -> {
+            if (!TextRule.NAME.accepts(entry.name())) {
+                entry.refuseName(
+                        Kind.VALUE, YamlValue.shown(entry.name()) + " (expected: " + TextRule.NAME.expected() + ")");
+            }
+            return entry.value().object(section -> {
+                AdminRole role = section.require("role", its -> its.word(AdminRole.values()));
+                String hash = section.require("sha256", its -> its.text(HASH));
+                return role == null || hash == null ? null : new AdminConfig.Token(entry.name(), role, hash);
+            });
+        });
+    }
+
+    /** The section {@code access-log}, as {@link #admin}. */
+    public static @Nullable AccessLogConfig accessLog(YamlSection section, ReferencedFiles files) {
+        YamlValue path = section.require("path", value -> value);
+        if (path == null) {
+            return null;
+        }
+        if (path.isWord("-")) {
+            return new AccessLogConfig.StandardOutput(section.at());
+        }
+        var file = files.writable(path);
+        return file == null ? null : new AccessLogConfig.File(section.at(), file);
+    }
+
+    /** Names of listeners that take no requests for hosts, with what they speak. */
+    private static Map<String, String> withoutHosts(List<ListenerConfig> listeners) {
+        Map<String, String> others = new HashMap<>();
+        for (ListenerConfig listener : listeners) {
+            if (!(listener instanceof ListenerConfig.Http)) {
+                others.put(listener.name(), listener.protocol());
+            }
+        }
+        return others;
+    }
+
+    /** A port of TCP and the same port of UDP are two. */
+    private static void refuseOverlaps(
+            YamlSection top,
+            @Nullable AdminConfig admin,
+            @Nullable SqlConfig sql,
+            @Nullable DnsConfig dns,
+            List<ListenerConfig> listeners,
+            Map<String, Named> entries) {
+        var taken = new BoundAddresses();
+        var takenByUdp = new BoundAddresses();
+        if (admin != null) {
+            taken.take("admin", admin.bind());
+        }
+        YamlValue sqlSection = top.find("sql");
+        if (sql != null && sqlSection != null && taken.take("sql", sql.bind()) != null) {
+            sqlSection.error(
+                    Kind.DUPLICATE,
+                    BoundAddresses.shown(sql.bind()) + " is taken by admin (expected: an address and port of its own)");
+        }
+        if (dns != null) {
+            for (InetSocketAddress bind : dns.bind()) {
+                taken.take("dns", bind);
+                takenByUdp.take("dns", bind);
+            }
+        }
+        for (ListenerConfig listener : listeners) {
+            String earlier = (listener.protocol().equals("udp") ? takenByUdp : taken)
+                    .take("listeners." + listener.name(), listener.bind());
+            Named entry = entries.get(listener.name());
+            if (earlier != null && entry != null) {
+                String bind = BoundAddresses.shown(listener.bind());
+                entry.value()
+                        .problems()
+                        .error(
+                                Kind.DUPLICATE,
+                                listener.source(),
+                                entry.value().path() + ".bind",
+                                bind + " is taken by " + earlier + " (expected: an address and port of its own)");
+            }
+        }
+    }
+
+    private static void warnOfUnansweredHosts(List<Named> hosts) {
+        for (Named host : hosts) {
+            YamlValue dns = host.value().peek("dns");
+            if (dns != null) {
+                dns.warning(Kind.UNUSED, "no DNS is served here (expected: a top-level dns with a zone for the name)");
+            }
+        }
+    }
+
+    private static void warnOfIdleListeners(
+            List<ListenerConfig> listeners, List<HostConfig> hosts, Map<String, Named> entries) {
+        Set<String> serving = new HashSet<>();
+        hosts.forEach(host -> serving.addAll(host.listeners()));
+        for (ListenerConfig listener : listeners) {
+            if (!(listener instanceof ListenerConfig.Http http)) {
+                continue;
+            }
+            boolean redirects =
+                    http.transport() instanceof ListenerConfig.Transport.ClearText(var redirect) && redirect != null;
+            Named entry = entries.get(listener.name());
+            if (!redirects && !serving.contains(listener.name()) && entry != null) {
+                entry.value()
+                        .problems()
+                        .warning(
+                                Kind.UNUSED, entry.keyAt(), entry.value().path(), "no host is served on this listener");
+            }
+        }
+    }
+}

@@ -1,0 +1,8 @@
+package io.headgate.configuration.yaml;
+
+/** A choice that is written as one word in the configuration. */
+public interface ConfigKeyword {
+
+    /** As written: lower case with hyphens. */
+    String word();
+}

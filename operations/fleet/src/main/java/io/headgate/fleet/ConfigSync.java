@@ -1,0 +1,201 @@
+package io.headgate.fleet;
+
+import io.headgate.configuration.objects.ConfigObjectId;
+import io.headgate.fleet.config.ConfigRepository;
+import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.leader.ControllerContext;
+import io.headgate.fleet.leader.ControllerRunner;
+import io.headgate.fleet.leader.SingletonController;
+import io.headgate.fleet.membership.LocalConfigCopy;
+import io.headgate.fleet.membership.NodeRegistry;
+import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.secrets.FleetSecrets;
+import io.headgate.fleet.secrets.SecretRepository;
+import io.headgate.store.IsolationLevel;
+import io.headgate.store.LeaseHold;
+import io.headgate.store.Store;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node does at the store, again and again: takes the newest configuration over, says how it is, hears who the
+ * others are, and takes part in the loops. Blocks; confined to one thread. Made anew for each connection; closing it
+ * takes the node's report away.
+ */
+public final class ConfigSync implements AutoCloseable {
+    /** A node that has ended is listed for so long. */
+    private static final Duration REPORT_LEASE = Duration.ofSeconds(10);
+
+    private final Store store;
+    private final ConfigRepository shared;
+    private final List<ControllerRunner<?>> loops = new ArrayList<>();
+    private final SecretRepository sharedSecrets;
+    private final NodeRegistry roster;
+    private final RandomGenerator random;
+
+    /** As they were when the store was asked last. */
+    private FleetSecrets secrets;
+
+    private @Nullable LeaseHold lease;
+    private @Nullable NodeReport published;
+
+    /**
+     * Begins.
+     *
+     * @param loops that this node takes part in; they remember from one connection to the next
+     * @param random draws the nodes' secret if this node is the first
+     */
+    public ConfigSync(String node, Store store, List<? extends SingletonController<?>> loops, RandomGenerator random) {
+        this.store = store;
+        shared = new ConfigRepository(store);
+        loops.forEach(loop -> this.loops.add(new ControllerRunner<>(loop, node)));
+        sharedSecrets = new SecretRepository(store);
+        roster = new NodeRegistry(store);
+        this.random = random;
+        secrets = sharedSecrets.read(random);
+    }
+
+    /** The nodes' secrets as they are now. */
+    FleetSecrets secrets() {
+        secrets = sharedSecrets.read(random);
+        return secrets;
+    }
+
+    /**
+     * The newest revision. Of what {@code before} has only what has changed is read.
+     *
+     * @param told what a watch has said; null: the store is asked
+     * @return {@code before} if there is no other
+     */
+    public @Nullable LocalConfigCopy newest(
+            @Nullable LocalConfigCopy before, ConfigRepository.@Nullable WatchUpdate told) {
+        if (told != null && before != null && told.number() <= before.revision().number()) {
+            return before; // it has been asked for meanwhile
+        }
+        ConfigRepository.WatchUpdate news =
+                told == null ? new ConfigRepository.WatchUpdate(shared.head(), Map.of()) : told;
+        String head = news.head();
+        if (head.isEmpty() || (before != null && before.revision().head().equals(head))) {
+            return before;
+        }
+        ConfigRevision revision = shared.at(news, before == null ? ConfigRevision.NONE : before.revision());
+        SortedMap<String, String> objects = new TreeMap<>();
+        List<ConfigObjectId> changes = new ArrayList<>();
+        revision.objects().forEach((id, its) -> {
+            ConfigRevision.ObjectRef had =
+                    before == null ? null : before.revision().objects().get(id);
+            String text = before == null ? null : before.objects().get(id);
+            if (had != null && text != null && had.batch().equals(its.batch())) {
+                objects.put(id, text);
+            } else {
+                changes.add(ConfigObjectId.parse(id));
+            }
+        });
+        shared.texts(revision, changes, news).forEach((id, text) -> objects.put(id.toString(), text));
+        return LocalConfigCopy.of(revision, objects, secrets);
+    }
+
+    /**
+     * Says how this node is, unless it has.
+     *
+     * @return false if another node says that it is this one; then this one is not listed
+     */
+    public boolean report(NodeReport report) {
+        LeaseHold held = lease;
+        if (held == null || !held.isHeld()) {
+            held = store.lease(REPORT_LEASE);
+            lease = held;
+            published = null;
+        }
+        if (report.equals(published)) {
+            return true;
+        }
+        boolean isListed = true;
+        if (published == null) {
+            isListed = publish(report, held.id());
+        } else {
+            // Nobody else writes there while this node does.
+            store.put(report.key(), report.value(), held.id());
+        }
+        published = isListed ? report : null;
+        return isListed;
+    }
+
+    /** Whether there was no other node of that name. One with the same identity was this one, before it ended. */
+    private boolean publish(NodeReport report, long lease) {
+        return store.run(IsolationLevel.SERIALIZABLE, transaction -> {
+            boolean isAnothers = transaction
+                    .get(report.key())
+                    .filter(there -> there.lease() != lease
+                            && !report.identity()
+                                    .equals(NodeReport.of(there.value()).identity()))
+                    .isPresent();
+            if (!isAnothers) {
+                transaction.put(report.key(), report.value(), lease);
+            }
+            return !isAnothers;
+        });
+    }
+
+    /** Who says how it is. */
+    public List<NodeReport> nodes() {
+        return NodeReport.all(store);
+    }
+
+    /**
+     * Has each loop look once, and act if it is this node's turn; after {@link #report}. A node whose name is another
+     * one's takes no part: it would take the turn away from that one.
+     */
+    public void runLoops(LocalConfigCopy newest, List<NodeReport> nodes, long nowNanos, Instant now) {
+        LeaseHold held = lease;
+        if (held != null && published != null) {
+            var sight = new ControllerContext(store, newest, nodes, held.id(), nowNanos, now);
+            loops.forEach(loop -> loop.look(sight, held.id()));
+        }
+    }
+
+    /** Leaves the loops to other nodes, until {@link #runLoops} is called again. */
+    void restLoops() {
+        loops.forEach(ControllerRunner::rest);
+    }
+
+    /** Takes the next step of a change of the nodes' secret, if it is due. */
+    void keepSecrets(List<NodeReport> nodes, Instant now) {
+        secrets = sharedSecrets.step(secrets, nodes, now);
+    }
+
+    /**
+     * Takes note of who has come and who has gone. An etcd whose roles were made for an earlier release may not let
+     * this node write that down: then it does without, as it needs the list for nothing.
+     */
+    public void keepRoster(List<NodeReport> nodes, Instant now) {
+        try {
+            roster.look(nodes, now);
+        } catch (IllegalStateException _) {
+            // Other nodes may be allowed to.
+        }
+    }
+
+    /** Says that this node stops, so that nobody looks for what has killed it. */
+    void leave(Instant now) {
+        NodeReport last = published;
+        LeaseHold held = lease;
+        if (last != null && held != null) {
+            roster.stopped(last, held.id(), now);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (lease != null) {
+            lease.close();
+        }
+    }
+}

@@ -1,0 +1,404 @@
+package io.headgate.fleet;
+
+import io.headgate.balance.CookieSecret;
+import io.headgate.configuration.ConfigReader;
+import io.headgate.configuration.ConfigResult;
+import io.headgate.configuration.ConfigSource;
+import io.headgate.configuration.compile.PersistenceSecretSource;
+import io.headgate.configuration.error.Attempt;
+import io.headgate.configuration.file.AllowedDirectories;
+import io.headgate.configuration.objects.ConfigObjectId;
+import io.headgate.configuration.objects.ConfigObjects;
+import io.headgate.configuration.read.BoundAddresses;
+import io.headgate.configuration.read.ConfigCache;
+import io.headgate.configuration.read.ReferencedFiles;
+import io.headgate.configuration.yaml.SourcePosition;
+import io.headgate.configuration.yaml.YamlNode.Mapping;
+import io.headgate.configuration.yaml.YamlNode.Member;
+import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.leader.SingletonController;
+import io.headgate.fleet.membership.HealthGossipNode;
+import io.headgate.fleet.membership.LocalConfigCopy;
+import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.membership.SharedConfigRow;
+import io.headgate.fleet.secrets.FleetCipher;
+import io.headgate.fleet.secrets.FleetSecrets;
+import io.headgate.fleet.secrets.NodeKeyring;
+import io.headgate.pki.PrivateFiles;
+import io.headgate.proxy.Proxy;
+import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The configuration of a node that shares it with others. A {@link StoreFollower} follows the store; the command's
+ * thread reads what that has found.
+ *
+ * <p>The store is never needed to serve. What came into force last is kept in the node's data folder: a node that
+ * starts while the store does not answer serves that, and a node that loses the store goes on as it is. Both say so.
+ */
+public final class SharedConfigSource implements ConfigSource, PersistenceSecretSource, AutoCloseable {
+    private static final Duration KEPT_AFTER = Duration.ofSeconds(5);
+
+    private final NodeIdentity node;
+
+    /** What the node's own file says at the time. */
+    private final Supplier<? extends NodeOverrides> own;
+
+    private final Path file;
+    private final Path data;
+    private final EventLog events;
+    private final Runnable changed;
+    private final StoreFollower follower;
+    private final LocalCopyWriter keeper;
+    private final NodeKeyring secrets = new NodeKeyring(this::tell);
+
+    /** Of the secrets that are in use; null before there are any. Guarded by this. */
+    private FleetSecrets.@Nullable Known knownSecrets;
+
+    /** What came into force last; null for nothing. Written by the command's thread, read by any. */
+    private volatile @Nullable LocalConfigCopy inForce;
+
+    /** As the store said last; written by the follower's thread, read by any. */
+    private volatile List<NodeReport> nodes = List.of();
+
+    /** Told who the nodes are; null before there is one. */
+    private volatile @Nullable HealthGossipNode gossip;
+
+    /** Whether another process of this node is there for the others. Confined to the command's thread. */
+    private boolean waits;
+
+    // Confined to the command's thread.
+    private @Nullable LocalConfigCopy read;
+    private Map<String, Read> members = new HashMap<>();
+
+    /** An object, and where what it was read from is kept. */
+    private record Read(ConfigRevision.ObjectRef kept, Member member) {}
+
+    /** Of the configuration that was read last. */
+    private List<NodeReport.ZoneSerial> zones = List.of();
+
+    /**
+     * Begins to follow the store.
+     *
+     * @param own what the node says itself of the configuration, at the time
+     * @param file the node's own
+     * @param loops that this node takes part in
+     * @param data where the last configuration is kept
+     * @param waits whether another process is there for the others, until {@link #takeOver}
+     * @param changed told when there is another configuration to read; must not wait
+     */
+    public SharedConfigSource(
+            NodeIdentity node,
+            Supplier<? extends NodeOverrides> own,
+            List<? extends SingletonController<?>> loops,
+            Path file,
+            Path data,
+            boolean waits,
+            EventLog events,
+            Runnable changed) {
+        this.node = node;
+        this.own = own;
+        this.file = file;
+        this.data = data;
+        this.events = events;
+        this.changed = changed;
+        this.waits = waits;
+        LocalConfigCopy kept = LocalConfigCopy.in(data).orElse(null);
+        keeper = new LocalCopyWriter(data, kept, KEPT_AFTER, events);
+        if (kept != null) {
+            secrets.take(kept.secrets());
+        }
+        follower = new StoreFollower(
+                node,
+                loops,
+                kept,
+                NodeReport.starting(node.name(), node.site(), identity(), gossipAddress()),
+                events,
+                new Following());
+        follower.beSilent(waits);
+        follower.start();
+    }
+
+    /** What the follower tells. */
+    private final class Following implements StoreFollower.Owner {
+        @Override
+        public void take(LocalConfigCopy newest) {
+            synchronized (SharedConfigSource.this) {
+                SharedConfigSource.this.notifyAll();
+            }
+            changed.run();
+        }
+
+        @Override
+        public void meet(List<NodeReport> found) {
+            nodes = List.copyOf(found);
+            HealthGossipNode joined = gossip;
+            if (joined != null) {
+                joined.nodes(found);
+            }
+        }
+
+        @Override
+        public void take(FleetSecrets newest) {
+            secrets.take(newest);
+        }
+
+        @Override
+        public FleetSecrets.Known known() {
+            return secrets.now().known(present());
+        }
+    }
+
+    /** The nodes that are there, this one included, as the store said when it was asked last. */
+    public List<NodeReport> nodes() {
+        return nodes;
+    }
+
+    /** By which nodes know one another. */
+    public FleetCipher seal() {
+        return secrets;
+    }
+
+    private List<String> present() {
+        HealthGossipNode joined = gossip;
+        return joined == null ? List.of() : joined.present();
+    }
+
+    /** Other secrets are in use than before. On whichever thread has brought them. */
+    private void tell(FleetSecrets now) {
+        FleetSecrets.Known known = now.known(List.of());
+        boolean areOthers;
+        synchronized (this) {
+            areOthers = knownSecrets != null && !known.areSameSecrets(knownSecrets);
+            knownSecrets = known;
+        }
+        if (areOthers) {
+            events.publish(NodeEvent.Kind.SECRET, now.summary(), now.fields());
+        }
+        LocalConfigCopy served = inForce;
+        if (served != null) {
+            keeper.keep(served.with(now));
+        }
+    }
+
+    /** What an operator is told. */
+    public SharedConfigRow status() {
+        LocalConfigCopy found = follower.newest();
+        StoreFollower.Link now = follower.link();
+        AllowedDirectories files = own.get().files();
+        boolean isUp = now != null && now.isUp();
+        return new SharedConfigRow(
+                node.name(),
+                node.site(),
+                node.store().toString(),
+                files == null ? null : files.toString(),
+                isUp,
+                isUp ? null : now == null ? "it has not answered yet" : now.why(),
+                found == null ? 0 : found.revision().number(),
+                present(),
+                knownSecrets());
+    }
+
+    private synchronized FleetSecrets.@Nullable Known knownSecrets() {
+        return knownSecrets;
+    }
+
+    /**
+     * Without a file for it the node is another one after each start, and has to wait until its last report is gone.
+     */
+    private String identity() {
+        Path kept = data.resolve("node-identity");
+        try {
+            if (Files.notExists(kept)) {
+                PrivateFiles.replace(kept, UUID.randomUUID().toString().getBytes(StandardCharsets.US_ASCII));
+            }
+            return Files.readString(kept);
+        } catch (IOException e) {
+            events.publish(
+                    NodeEvent.Kind.PROBLEM, kept + ": " + e + " (expected: a file that the node can make and read)");
+            return UUID.randomUUID().toString();
+        }
+    }
+
+    private @Nullable String gossipAddress() {
+        InetSocketAddress address = node.gossip();
+        return address == null ? null : BoundAddresses.shown(address);
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // The command's thread.
+
+    /**
+     * Joins the nodes that share their health checks, if this one is to. There has to be a configuration, as the secret
+     * comes with it.
+     *
+     * @param desert told of the sites none of whose nodes answers; must not wait
+     * @throws IOException if the node's address cannot be had
+     */
+    public void join(Proxy proxy, Consumer<Set<String>> desert) throws IOException {
+        InetSocketAddress address = node.gossip();
+        LocalConfigCopy copy = follower.newest();
+        if (address != null && copy != null && gossip == null && !waits) {
+            var joined = new HealthGossipNode(node.name(), address, secrets, proxy, desert, events);
+            gossip = joined;
+            proxy.shareHealth(joined);
+        }
+    }
+
+    /** The node answers what other nodes ask at this address, {@code HOST:PORT}; null: it does not any more. */
+    public void answerAt(@Nullable String address) {
+        follower.report(follower.report().answering(address));
+    }
+
+    /** Has the node's loops look at once. Does not wait. */
+    public void lookAround() {
+        follower.lookAround();
+    }
+
+    /** Whether another process is there for the others, and for operators. */
+    public boolean waits() {
+        return waits;
+    }
+
+    /** The other process of this node has left: this one tells the store how it is, and joins as {@link #join} does. */
+    public void takeOver(Proxy proxy, Consumer<Set<String>> desert) throws IOException {
+        waits = false;
+        follower.beSilent(false);
+        join(proxy, desert);
+        proxy.divideHealthChecks();
+    }
+
+    /** Leaves it to another process to be there for the others. */
+    public void leave() {
+        follower.beSilent(true);
+        HealthGossipNode joined = gossip;
+        if (joined != null) {
+            joined.close();
+        }
+    }
+
+    /** Whether there is another configuration than the one that was read last. */
+    public boolean hasNext() {
+        LocalConfigCopy copy = follower.newest();
+        return copy != null && !copy.equals(read);
+    }
+
+    /** Waits until {@link #hasNext}, but not longer than this; gives whether it is so. */
+    public synchronized boolean awaitNext(Duration patience) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + patience.toNanos();
+        while (!hasNext()) {
+            long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+            if (leftMillis <= 0) {
+                return false;
+            }
+            wait(leftMillis);
+        }
+        return true;
+    }
+
+    /** Whether there is any configuration. */
+    public boolean hasAny() {
+        return follower.newest() != null;
+    }
+
+    @Override
+    public ConfigResult read(Consumer<Path> opening, ConfigCache accepted) {
+        LocalConfigCopy copy = follower.newest();
+        if (copy == null) {
+            throw new IllegalStateException("nothing to read (expected: awaitNext before)");
+        }
+        read = copy;
+        return switch (Attempt.at(() -> read(copy, opening, accepted))) {
+            case Attempt.Made<ConfigResult>(var result) -> result;
+            // Somebody else has written below /headgate/config.
+            case Attempt.Failed<ConfigResult>(var why) ->
+                ConfigReader.unreadable("revision " + copy.revision().number(), why);
+        };
+    }
+
+    private ConfigResult read(LocalConfigCopy copy, Consumer<Path> opening, ConfigCache accepted) {
+        Map<String, Read> used = new HashMap<>();
+        SortedMap<ConfigObjectId, Member> objects = new TreeMap<>();
+        copy.revision().objects().forEach((id, kept) -> {
+            Read its = members.get(id);
+            if (its == null || !its.kept.equals(kept)) {
+                String text = Objects.requireNonNull(copy.objects().get(id), id);
+                its = new Read(kept, ConfigObjects.member("revision " + kept.changed() + " of " + id, text));
+            }
+            used.put(id, its);
+            objects.put(ConfigObjectId.parse(id), its.member);
+        });
+        members = used;
+        Path folder = file.toAbsolutePath().normalize().getParent();
+        Mapping shared = ConfigObjects.join(
+                SourcePosition.wholeFile("revision " + copy.revision().number()), objects);
+        ConfigResult result = ConfigReader.read(
+                own.get().over(shared),
+                new ReferencedFiles(
+                                folder == null ? Path.of("").toAbsolutePath() : folder,
+                                Instant.now(),
+                                opening,
+                                accepted)
+                        .within(own.get().files()));
+        zones = result instanceof ConfigResult.Valid(var frontDoor, var _)
+                ? NodeReport.ZoneSerial.of(frontDoor)
+                : List.of();
+        return result;
+    }
+
+    @Override
+    public long revision(long before) {
+        LocalConfigCopy copy = read;
+        return copy == null ? before : copy.revision().number();
+    }
+
+    @Override
+    public void ended(List<String> problems) {
+        LocalConfigCopy copy = read;
+        if (copy == null) {
+            return;
+        }
+        NodeReport before = follower.report();
+        if (problems.isEmpty()) {
+            follower.report(before.serving(copy.revision(), Instant.now()).with(zones));
+            inForce = copy;
+            keeper.keep(copy.with(secrets.now()));
+        } else {
+            follower.report(before.refusing(copy.revision(), problems));
+        }
+    }
+
+    @Override
+    public Supplier<List<CookieSecret>> secrets() {
+        return secrets;
+    }
+
+    @Override
+    public void close() {
+        HealthGossipNode joined = gossip;
+        if (joined != null) {
+            joined.close();
+        }
+        follower.close();
+        keeper.close();
+    }
+}

@@ -1,0 +1,176 @@
+package io.headgate.fleet;
+
+import io.headgate.configuration.error.Attempt;
+import io.headgate.configuration.error.BackgroundSteps;
+import io.headgate.configuration.yaml.Json;
+import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.leader.SingletonController;
+import io.headgate.fleet.membership.LocalConfigCopy;
+import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.secrets.FleetSecrets;
+import io.headgate.pki.PrivateFiles;
+import io.headgate.store.Bytes;
+import io.headgate.store.EphemeralMember;
+import io.headgate.store.KeyRange;
+import io.headgate.store.KeyValue;
+import io.headgate.store.MemberStore;
+import io.headgate.store.Store;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs loops for a node that shares nothing with others. They find what they always do: a store, in which it is always
+ * this node's turn. It is in memory, and what is to outlive the process is kept in a file.
+ */
+public final class StandaloneControllerHost implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StandaloneControllerHost.class);
+
+    private static final Duration PERIOD = Duration.ofSeconds(2);
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    /** How long a process that was killed may have to begin again with what is older. */
+    private static final Duration KEPT_AFTER = Duration.ofSeconds(30);
+
+    /** Looks between two cuts of the store's history, which nobody reads. */
+    private static final int CUT_AFTER = 100;
+
+    /** More than a hundred loops would write. */
+    private static final int MOST_BYTES = 64 << 20;
+
+    private final String name;
+    private final @Nullable String site;
+    private final List<? extends SingletonController<?>> loops;
+    private final KeyRange kept;
+    private final Path file;
+    private final EphemeralMember member = new EphemeralMember();
+    private final MemberStore store = new MemberStore(member, PATIENCE);
+    private final Semaphore news = new Semaphore(0);
+    private final Thread thread;
+    private volatile boolean isClosed;
+
+    // Confined to the thread.
+    private SortedMap<String, String> inFile = new TreeMap<>();
+    private Instant written = Instant.EPOCH;
+
+    /** What is kept, by keys. */
+    private record Kept(SortedMap<String, String> values) {}
+
+    /**
+     * Begins.
+     *
+     * @param kept what outlives the process, but for what goes with the node
+     * @param file where
+     */
+    public StandaloneControllerHost(
+            String name,
+            @Nullable String site,
+            List<? extends SingletonController<?>> loops,
+            KeyRange kept,
+            Path file) {
+        this.name = name;
+        this.site = site;
+        this.loops = List.copyOf(loops);
+        this.kept = kept;
+        this.file = file;
+        thread = Thread.ofPlatform().daemon().name("headgate-loops").start(this::run);
+    }
+
+    /** Has the loops look at once. Does not wait. */
+    public void lookAround() {
+        news.release();
+    }
+
+    /** Where the loops find what they always do. Any thread may use it, and nobody else closes it. */
+    public Store store() {
+        return store;
+    }
+
+    private void run() {
+        restore();
+        NodeReport self = NodeReport.starting(name, site, name, null);
+        LocalConfigCopy nothing = LocalConfigCopy.of(ConfigRevision.NONE, new TreeMap<>(), FleetSecrets.first(""));
+        try (var visit = new ConfigSync(name, store, loops, new SecureRandom())) {
+            for (int looks = 1; !isClosed; looks++) {
+                boolean _ = BackgroundSteps.run("loops", () -> {
+                    boolean _ = visit.report(self);
+                    visit.runLoops(nothing, List.of(self), System.nanoTime(), Instant.now());
+                });
+                if (looks % CUT_AFTER == 0) {
+                    store.compact(member.keyspace().revision());
+                }
+                keep(/* isLast= */ false);
+                if (news.tryAcquire(PERIOD.toNanos(), TimeUnit.NANOSECONDS)) {
+                    news.drainPermits();
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } finally {
+            keep(/* isLast= */ true);
+        }
+    }
+
+    private void restore() {
+        if (!Files.exists(file)) {
+            return;
+        }
+        switch (Attempt.at(() -> Json.read(Files.readAllBytes(file), Kept.class))) {
+            case Attempt.Made<Kept>(var found) -> {
+                inFile = found.values();
+                inFile.forEach((key, value) -> store.put(Bytes.of(key), Bytes.of(value)));
+            }
+            case Attempt.Failed<Kept>(var why) ->
+                LOG.warn("{}: {} (expected: what a node has written there); it begins anew", file, why);
+        }
+    }
+
+    private void keep(boolean isLast) {
+        Instant now = Instant.now();
+        if (!isLast && now.isBefore(written.plus(KEPT_AFTER))) {
+            return;
+        }
+        SortedMap<String, String> values = new TreeMap<>();
+        long bytes = 0;
+        for (KeyValue found : store.range(kept, 0)) {
+            if (found.lease() == 0) {
+                values.put(found.key().text(), found.value().text());
+                bytes += found.value().size();
+            }
+        }
+        if (!values.equals(inFile) && bytes <= MOST_BYTES) {
+            try {
+                PrivateFiles.replace(file, Json.line(new Kept(values)).getBytes(StandardCharsets.UTF_8));
+                inFile = values;
+            } catch (IOException e) {
+                LOG.warn("{}: {}; after a restart it begins anew", file, e.toString());
+            }
+        }
+        written = now;
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        news.release();
+        try {
+            thread.join(PATIENCE);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        store.close();
+        member.close();
+    }
+}

@@ -1,0 +1,141 @@
+package io.headgate.fleet.config;
+
+import io.headgate.configuration.error.ConfigRejectedException;
+import io.headgate.configuration.model.EndpointAddress;
+import io.headgate.configuration.objects.ConfigObjectId;
+import io.headgate.configuration.objects.ConfigObjects;
+import io.headgate.configuration.read.AddressReader;
+import io.headgate.configuration.yaml.Json;
+import io.headgate.configuration.yaml.ProblemCollector;
+import io.headgate.configuration.yaml.YamlNode;
+import io.headgate.configuration.yaml.YamlNode.Mapping;
+import io.headgate.configuration.yaml.YamlNode.Member;
+import io.headgate.configuration.yaml.YamlNode.Scalar;
+import io.headgate.configuration.yaml.YamlNode.ScalarKind;
+import io.headgate.configuration.yaml.YamlNode.Sequence;
+import io.headgate.configuration.yaml.YamlValue;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Makes of an object what a {@link ConfigChange} wants. Stateless. */
+final class ConfigChangeApplier {
+    private static final String ENDPOINTS = "endpoints";
+
+    private ConfigChangeApplier() {}
+
+    /**
+     * The object as it shall be.
+     *
+     * @param there as it is; null: there is none
+     * @param newest the revision that this is of
+     * @return null: it shall not be there
+     * @throws ConfigRejectedException if the change does not fit what is there
+     */
+    static @Nullable Member of(ConfigChange change, @Nullable Member there, ConfigRevision newest) {
+        return switch (change) {
+            case ConfigChange.Drain(var _, var how) -> SiteDrainState.drained(how, required(there, change, newest));
+            case ConfigChange.Endpoints wanted -> with(wanted, required(there, change, newest));
+            case ConfigChange.Quota wanted -> with(wanted, required(there, change, newest));
+            case ConfigChange.Put(var object, var value) ->
+                stated(object, there, ConfigObjects.member(object.toString(), Json.line(value)));
+            case ConfigChange.Remove _ -> null;
+        };
+    }
+
+    private static Member required(@Nullable Member there, ConfigChange change, ConfigRevision newest) {
+        if (there != null && there.value() instanceof Mapping) {
+            return there;
+        }
+        ConfigObjectId id = change.object();
+        String known = newest.ids().stream()
+                .filter(each -> each.kind().equals(id.kind()))
+                .map(ConfigObjectId::name)
+                .sorted()
+                .collect(Collectors.joining(", "));
+        throw new ConfigRejectedException(List.of(id.kind().replaceFirst("s$", "") + " " + id.name() + " (expected: "
+                + (known.isEmpty() ? "a configuration with " + id.kind() : "one of " + known) + ")"));
+    }
+
+    /** Who describes a site and does not say whether it is drained does not decide that. */
+    private static Member stated(ConfigObjectId id, @Nullable Member there, Member written) {
+        return there != null && SiteDrainState.isSite(id) && !SiteDrainState.isIn(written)
+                ? SiteDrainState.carried(there, written)
+                : written;
+    }
+
+    private static Member with(ConfigChange.Quota wanted, Member limit) {
+        Member next = limit;
+        if (wanted.rate() != null) {
+            next = with("rate", scalar(ScalarKind.TEXT, wanted.rate(), limit), next, (Mapping) next.value());
+        }
+        if (wanted.burst() != null) {
+            String burst = Integer.toString(wanted.burst());
+            next = with("burst", scalar(ScalarKind.INTEGER, burst, limit), next, (Mapping) next.value());
+        }
+        return next;
+    }
+
+    private static Member scalar(ScalarKind kind, String text, Member object) {
+        return new Member(object.keyAt(), new Scalar(object.keyAt(), kind, text, -1));
+    }
+
+    private static Member with(ConfigChange.Endpoints wanted, Member pool) {
+        Mapping object = (Mapping) pool.value();
+        Member all = object.members().get(ENDPOINTS);
+        Member next;
+        if (wanted.site() == null) {
+            if (all != null && all.value() instanceof Mapping) {
+                throw misplaced(wanted, "the name of a site, as it has endpoints by site");
+            }
+            next = list(wanted.endpoints(), all, pool);
+        } else {
+            if (all == null || !(all.value() instanceof Mapping bySite)) {
+                throw misplaced(wanted, "no site, as its endpoints have none");
+            }
+            next = with(
+                    wanted.site(), list(wanted.endpoints(), bySite.members().get(wanted.site()), pool), all, bySite);
+        }
+        return with(ENDPOINTS, next, pool, object);
+    }
+
+    private static ConfigRejectedException misplaced(ConfigChange.Endpoints wanted, String expected) {
+        return new ConfigRejectedException(List.of("endpoints of pool " + wanted.pool()
+                + (wanted.site() == null ? "" : " at " + wanted.site()) + " (expected: " + expected + ")"));
+    }
+
+    /** {@code object} with another member, at the same place if it has one of that name. */
+    private static Member with(String name, Member member, Member object, Mapping its) {
+        var members = new LinkedHashMap<>(its.members());
+        members.put(name, member);
+        return new Member(object.keyAt(), new Mapping(its.at(), members));
+    }
+
+    /** Endpoints that stay, as they are written, and new ones behind them. */
+    private static Member list(List<EndpointAddress> wanted, @Nullable Member before, Member pool) {
+        Set<EndpointAddress> missing = new LinkedHashSet<>(wanted);
+        List<YamlNode> items = new ArrayList<>();
+        if (before != null && before.value() instanceof Sequence written) {
+            for (YamlNode item : written.items()) {
+                if (missing.remove(address(item))) {
+                    items.add(item);
+                }
+            }
+        }
+        missing.forEach(address -> items.add(new Scalar(pool.keyAt(), ScalarKind.TEXT, address.toString(), -1)));
+        return new Member(pool.keyAt(), new Sequence(pool.keyAt(), items));
+    }
+
+    /** Null for what is no endpoint: whoever reads the whole says so. */
+    private static @Nullable EndpointAddress address(YamlNode item) {
+        if (item instanceof Mapping object) {
+            Member address = object.members().get("address");
+            return address == null ? null : address(address.value());
+        }
+        return AddressReader.endpoint(new YamlValue(item, "", new ProblemCollector()));
+    }
+}

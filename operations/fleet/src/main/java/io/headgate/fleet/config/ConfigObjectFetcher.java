@@ -1,0 +1,50 @@
+package io.headgate.fleet.config;
+
+import io.headgate.store.Bytes;
+import io.headgate.store.KeyRange;
+import io.headgate.store.KeyValue;
+import io.headgate.store.Store;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+
+/**
+ * Reads many keys that may lie anywhere among others: one after the other, or all of a batch, or all there are. It goes
+ * from one wanted key to the next and reads on behind each: more at a time as long as that is of use, less where it is
+ * not. So no answer is large, and both few keys and all of them cost what they have to. Any thread; blocks.
+ */
+final class ConfigObjectFetcher {
+    /** Keys in an answer, which may have a MiB each but hardly ever do. */
+    private static final int MAX_AT_ONCE = 256;
+
+    /** One in so many has to be a wanted one. */
+    private static final int USE = 4;
+
+    private final Store store;
+
+    ConfigObjectFetcher(Store store) {
+        this.store = store;
+    }
+
+    /** The values of those that are there. */
+    Map<Bytes, Bytes> read(NavigableSet<Bytes> wanted) {
+        Map<Bytes, Bytes> found = new HashMap<>();
+        int atOnce = Math.clamp(wanted.size(), 1, MAX_AT_ONCE);
+        Bytes next = wanted.isEmpty() ? null : wanted.first();
+        while (next != null) {
+            List<KeyValue> page = store.range(new KeyRange(next, ConfigStoreKeys.OBJECTS.to()), atOnce);
+            if (page.isEmpty()) {
+                break;
+            }
+            int before = found.size();
+            page.stream()
+                    .filter(each -> wanted.contains(each.key()))
+                    .forEach(each -> found.put(each.key(), each.value()));
+            boolean isOfUse = (found.size() - before) * USE >= page.size();
+            atOnce = Math.clamp(isOfUse ? atOnce * 2L : atOnce / 2, 1, MAX_AT_ONCE);
+            next = wanted.higher(page.getLast().key());
+        }
+        return found;
+    }
+}

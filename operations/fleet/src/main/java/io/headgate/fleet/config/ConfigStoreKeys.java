@@ -1,0 +1,103 @@
+package io.headgate.fleet.config;
+
+import io.headgate.configuration.objects.ConfigObjectId;
+import io.headgate.store.Bytes;
+import io.headgate.store.KeyRange;
+import java.util.Locale;
+
+/** Where it all is in the store; the package's page says what. Stateless. */
+final class ConfigStoreKeys {
+    /** All that Headgate itself keeps in a store. */
+    static final KeyRange HEADGATE = KeyRange.prefix(Bytes.of("/headgate/"));
+
+    /** Where nodes say how they are. */
+    static final KeyRange NODES = KeyRange.prefix(Bytes.of("/headgate/node/"));
+
+    static final String ROOT = "/headgate/config/";
+    static final Bytes HEAD = Bytes.of(ROOT + "head");
+
+    /** What nodes wait for. What is written for itself before a revision has names before these. */
+    static final KeyRange TOLD =
+            new KeyRange(HEAD, KeyRange.prefix(Bytes.of(ROOT)).to());
+
+    private static final String OBJECTS_ROOT = ROOT + "objects/";
+    static final KeyRange OBJECTS = KeyRange.prefix(Bytes.of(OBJECTS_ROOT));
+
+    private static final String REVISIONS_ROOT = ROOT + "revisions/";
+    static final KeyRange REVISIONS = KeyRange.prefix(Bytes.of(REVISIONS_ROOT));
+
+    private static final String LISTS_ROOT = ROOT + "all/";
+    private static final String BEGUN_ROOT = ROOT + "begun/";
+    static final KeyRange BEGUN = KeyRange.prefix(Bytes.of(BEGUN_ROOT));
+
+    private ConfigStoreKeys() {}
+
+    /** Numbers of equal length are in the order of their text. */
+    private static String digits(long number) {
+        return String.format(Locale.ROOT, "%010d", number);
+    }
+
+    static Bytes revision(long number) {
+        return Bytes.of(REVISIONS_ROOT + digits(number));
+    }
+
+    /** The number of the revision that is kept under a key. */
+    static long revisionOf(Bytes key) {
+        return number(key.text().substring(REVISIONS_ROOT.length()), " ");
+    }
+
+    /** From one revision to another, both included. */
+    static KeyRange revisions(long first, long last) {
+        return new KeyRange(revision(first), revision(last + 1));
+    }
+
+    static Bytes object(String batch, ConfigObjectId id) {
+        return object(batch, id.toString());
+    }
+
+    static Bytes object(String batch, String id) {
+        return Bytes.of(OBJECTS_ROOT + batch + "/" + id);
+    }
+
+    /** A part of the list of a revision's objects. */
+    static Bytes list(String id, int part) {
+        return Bytes.of(LISTS_ROOT + id + "/" + digits(part));
+    }
+
+    /** That somebody has begun to write a batch, and has not made a revision of it yet. */
+    static Bytes begun(String batch) {
+        return Bytes.of(BEGUN_ROOT + batch);
+    }
+
+    /** The batch that {@link #begun} is about. */
+    static String batchBegun(Bytes key) {
+        return key.text().substring(BEGUN_ROOT.length());
+    }
+
+    /**
+     * The number that a text begins with.
+     *
+     * @param end what is between it and the rest
+     */
+    static long number(String text, String end) {
+        try {
+            return Long.parseLong(text.split(end, 2)[0]);
+        } catch (NumberFormatException _) {
+            throw damaged(text);
+        }
+    }
+
+    /** Somebody else writes below {@link #ROOT}, or has deleted from there. */
+    static IllegalStateException damaged(String what) {
+        return new IllegalStateException("the configuration in the store is damaged: " + what
+                + " (expected: keys below " + ROOT + " that only headgate writes)");
+    }
+
+    static KeyRange objects(String batch) {
+        return KeyRange.prefix(Bytes.of(OBJECTS_ROOT + batch + "/"));
+    }
+
+    static KeyRange lists(String id) {
+        return KeyRange.prefix(Bytes.of(LISTS_ROOT + id + "/"));
+    }
+}

@@ -1,0 +1,79 @@
+package io.headgate.fleet.config;
+
+import io.headgate.store.Bytes;
+import io.headgate.store.IsolationLevel;
+import io.headgate.store.KeyRange;
+import io.headgate.store.KeyValue;
+import io.headgate.store.Store;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * What is written before the revision that names it, because one transaction would not take it. Each batch has a key
+ * that says so from its first write to its revision, which takes the key away: what somebody has left who never came so
+ * far is found by it. Any thread; blocks.
+ */
+final class ObjectBatches {
+    private final Store store;
+    private final RevisionLimits sizes;
+
+    ObjectBatches(Store store, RevisionLimits sizes) {
+        this.store = store;
+        this.sizes = sizes;
+    }
+
+    /** Writes in transactions that etcd takes, each as full as it may be. */
+    void write(String batch, Map<Bytes, Bytes> values) {
+        store.put(ConfigStoreKeys.begun(batch), Bytes.EMPTY);
+        Map<Bytes, Bytes> portion = new HashMap<>();
+        int bytes = 0;
+        for (var entry : values.entrySet()) {
+            int size = entry.getValue().size();
+            if (portion.size() == sizes.writes()
+                    || (bytes + size > RevisionLimits.MAX_VALUE_BYTES && !portion.isEmpty())) {
+                writeAtOnce(portion);
+                portion.clear();
+                bytes = 0;
+            }
+            portion.put(entry.getKey(), entry.getValue());
+            bytes += size;
+        }
+        writeAtOnce(portion);
+    }
+
+    private void writeAtOnce(Map<Bytes, Bytes> values) {
+        store.run(IsolationLevel.SERIALIZABLE, transaction -> {
+            values.forEach(transaction::put);
+            return values.size();
+        });
+    }
+
+    /** Takes a batch away that no revision has, nor ever will, and that nobody is writing. */
+    void discard(String batch) {
+        clear(batch);
+        store.delete(KeyRange.of(ConfigStoreKeys.begun(batch)));
+    }
+
+    private void clear(String batch) {
+        store.delete(ConfigStoreKeys.objects(batch));
+        store.delete(ConfigStoreKeys.lists(batch));
+    }
+
+    /**
+     * Takes away what was begun for a number that another revision has.
+     *
+     * @param newest the newest revision's number
+     */
+    void discardLost(long newest) {
+        for (KeyValue begun : store.range(ConfigStoreKeys.BEGUN, 0)) {
+            String batch = ConfigStoreKeys.batchBegun(begun.key());
+            long number = ConfigStoreKeys.number(batch, "-");
+            if (number <= newest - sizes.kept()) {
+                discard(batch);
+            } else if (number <= newest) {
+                // Who was overtaken may be writing still, so it is looked at again.
+                clear(batch);
+            }
+        }
+    }
+}

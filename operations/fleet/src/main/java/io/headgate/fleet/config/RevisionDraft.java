@@ -1,0 +1,49 @@
+package io.headgate.fleet.config;
+
+import io.headgate.configuration.error.ConfigRejectedException;
+import io.headgate.fleet.config.ConfigRepository.Difference;
+import io.headgate.fleet.config.ConfigRevision.ObjectRef;
+import io.headgate.store.Bytes;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A revision that is to be made of the newest one.
+ *
+ * @param changes what it has otherwise, null for what it has no more
+ * @param values its new objects, by key
+ */
+record RevisionDraft(
+        ConfigRevision revision, SortedMap<String, @Nullable ObjectRef> changes, Map<Bytes, Bytes> values) {
+    /**
+     * Drafts one.
+     *
+     * @param id as {@link ConfigRevision} has it
+     * @throws ConfigRejectedException if an object is too large
+     */
+    static RevisionDraft of(
+            ConfigRevision current, String id, Difference difference, String time, String author, String message) {
+        long number = current.number() + 1;
+        SortedMap<String, @Nullable ObjectRef> changes = new TreeMap<>();
+        Map<Bytes, Bytes> values = new TreeMap<>();
+        difference.removed().forEach(object -> changes.put(object.toString(), null));
+        difference.written().forEach((object, text) -> {
+            changes.put(object.toString(), new ObjectRef(number, id));
+            values.put(ConfigStoreKeys.object(id, object.toString()), sized(object.toString(), Bytes.of(text)));
+        });
+        SortedMap<String, ObjectRef> objects = RevisionReader.changed(current.objects(), changes);
+        return new RevisionDraft(new ConfigRevision(number, id, time, author, message, objects), changes, values);
+    }
+
+    /** A value that the store takes. */
+    static Bytes sized(String what, Bytes value) {
+        if (value.size() > RevisionLimits.MAX_VALUE_BYTES) {
+            throw new ConfigRejectedException(List.of(what + ": " + value.size() + " bytes (expected: at most "
+                    + RevisionLimits.MAX_VALUE_BYTES + " as JSON)"));
+        }
+        return value;
+    }
+}

@@ -1,0 +1,130 @@
+package io.headgate.fleet.config;
+
+import io.headgate.configuration.model.SiteDrain;
+import io.headgate.configuration.objects.ConfigObjectId;
+import io.headgate.configuration.objects.ConfigObjects;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.configuration.yaml.SourcePosition;
+import io.headgate.configuration.yaml.YamlNode;
+import io.headgate.configuration.yaml.YamlNode.Mapping;
+import io.headgate.configuration.yaml.YamlNode.Member;
+import io.headgate.configuration.yaml.YamlNode.Scalar;
+import io.headgate.configuration.yaml.YamlNode.ScalarKind;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What people and loops decide about a site for the moment, and keep in its object of the shared configuration: whether
+ * it is drained, and how. It is the one thing there that is state and not written down by an author, so a file that
+ * says nothing of it does not change it. Stateless.
+ */
+public final class SiteDrainState {
+    private static final String DRAIN = "drain";
+    private static final String SHARE = "share";
+    private static final String FOR = "for";
+
+    private SiteDrainState() {}
+
+    static boolean isSite(ConfigObjectId id) {
+        return id.kind().equals("sites") && !id.name().isEmpty();
+    }
+
+    /** Whether it is given up, as {@link SiteDrain#isWhole} has it. */
+    public static boolean isDrained(YamlNode site) {
+        Member drain = drain(site);
+        return drain != null
+                && !(drain.value() instanceof Mapping how
+                        && (how.members().containsKey(SHARE) || how.members().containsKey(FOR)));
+    }
+
+    /** Whether it is said there, either way. */
+    static boolean isIn(Member site) {
+        return site.value() instanceof Mapping object && object.members().containsKey(DRAIN);
+    }
+
+    /** Null: it is not drained. */
+    private static @Nullable Member drain(YamlNode site) {
+        Member drain = site instanceof Mapping object ? object.members().get(DRAIN) : null;
+        boolean isSo = drain != null
+                && (drain.value() instanceof Mapping
+                        || (drain.value() instanceof Scalar flag && flag.text().equalsIgnoreCase("true")));
+        return isSo ? drain : null;
+    }
+
+    /** Whether both are drained in the same way, or neither is. */
+    public static boolean areDrainedAlike(Member one, Member other) {
+        return Objects.equals(plain(drain(one.value())), plain(drain(other.value())));
+    }
+
+    /** {@code to}, with what is said of it in {@code from}. */
+    static Member carried(Member from, Member to) {
+        return with(from.value() instanceof Mapping object ? object.members().get(DRAIN) : null, to);
+    }
+
+    /** What an author has written of a site. */
+    static @Nullable Object withoutState(Member site) {
+        return ConfigObjects.plain(with(null, site).value());
+    }
+
+    private static @Nullable Object plain(@Nullable Member drain) {
+        return drain == null ? null : ConfigObjects.plain(drain.value());
+    }
+
+    /** A site that is drained in this way; null: that is not. */
+    static Member drained(@Nullable SiteDrain how, Member site) {
+        return with(how == null ? null : new Member(site.keyAt(), node(site.keyAt(), how)), site);
+    }
+
+    private static Member with(@Nullable Member drain, Member site) {
+        if (!(site.value() instanceof Mapping object)) {
+            return site; // whoever reads it refuses it
+        }
+        var members = new LinkedHashMap<>(object.members());
+        if (drain == null) {
+            members.remove(DRAIN);
+        } else {
+            members.put(DRAIN, drain);
+        }
+        return new Member(site.keyAt(), new Mapping(object.at(), members));
+    }
+
+    /** As {@link io.headgate.configuration.model.SiteConfig} is read. */
+    private static YamlNode node(SourcePosition at, SiteDrain drain) {
+        if (drain.over().isZero() && drain.isWhole()) {
+            return new Scalar(at, ScalarKind.BOOLEAN, "true", -1);
+        }
+        var members = new LinkedHashMap<String, Member>();
+        if (!drain.over().isZero() || drain.lasting() != null) {
+            members.put("since", new Member(at, text(at, drain.since().toString())));
+        }
+        if (!drain.over().isZero()) {
+            members.put("over", new Member(at, text(at, DurationBounds.format(drain.over()))));
+        }
+        if (drain.percent() < 100) {
+            members.put(SHARE, new Member(at, text(at, drain.percent() + "%")));
+        }
+        if (drain.lasting() != null) {
+            members.put(FOR, new Member(at, text(at, DurationBounds.format(drain.lasting()))));
+        }
+        return new Mapping(at, members);
+    }
+
+    private static Scalar text(SourcePosition at, String text) {
+        return new Scalar(at, ScalarKind.TEXT, text, -1);
+    }
+
+    /** Tells the author of a file that says nothing of it. */
+    static ConfigProblem staysDrained(ConfigObjectId id, Member written) {
+        return new ConfigProblem(
+                ConfigProblem.Severity.WARNING,
+                ConfigProblem.Kind.VALUE,
+                written.keyAt(),
+                "sites." + id.name(),
+                "it stays drained, as nothing is said of that (expected: headgate undrain site " + id.name()
+                        + ", or drain: false, if clients are to come again)",
+                List.of());
+    }
+}

@@ -1,0 +1,30 @@
+package io.headgate.fleet.config;
+
+import io.headgate.store.Bytes;
+import io.headgate.store.KeyRange;
+import io.headgate.store.Store;
+import java.util.Objects;
+
+/**
+ * What a store remembers of values that were overwritten or deleted. Nodes read the newest ones only, and would fill
+ * their store with the others. But a store has one history for all that it holds, so it is theirs to give back only
+ * where nobody else keeps anything. Any thread; blocks.
+ */
+final class StoreCompactor {
+    private static final KeyRange BEFORE_OURS = new KeyRange(Bytes.EMPTY, ConfigStoreKeys.HEADGATE.from());
+    private static final KeyRange AFTER_OURS =
+            new KeyRange(Objects.requireNonNull(ConfigStoreKeys.HEADGATE.to()), null);
+
+    private final Store store;
+
+    StoreCompactor(Store store) {
+        this.store = store;
+    }
+
+    /** Gives back what was superseded at a revision of the store or before, if there are no keys but Headgate's. */
+    void giveBack(long revision) {
+        if (store.range(BEFORE_OURS, 1).isEmpty() && store.range(AFTER_OURS, 1).isEmpty()) {
+            store.compact(revision);
+        }
+    }
+}

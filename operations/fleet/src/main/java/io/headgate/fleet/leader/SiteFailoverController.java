@@ -1,0 +1,130 @@
+package io.headgate.fleet.leader;
+
+import io.headgate.configuration.model.SiteDrain;
+import io.headgate.configuration.objects.ConfigObjectId;
+import io.headgate.configuration.objects.ConfigObjects;
+import io.headgate.configuration.yaml.YamlNode.Member;
+import io.headgate.fleet.config.ConfigChange;
+import io.headgate.fleet.config.ConfigRepository;
+import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.config.SiteDrainState;
+import io.headgate.fleet.leader.SiteFailureDetector.Site;
+import io.headgate.fleet.membership.NodeReport;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** Takes lost sites out of the shared configuration, and brings them back, as {@link SiteFailureDetector} decides. */
+public final class SiteFailoverController implements SingletonController<SiteFailoverController.Decision> {
+    private static final String NAME = "sites";
+
+    /** Sites are looked at all the time, and stand among as many other objects as there are. */
+    private static final String FIRST_SITE = "sites/";
+
+    private static final String AFTER_SITES = "sites0";
+
+    private final Consumer<Decision> told;
+    private final SiteFailureDetector loop = new SiteFailureDetector();
+
+    /** Whether a site that is drained now is so by this loop: its history is read once for each change. */
+    private final Map<Change, Boolean> byLoop = new HashMap<>();
+
+    /** A site, and where the store keeps it since it was last changed. */
+    private record Change(ConfigObjectId site, ConfigRevision.ObjectRef kept) {}
+
+    /**
+     * Something to change.
+     *
+     * @param isDrained what the site shall be
+     * @param why for the history
+     */
+    public record Decision(String site, boolean isDrained, String why) {
+        /** {@code site east is drained: lost ...}, once that is done. */
+        public String words() {
+            return "site " + site + (isDrained ? " is drained: " : " is back: ") + why;
+        }
+    }
+
+    /** @param told what this node has changed, on the thread that has; must not wait */
+    public SiteFailoverController(Consumer<Decision> told) {
+        this.told = told;
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public List<Decision> look(ControllerContext sight) {
+        Map<String, Set<String>> bySite = new HashMap<>();
+        for (NodeReport each : sight.nodes()) {
+            if (each.site() != null) {
+                bySite.computeIfAbsent(each.site(), _ -> new TreeSet<>()).add(each.node());
+            }
+        }
+        return loop.step(sites(sight), bySite, sight.nowNanos());
+    }
+
+    @Override
+    public void act(Decision decision, LeaderLease turn) {
+        turn.change(
+                List.of(new ConfigChange.Drain(decision.site(), decision.isDrained() ? SiteDrain.AT_ONCE : null)),
+                "site " + decision.site() + " " + decision.why());
+        told.accept(decision);
+    }
+
+    private List<Site> sites(ControllerContext sight) {
+        var shared = new ConfigRepository(sight.store());
+        List<Site> sites = new ArrayList<>();
+        Set<Change> drained = new HashSet<>();
+        sight.newest().objects().subMap(FIRST_SITE, AFTER_SITES).forEach((name, text) -> {
+            ConfigObjectId id = ConfigObjectId.parse(name);
+            boolean isDrained =
+                    SiteDrainState.isDrained(ConfigObjects.member(name, text).value());
+            boolean isByLoop = false;
+            if (isDrained) {
+                var change = new Change(id, sight.newest().revision().kept(id));
+                drained.add(change);
+                isByLoop = byLoop.computeIfAbsent(change, its -> isByLoop(shared, its));
+            }
+            sites.add(new Site(id.name(), isDrained, isByLoop));
+        });
+        byLoop.keySet().retainAll(drained);
+        return sites;
+    }
+
+    /** By the revision that drained it, which may be older than the last one that has changed the site. */
+    private static boolean isByLoop(ConfigRepository shared, Change last) {
+        Optional<ConfigRevision> change = shared.revision(last.kept.changed());
+        while (change.isPresent()) {
+            if (LeaderLease.isAuthor(NAME, change.get())) {
+                return true;
+            }
+            Optional<ConfigRevision> before = shared.revision(change.get().number() - 1);
+            if (before.isEmpty() || !isSameDrain(shared, last.site, before.get(), change.get())) {
+                return false;
+            }
+            change = shared.revision(before.get().kept(last.site).changed());
+        }
+        return false;
+    }
+
+    private static boolean isSameDrain(
+            ConfigRepository shared, ConfigObjectId site, ConfigRevision before, ConfigRevision after) {
+        return before.objects().containsKey(site.toString())
+                && SiteDrainState.areDrainedAlike(member(shared, before, site), member(shared, after, site));
+    }
+
+    private static Member member(ConfigRepository shared, ConfigRevision revision, ConfigObjectId id) {
+        String text = Objects.requireNonNull(shared.texts(revision, Set.of(id)).get(id));
+        return ConfigObjects.member(id.toString(), text);
+    }
+}

@@ -1,0 +1,75 @@
+package io.headgate.fleet.membership;
+
+import io.headgate.configuration.error.Attempt;
+import io.headgate.configuration.yaml.Json;
+import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.secrets.FleetSecrets;
+import io.headgate.pki.PrivateFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A whole shared configuration as a node has it, in memory and in its data folder. Immutable.
+ *
+ * @param objects texts by {@link ConfigObjectId}; as many as {@code revision} has
+ * @param secret the one that nodes used then, in hexadecimal: all that earlier releases have kept
+ * @param secrets all that were good then; the one above, if nothing else was kept
+ */
+public record LocalConfigCopy(
+        ConfigRevision revision,
+        SortedMap<String, String> objects,
+        String secret,
+        @Nullable FleetSecrets secrets) {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalConfigCopy.class);
+    private static final String NAME = "shared-configuration.json";
+
+    public LocalConfigCopy {
+        Objects.requireNonNull(revision, "revision");
+        objects = new TreeMap<>(objects);
+        secrets = FleetSecrets.of(secret, secrets);
+    }
+
+    public static LocalConfigCopy of(ConfigRevision revision, SortedMap<String, String> objects, FleetSecrets secrets) {
+        return new LocalConfigCopy(revision, objects, secrets.used().hex(), secrets);
+    }
+
+    /** The same with the secrets that are good now. */
+    public LocalConfigCopy with(FleetSecrets now) {
+        return now.equals(secrets) ? this : of(revision, objects, now);
+    }
+
+    @Override
+    public FleetSecrets secrets() {
+        return Objects.requireNonNull(secrets);
+    }
+
+    /** What a node kept before it ended; empty if that cannot be used. */
+    public static Optional<LocalConfigCopy> in(Path folder) {
+        Path file = folder.resolve(NAME);
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        return switch (Attempt.at(() -> Json.read(Files.readAllBytes(file), LocalConfigCopy.class))) {
+            // JSON's null is nothing, too.
+            case Attempt.Made<LocalConfigCopy>(var copy) -> Optional.ofNullable(copy);
+            case Attempt.Failed<LocalConfigCopy>(var why) -> {
+                LOG.warn("{}: {} (expected: what a node has written there); the store has to answer first", file, why);
+                yield Optional.empty();
+            }
+        };
+    }
+
+    /** Keeps it, in place of the one before. */
+    public void keepIn(Path folder) throws IOException {
+        PrivateFiles.replace(folder.resolve(NAME), Json.line(this).getBytes(StandardCharsets.UTF_8));
+    }
+}

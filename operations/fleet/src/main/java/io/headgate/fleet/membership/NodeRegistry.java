@@ -1,0 +1,210 @@
+package io.headgate.fleet.membership;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import io.headgate.configuration.error.ConfigRejectedException;
+import io.headgate.configuration.yaml.Json;
+import io.headgate.configuration.yaml.ProblemCollector;
+import io.headgate.configuration.yaml.SpellingSuggestions;
+import io.headgate.store.Bytes;
+import io.headgate.store.IsolationLevel;
+import io.headgate.store.KeyRange;
+import io.headgate.store.Store;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which nodes belong to a store, so that one that has died is missed. Blocks; confined to one thread.
+ *
+ * <p>A {@link NodeReport} ends with its node. The roster has an entry for each node until somebody removes it, and all
+ * nodes keep it: whichever sees that others are there than before writes down who has come and who has gone. If nodes
+ * wrote down only themselves, nobody could tell since when one is lost, and those of a release without a roster would
+ * not be in it.
+ *
+ * <pre>
+ *              its report is gone              its report is there
+ *   THERE ------------------------> LOST ------------------------> THERE
+ *         ------------------------> STOPPED ---------------------> THERE
+ *              it says so itself
+ * </pre>
+ */
+public final class NodeRegistry {
+    private static final String ROOT = "/headgate/roster/";
+
+    private final Store store;
+
+    /** The nodes at the last look, by name; null before the first one. */
+    private @Nullable Map<String, NodeReport> seen;
+
+    public NodeRegistry(Store store) {
+        this.store = store;
+    }
+
+    /** How a node is, as far as the others know. */
+    public enum State {
+        /** Its report is there, or was when somebody last looked. */
+        THERE,
+        /** Its report has ended without a word: it has died, or cannot reach the store. */
+        LOST,
+        /** Somebody has stopped it. */
+        STOPPED;
+
+        /** Lower case. */
+        @JsonValue
+        String code() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * A node.
+     *
+     * @param revision the last one that it was seen to serve; 0 for none
+     * @param since when {@code state} was noticed, in ISO 8601; empty: no other node was there to see it
+     */
+    public record Entry(String node, @Nullable String site, long revision, State state, String since) {
+        private static Entry of(Bytes value) {
+            return Json.read(value.toArray(), Entry.class);
+        }
+
+        private static Entry of(NodeReport report, State state, Instant now) {
+            return new Entry(report.node(), report.site(), report.revision(), state, shown(now));
+        }
+
+        private Entry lost(String when) {
+            return new Entry(node, site, revision, State.LOST, when);
+        }
+
+        private static String shown(Instant now) {
+            return now.truncatedTo(ChronoUnit.SECONDS).toString();
+        }
+
+        /** {@code lost since 2026-12-20T03:00:00Z}. */
+        public String words() {
+            return words(state.code(), since);
+        }
+
+        static String words(String state, String since) {
+            return since.isEmpty() ? state : state + " since " + since;
+        }
+    }
+
+    private static Bytes key(String node) {
+        return Bytes.of(ROOT + node);
+    }
+
+    private static SortedMap<String, Entry> entries(Store store) {
+        SortedMap<String, Entry> entries = new TreeMap<>();
+        store.range(KeyRange.prefix(Bytes.of(ROOT)), 0).forEach(found -> {
+            Entry entry = Entry.of(found.value());
+            entries.put(entry.node(), entry);
+        });
+        return entries;
+    }
+
+    /** The nodes that are not there, by name. */
+    public static List<Entry> absent(Store store) {
+        // In this order: a node that is entered meanwhile has its report already.
+        SortedMap<String, Entry> entries = entries(store);
+        NodeReport.all(store).forEach(node -> entries.remove(node.node()));
+        return entries.values().stream()
+                .map(entry -> entry.state() == State.THERE ? entry.lost("") : entry)
+                .toList();
+    }
+
+    /**
+     * Takes a node off the roster that will not come back.
+     *
+     * @return what is known of it
+     * @throws ConfigRejectedException if there is no such node, or it is there
+     */
+    public static Entry remove(Store store, String node) {
+        return store.run(IsolationLevel.SERIALIZABLE, transaction -> {
+            if (transaction.get(NodeReport.key(node)).isPresent()) {
+                throw new ConfigRejectedException(
+                        List.of(node + " is there (expected: a node that is lost or stopped)"));
+            }
+            Entry entry = transaction
+                    .get(key(node))
+                    .map(found -> Entry.of(found.value()))
+                    .orElseThrow(
+                            () -> unknown(node, entries(store).keySet().stream().toList()));
+            transaction.delete(key(node));
+            return entry;
+        });
+    }
+
+    private static ConfigRejectedException unknown(String node, List<String> names) {
+        return new ConfigRejectedException(
+                List.of("no node " + node + ProblemCollector.didYouMean(SpellingSuggestions.to(node, names))
+                        + " (expected: one that headgate nodes lists as lost or stopped)"));
+    }
+
+    /** Writes down who has come and who has gone since the last look. Costs nothing if nobody has. */
+    public void look(List<NodeReport> nodes, Instant now) {
+        Map<String, NodeReport> there = new HashMap<>();
+        nodes.forEach(node -> there.put(node.node(), node));
+        Map<String, NodeReport> before = seen == null ? Map.of() : seen;
+        if (seen == null || !before.keySet().equals(there.keySet())) {
+            SortedMap<String, Entry> entries = entries(store);
+            SortedSet<String> names = new TreeSet<>(entries.keySet());
+            names.addAll(there.keySet());
+            for (String name : names) {
+                Entry entry = entries.get(name);
+                if (there.containsKey(name) != (entry != null && entry.state() == State.THERE)) {
+                    settle(name, before.get(name), now);
+                }
+            }
+        }
+        seen = there;
+    }
+
+    /** Others may have done it meanwhile, and the node may be back. */
+    private void settle(String name, @Nullable NodeReport last, Instant now) {
+        boolean _ = store.run(IsolationLevel.SERIALIZABLE, transaction -> {
+            Optional<Entry> entry = transaction.get(key(name)).map(found -> Entry.of(found.value()));
+            Optional<NodeReport> report =
+                    transaction.get(NodeReport.key(name)).map(found -> NodeReport.of(found.value()));
+            boolean isListed = entry.isPresent() && entry.get().state() == State.THERE;
+            Entry next = null;
+            if (report.isPresent() && !isListed) {
+                next = Entry.of(report.get(), State.THERE, now);
+            } else if (report.isEmpty() && isListed) {
+                next = last == null ? entry.get().lost(Entry.shown(now)) : Entry.of(last, State.LOST, now);
+            }
+            if (next != null) {
+                transaction.put(key(name), Bytes.of(Json.line(next)));
+            }
+            return next != null;
+        });
+    }
+
+    /**
+     * Says that a node stops, and takes back its report; does nothing if another process of that node has reported
+     * since.
+     *
+     * @param lease under which it reports
+     */
+    public void stopped(NodeReport report, long lease, Instant now) {
+        boolean _ = store.run(IsolationLevel.SERIALIZABLE, transaction -> {
+            boolean isOwn = transaction
+                    .get(report.key())
+                    .filter(there -> there.lease() == lease)
+                    .isPresent();
+            if (isOwn) {
+                transaction.delete(report.key());
+                transaction.put(key(report.node()), Bytes.of(Json.line(Entry.of(report, State.STOPPED, now))));
+            }
+            return isOwn;
+        });
+    }
+}

@@ -1,0 +1,49 @@
+package io.headgate.fleet.quota;
+
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+
+/**
+ * What one node has of one limit. Each key of the limit, such as each client, has a bucket of its own on each node, and
+ * this says how large its part is. Immutable.
+ *
+ * @param floor of every key, and for ever: it is there without a lease
+ * @param rest of each key that is not in {@code keys}, on top of the floor and as long as the node's lease lasts
+ * @param keys of the keys that are negotiated, likewise
+ */
+public record LimitShare(QuotaFraction floor, QuotaFraction rest, SortedMap<String, QuotaFraction> keys) {
+    static final LimitShare NOTHING =
+            new LimitShare(QuotaFraction.NONE, QuotaFraction.NONE, Collections.emptySortedMap());
+
+    public LimitShare {
+        keys = Collections.unmodifiableSortedMap(new TreeMap<>(keys));
+    }
+
+    /** What the lease gives of a key. */
+    public QuotaFraction leased(String key) {
+        return keys.getOrDefault(key, rest);
+    }
+
+    LongStream negotiatedKeys() {
+        return keys.keySet().stream().mapToLong(GlobalLimit::key);
+    }
+
+    /** What is left of it without a lease. */
+    LimitShare withoutLease() {
+        return new LimitShare(floor, QuotaFraction.NONE, Collections.emptySortedMap());
+    }
+
+    LimitShare withoutFloor() {
+        return new LimitShare(QuotaFraction.NONE, rest, keys);
+    }
+
+    /** What a node may use at most that uses one or the other. */
+    LimitShare most(LimitShare other) {
+        SortedMap<String, QuotaFraction> most = new TreeMap<>();
+        keys.forEach((key, part) -> most.put(key, part.most(other.leased(key))));
+        other.keys.forEach((key, part) -> most.put(key, part.most(leased(key))));
+        return new LimitShare(floor.most(other.floor), rest.most(other.rest), most);
+    }
+}

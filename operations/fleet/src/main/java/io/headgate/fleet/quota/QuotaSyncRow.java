@@ -1,0 +1,47 @@
+package io.headgate.fleet.quota;
+
+import static io.headgate.telemetry.ColumnOutput.gauge;
+import static io.headgate.telemetry.StatusColumn.optionalCount;
+import static io.headgate.telemetry.StatusColumn.optionalText;
+import static io.headgate.telemetry.StatusColumn.seconds;
+
+import io.headgate.telemetry.Relation;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a node stands with limits that all nodes keep together.
+ *
+ * @param divider the node that divides them; null if this one has not heard of any
+ * @param leaseSeconds how long its parts hold if it does not reach the store again; 0: each limit does what its {@code
+ *     away} says
+ * @param nodes that have parts; null if another node divides
+ * @param unconfirmed how many of them may still use what they were given before; null likewise
+ */
+public record QuotaSyncRow(
+        @Nullable String divider,
+        double leaseSeconds,
+        @Nullable Long nodes,
+        @Nullable Long unconfirmed) {
+    public static final Relation<QuotaSyncRow> RELATION = Relation.<QuotaSyncRow>of("shares")
+            .with(
+                    optionalText(
+                            "divider",
+                            "The node that divides limits; null if this one has not heard of any.",
+                            QuotaSyncRow::divider),
+                    seconds(
+                            "leaseSeconds",
+                            "How long the node's parts of limits hold if it does not reach the store again; 0: each"
+                                    + " limit does what its away says.",
+                            QuotaSyncRow::leaseSeconds,
+                            gauge("headgate_shares_lease_seconds")),
+                    optionalCount(
+                            "nodes",
+                            "Nodes that limits are divided among; of the node that divides them.",
+                            QuotaSyncRow::nodes,
+                            gauge("headgate_shares_nodes")),
+                    optionalCount(
+                            "unconfirmed",
+                            "How many of these may still use what they were given before, so that others wait for it.",
+                            QuotaSyncRow::unconfirmed,
+                            gauge("headgate_shares_unconfirmed_nodes")));
+}

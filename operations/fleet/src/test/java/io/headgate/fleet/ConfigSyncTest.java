@@ -1,0 +1,90 @@
+package io.headgate.fleet;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.configuration.objects.ConfigObjectId;
+import io.headgate.fleet.config.ConfigRepository;
+import io.headgate.fleet.config.ConfigRepository.Difference;
+import io.headgate.fleet.config.ConfigRepository.WatchUpdate;
+import io.headgate.fleet.membership.LocalConfigCopy;
+import io.headgate.store.Bytes;
+import io.headgate.store.EphemeralMember;
+import io.headgate.store.KeyRange;
+import io.headgate.store.MemberStore;
+import io.headgate.store.Subscription;
+import io.headgate.store.Watch;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ConfigSyncTest {
+    private final EphemeralMember member = new EphemeralMember();
+    private final MemberStore store = new MemberStore(member, Duration.ofSeconds(20));
+    private final ConfigRepository shared = new ConfigRepository(store);
+    private final ConfigSync visit = new ConfigSync("edge-1", store, List.of(), new Random(1));
+    private final Subscription changes = store.watch(ConfigRepository.CHANGES);
+
+    @AfterEach
+    void stop() {
+        visit.close();
+        store.close();
+        member.close();
+    }
+
+    /** Writes objects with a text each; the others stay. */
+    private void write(int first, int count, String text) {
+        shared.commit("now", "me", "why", _ -> {
+            var written = new TreeMap<ConfigObjectId, String>();
+            for (int i = first; i < first + count; i++) {
+                written.put(new ConfigObjectId("pools", "p" + i), text);
+            }
+            return new Difference(written, Set.of());
+        });
+    }
+
+    private WatchUpdate heard() throws InterruptedException {
+        while (true) {
+            WatchUpdate told = WatchUpdate.of(((Watch.Polled.Events) changes.next()).events());
+            if (told != null) {
+                return told;
+            }
+        }
+    }
+
+    @Test
+    void aSmallChangeIsTakenFromTheWatchAlone() throws InterruptedException {
+        write(0, 3, "one");
+        LocalConfigCopy before = visit.newest(null, heard());
+        write(1, 1, "two");
+        WatchUpdate told = heard();
+        LocalConfigCopy asked = visit.newest(before, null);
+        store.delete(KeyRange.prefix(Bytes.of("/headgate/config/")));
+        LocalConfigCopy heard = Objects.requireNonNull(visit.newest(before, told));
+        assertThat(heard).isEqualTo(asked);
+        assertThat(heard.objects())
+                .containsEntry("pools/p0", "one")
+                .containsEntry("pools/p1", "two")
+                .hasSize(3);
+    }
+
+    /** Its objects are written before, in transactions of their own, and changes may be missed. */
+    @Test
+    void whatTheWatchHasNotToldIsRead() throws InterruptedException {
+        @Nullable LocalConfigCopy known = null;
+        for (int round = 0; round < 5; round++) {
+            write(0, 120, "large " + round);
+            if (round % 2 == 0) {
+                heard();
+                write(round, 1, "small " + round);
+            }
+            known = visit.newest(known, heard());
+            assertThat(known).isEqualTo(visit.newest(null, null));
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.headgate.ratelimit;
+
+import io.headgate.configuration.model.RateLimitConfig;
+import io.headgate.limit.PriorityPolicy;
+import io.headgate.limit.SecretHash;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+
+/**
+ * A limit at work, through all its configurations. Any thread asks it; the thread that puts configurations in force
+ * changes it.
+ */
+final class RunningRateLimit {
+    private final String name;
+    /** Written by the configuration's thread, read by all event loops. */
+    private volatile CompiledRateLimit plan;
+
+    /** Written by the configuration's thread, read by all event loops. */
+    private volatile PriorityShares leastShares;
+
+    private final LongAdder admitted = new LongAdder();
+    private final LongAdder delayed = new LongAdder();
+    private final LongAdder refused = new LongAdder();
+    private final TopRejectedKeys top = new TopRejectedKeys();
+
+    /** @param ranks of requests that it is for, as {@link PriorityPolicy#ranks} has them */
+    RunningRateLimit(RateLimitConfig config, int ranks, SecretHash hash, long nowNanos) {
+        name = config.name();
+        plan = new CompiledRateLimit(config, /* before= */ null, hash, nowNanos);
+        leastShares = leastShares(PriorityShares.NONE, config, ranks, nowNanos);
+    }
+
+    /** @param ranks of requests that it is for from here on */
+    void become(RateLimitConfig config, int ranks, SecretHash hash, long nowNanos) {
+        CompiledRateLimit before = plan;
+        if (!before.config().equals(config)) {
+            plan = new CompiledRateLimit(config, before, hash, nowNanos);
+        }
+        leastShares = leastShares(leastShares, config, ranks, nowNanos);
+    }
+
+    private static PriorityShares leastShares(PriorityShares before, RateLimitConfig config, int ranks, long nowNanos) {
+        var precedence = new PriorityPolicy(ranks, config.minSharePercent() / 100.0);
+        return before.become(precedence, config.quota().perSecond(), nowNanos);
+    }
+
+    /** Who goes first, if it stands for what a pool can take. */
+    PriorityShares leastShares() {
+        return leastShares;
+    }
+
+    String name() {
+        return name;
+    }
+
+    CompiledRateLimit plan() {
+        return plan;
+    }
+
+    void countAdmitted() {
+        admitted.increment();
+    }
+
+    void countDelayed() {
+        delayed.increment();
+    }
+
+    /** Counts a rejection that is not due to a key's quota. */
+    void countRefused() {
+        refused.increment();
+    }
+
+    /** Counts a rejection, or what would be one if the limit were not a shadow; {@code text} describes the key. */
+    void countRefused(long key, Supplier<String> text) {
+        refused.increment();
+        top.refused(key, text);
+    }
+
+    long admitted() {
+        return admitted.sum();
+    }
+
+    long delayed() {
+        return delayed.sum();
+    }
+
+    long refused() {
+        return refused.sum();
+    }
+
+    TopRejectedKeys top() {
+        return top;
+    }
+
+    /** Requests whose key had to share a quota, because there were too many. */
+    long crowdedOut() {
+        return plan.quotas().common().crowdedOut();
+    }
+
+    /** Keys that have used some of their quota. */
+    long keysInUse(long nowNanos) {
+        return plan.quotas().inUse(nowNanos);
+    }
+}

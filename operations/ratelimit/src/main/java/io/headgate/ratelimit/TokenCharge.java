@@ -1,0 +1,104 @@
+package io.headgate.ratelimit;
+
+import io.headgate.limit.TokenClaim;
+import io.headgate.proxy.filter.ExchangeListener;
+import io.headgate.ratelimit.WorkerLimitContext.Applied;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One token that an admitted request has taken, kept until the request ends. Confined to the request's event loop.
+ *
+ * <p>The token is returned if the request is never sent, or if the limit counts only other status codes. It stays
+ * taken while the request is in flight, so that a client cannot make a hundred attempts at once.
+ */
+final class TokenCharge implements ExchangeListener {
+    /** The reason, if any, why the request is queued. */
+    enum Wait {
+        /** It is sent at once. */
+        NONE,
+        /** It waits for this limit, which therefore counts it as rejected if it is never sent. */
+        FOR_THIS,
+        /** It waits for another limit. */
+        FOR_OTHER
+    }
+
+    private final Applied applied;
+    private final CompiledRateLimit plan;
+    private final long key;
+    private final TokenClaim claim;
+    /** Whether this is the request's first key of the limit, which counts the request for operators. */
+    private final boolean isFirst;
+
+    private final @Nullable TokenCharge next;
+    private Wait wait;
+
+    /** @param next the request's other charges */
+    TokenCharge(
+            Applied applied,
+            CompiledRateLimit plan,
+            long key,
+            TokenClaim claim,
+            boolean isFirst,
+            Wait wait,
+            @Nullable TokenCharge next) {
+        this.applied = applied;
+        this.plan = plan;
+        this.key = key;
+        this.claim = claim;
+        this.isFirst = isFirst;
+        this.wait = wait;
+        this.next = next;
+    }
+
+    @Override
+    public void onDequeued() {
+        for (TokenCharge charge = this; charge != null; charge = charge.next) {
+            if (charge.wait != Wait.NONE && charge.isFirst) {
+                charge.applied.limit().countAdmitted();
+            }
+            charge.wait = Wait.NONE;
+        }
+    }
+
+    @Override
+    public boolean admitsRetry(long nowNanos) {
+        var retry = new TokenClaim();
+        boolean isCharged = applied.countsRetries() && !plan.waitsForStatus();
+        boolean isTaken = false;
+        if (isCharged) {
+            retry.want(plan.quotas().buckets(key), key, 1);
+            while (!isTaken && retry.look(nowNanos) == 0) {
+                isTaken = retry.take();
+            }
+            plan.quotas().count(key, /* requests= */ 1, isTaken, nowNanos);
+        }
+        if (isCharged && !isTaken && !plan.config().isShadow()) {
+            return false;
+        }
+        boolean isAdmitted = next == null || next.admitsRetry(nowNanos);
+        if (isTaken && !isAdmitted) {
+            retry.giveBack(nowNanos);
+        }
+        return isAdmitted;
+    }
+
+    @Override
+    public void onComplete(int status, long endpointNanos) {
+        if (wait != Wait.NONE) {
+            plan.reservations().cancel(claim, System.nanoTime());
+            if (wait == Wait.FOR_THIS && status != 0) {
+                applied.limit().countRefused();
+            }
+        } else if (plan.waitsForStatus() && status != 0) {
+            // A client that has left without a response keeps its token, but has not failed.
+            if (plan.counts(status)) {
+                plan.used(key, /* tokens= */ 1, System.nanoTime());
+            } else {
+                claim.giveBack(System.nanoTime());
+            }
+        }
+        if (next != null) {
+            next.onComplete(status, endpointNanos);
+        }
+    }
+}

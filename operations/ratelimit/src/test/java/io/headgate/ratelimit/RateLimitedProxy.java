@@ -1,0 +1,266 @@
+package io.headgate.ratelimit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpServer;
+import io.headgate.configuration.ConfigReader;
+import io.headgate.configuration.ConfigResult;
+import io.headgate.configuration.compile.PersistenceSecretSource;
+import io.headgate.configuration.compile.SnapshotCompiler;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.proxy.Proxy;
+import io.headgate.proxy.io.IoTransport;
+import io.headgate.testkit.FreePorts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * A proxy whose routes have limits, an endpoint behind it, and a client of HTTP/1.1 or HTTP/2.
+ *
+ * <p>The endpoint answers with the status that the path ends with, or with 200. What begins with {@code /slow} it
+ * answers when the test says so; with {@code /busy} it has {@code Retry-After: 30}.
+ */
+final class RateLimitedProxy implements AutoCloseable {
+    private static final Path CERTIFICATE = Path.of(
+                    "../configuration/src/test/resources/io/headgate/configuration/shop-with-key.pem")
+            .toAbsolutePath();
+    private static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+
+    static {
+        System.setProperty("jdk.httpclient.allowRestrictedHeaders", "host");
+    }
+
+    private final HttpClient.Version version;
+    private final HttpServer endpoint;
+    private final ExecutorService endpointThreads = Executors.newVirtualThreadPerTaskExecutor();
+    /** Requests that the endpoint works on, and those that it may answer. */
+    private final Semaphore working = new Semaphore(0);
+
+    private final Semaphore done = new Semaphore(0);
+    private final AtomicInteger received = new AtomicInteger();
+    private final Proxy proxy = new Proxy(2, IoTransport.NIO, _ -> {});
+    private final RateLimits limits;
+    private final SnapshotCompiler compiler;
+    private final HttpClient client;
+    private final int port;
+    private long revision;
+
+    RateLimitedProxy(HttpClient.Version version) throws IOException, GeneralSecurityException {
+        this.version = version;
+        endpoint = HttpServer.create(ANY_PORT, 0);
+        endpoint.createContext("/", exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            received.incrementAndGet();
+            String path = exchange.getRequestURI().getPath();
+            if (path.startsWith("/slow")) {
+                working.release();
+                done.acquireUninterruptibly();
+            } else if (path.startsWith("/busy")) {
+                exchange.getResponseHeaders().set("Retry-After", "30");
+            }
+            String last = path.substring(path.lastIndexOf('/') + 1);
+            exchange.sendResponseHeaders(last.matches("[0-9]{3}") ? Integer.parseInt(last) : 200, -1);
+            exchange.close();
+        });
+        endpoint.setExecutor(endpointThreads);
+        endpoint.start();
+        limits = new RateLimits(() -> new byte[16], System::nanoTime);
+        compiler = new SnapshotCompiler("", PersistenceSecretSource.lasting(new byte[32]), List.of(limits));
+        client = HttpClient.newBuilder()
+                .version(version)
+                .sslContext(trustingAnybody())
+                .build();
+        port = FreePorts.next();
+    }
+
+    /**
+     * Serves these limits and routes.
+     *
+     * @param limits the section {@code limits}
+     * @param route keys of the route to the endpoint, beside {@code pool}
+     * @param pool keys of the pool, beside {@code endpoints}
+     */
+    void serve(String limits, String route, String pool) throws IOException {
+        this.limits.adopt(swap(limits, route, pool));
+    }
+
+    /** Serves them as {@link #serve} does, but they are not in force: a node that starts waits for its first health. */
+    Configuration swap(String limits, String route, String pool) throws IOException {
+        String text = """
+                listeners:
+                  web: { bind: "127.0.0.1:%d", protocol: https, certificates: [{ cert: "%s" }], trusted-proxies: ["127.0.0.0/8"] }
+                limits: { %s }
+                hosts: { "*": { routes: [{ pool: api, %s }, { match: { path: /free }, pool: free }] } }
+                pools:
+                  api: { endpoints: ["127.0.0.1:%d"], %s }
+                  free: { endpoints: ["127.0.0.1:%d"] }
+                """.formatted(
+                        port,
+                        CERTIFICATE,
+                        limits,
+                        route,
+                        endpoint.getAddress().getPort(),
+                        pool,
+                        endpoint.getAddress().getPort());
+        return switch (ConfigReader.read("front.yaml", text)) {
+            case ConfigResult.Valid(Configuration frontDoor, var _) -> {
+                proxy.swap(compiler.compile(frontDoor, ++revision));
+                yield frontDoor;
+            }
+            case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems + "\n" + text);
+        };
+    }
+
+    /** Returns the number of requests that have reached the endpoint. */
+    int received() {
+        return received.get();
+    }
+
+    RateLimits limits() {
+        return limits;
+    }
+
+    /** Returns a column of a limit's row, as operators see it. */
+    Object shown(String limit, String column) {
+        return limits.rows().stream()
+                .map(RateLimitRow.RELATION::json)
+                .filter(row -> limit.equals(row.get("name")))
+                .map(row -> Objects.requireNonNull(row.get(column), column))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** The answer to a request with these fields, names and values in turn. */
+    HttpResponse<String> get(String path, String... fields) throws IOException, InterruptedException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("https://localhost:" + port + path));
+        if (fields.length > 0) {
+            request.headers(fields);
+        }
+        HttpResponse<String> response = client.send(request.build(), HttpResponse.BodyHandlers.ofString(UTF_8));
+        if (response.version() != version) {
+            throw new AssertionError(response.version() + " (expected: " + version + ")");
+        }
+        return response;
+    }
+
+    /** A request that the test does not wait for, with these fields. */
+    CompletableFuture<HttpResponse<String>> send(String path, String... fields) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("https://localhost:" + port + path));
+        if (fields.length > 0) {
+            request.headers(fields);
+        }
+        return client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString(UTF_8));
+    }
+
+    /** Waits until the endpoint works on so many more slow requests. */
+    void awaitWorking(int requests) throws InterruptedException {
+        if (!working.tryAcquire(requests, 20, TimeUnit.SECONDS)) {
+            throw new AssertionError("fewer than " + requests + " slow requests within 20 s");
+        }
+    }
+
+    /** Polls until a condition holds. */
+    static void await(String condition, Callable<Boolean> holds) throws Exception {
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        while (!holds.call()) {
+            if (deadlineNanos - System.nanoTime() <= 0) {
+                throw new AssertionError("not within 30 s: " + condition);
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+        }
+    }
+
+    /** Has the endpoint answer so many slow requests. */
+    void answerSlow(int requests) {
+        done.release(requests);
+    }
+
+    /** The statuses of requests that are all sent at once. */
+    List<Integer> atOnce(int requests, String path) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("https://localhost:" + port + path))
+                .build();
+        return Stream.generate(() -> client.sendAsync(request, HttpResponse.BodyHandlers.discarding()))
+                .limit(requests)
+                .toList()
+                .stream()
+                .map(answer -> answer.join().statusCode())
+                .toList();
+    }
+
+    /** How many of some equal requests get which status. */
+    Map<Integer, Integer> statuses(int requests, String path, String... fields)
+            throws IOException, InterruptedException {
+        Map<Integer, Integer> statuses = new TreeMap<>();
+        for (int i = 0; i < requests; i++) {
+            statuses.merge(get(path, fields).statusCode(), 1, Integer::sum);
+        }
+        return statuses;
+    }
+
+    /** The certificate is for another name, and signed by nobody. */
+    private static SSLContext trustingAnybody() throws GeneralSecurityException {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, new TrustManager[] {new TrustingAnybody()}, null);
+        return context;
+    }
+
+    private static final class TrustingAnybody extends X509ExtendedTrustManager {
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type, java.net.Socket socket) {}
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type, java.net.Socket socket) {}
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type) {}
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type) {}
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return new X509Certificate[0];
+        }
+    }
+
+    @Override
+    public void close() {
+        answerSlow(1_000);
+        client.close();
+        proxy.close();
+        limits.close();
+        endpoint.stop(0);
+        endpointThreads.close();
+    }
+}

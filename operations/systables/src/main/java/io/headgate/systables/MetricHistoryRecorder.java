@@ -1,0 +1,165 @@
+package io.headgate.systables;
+
+import io.headgate.configuration.error.BackgroundSteps;
+import io.headgate.sql.Bound;
+import io.headgate.sql.SqlType;
+import io.headgate.telemetry.SampleListener;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes down every ten seconds what a scrape would give then, on a thread of its own. Event loops have as much to do
+ * with it as with a scrape: each adds up its counters once. Any thread may ask.
+ */
+public final class MetricHistoryRecorder implements AutoCloseable {
+    private static final long PERIOD_MILLIS = 10_000;
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    private static final String TIME = "time";
+    private static final String METRIC = "metric";
+
+    private final MetricHistory history = new MetricHistory();
+    private final Numbers numbers;
+    private final Thread thread;
+
+    /** What is written down. */
+    @FunctionalInterface
+    public interface Numbers {
+        /** Tells all numbers as they are now. */
+        void tell(SampleListener listener);
+    }
+
+    private MetricHistoryRecorder(Numbers numbers) {
+        this.numbers = numbers;
+        thread = Thread.ofVirtual().name("headgate-history").unstarted(this::run);
+    }
+
+    /** Begins. Nothing is looked at in the first ten seconds, in which a node has other things to do. */
+    public static MetricHistoryRecorder begin(Numbers numbers) {
+        var keeper = new MetricHistoryRecorder(numbers);
+        keeper.thread.start();
+        return keeper;
+    }
+
+    private void run() {
+        try {
+            TimeUnit.MILLISECONDS.sleep(PERIOD_MILLIS);
+            while (true) {
+                TimeUnit.MILLISECONDS.sleep(PERIOD_MILLIS - Math.floorMod(System.currentTimeMillis(), PERIOD_MILLIS));
+                boolean _ = BackgroundSteps.run("history", this::look);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Writes down the numbers as they are now. All nodes say the same times, so that they can be added up. */
+    private void look() {
+        long nowMillis = Math.floorDiv(System.currentTimeMillis() + PERIOD_MILLIS / 2, PERIOD_MILLIS) * PERIOD_MILLIS;
+        numbers.tell((metric, labels, values, value) ->
+                history.take(new MetricSeries(metric, labels, values), value, nowMillis));
+        history.end(nowMillis);
+    }
+
+    /**
+     * {@code history}, and how much there is of it.
+     *
+     * @param labels that metrics have
+     */
+    public List<SystemTableDefinition> tables(List<String> labels) {
+        return List.of(history(labels), kept());
+    }
+
+    private SystemTableDefinition kept() {
+        return SystemTableDefinition.whole(
+                "history_kept",
+                "How much there is of the history.",
+                List.of(
+                        new SystemColumn("since", SqlType.TIMESTAMPTZ, "When it begins; null: in a few seconds."),
+                        new SystemColumn(
+                                "bytes",
+                                SqlType.BIGINT,
+                                "What it takes, at most about " + MetricHistory.MOST_BYTES + "."),
+                        new SystemColumn(
+                                "left_out",
+                                SqlType.BIGINT,
+                                "Numbers that are not in it, as there are more than " + MetricHistory.MOST_SERIES
+                                        + ".")),
+                _ -> {
+                    List<MetricHistoryBlock.View> blocks = history.read();
+                    return List.of(Arrays.asList(
+                            blocks.isEmpty()
+                                    ? null
+                                    : RelationTables.moment(Instant.ofEpochMilli(
+                                            blocks.getFirst().startMillis())),
+                            history.bytes(),
+                            history.leftOut()));
+                });
+    }
+
+    private SystemTableDefinition history(List<String> labels) {
+        List<SystemColumn> columns = new ArrayList<>(List.of(
+                new SystemColumn(
+                        TIME, SqlType.TIMESTAMPTZ, "When it was so: whole ten seconds, the same on all nodes."),
+                new SystemColumn(METRIC, SqlType.TEXT, "The name, as docs/metrics.md lists them."),
+                new SystemColumn(
+                        "value", SqlType.DOUBLE, "Counters count from the start of the process, as in a scrape.")));
+        List<String> sought = new ArrayList<>(List.of(TIME, METRIC));
+        for (String label : labels) {
+            String name = SystemColumn.named(label);
+            columns.add(new SystemColumn(name, SqlType.TEXT, "The label " + label + "; null: the metric has none."));
+            sought.add(name);
+        }
+        return new SystemTableDefinition(
+                "history",
+                "Every counter and gauge as it was, every ten seconds for six hours.",
+                columns,
+                sought,
+                (_, bounds) -> () -> new MetricHistoryRows(history.read(), labels, wanted(labels, bounds)));
+    }
+
+    private static MetricHistoryFilter wanted(List<String> labels, List<Bound> bounds) {
+        MetricHistoryFilter wanted = MetricHistoryFilter.ALL;
+        for (Bound bound : bounds) {
+            wanted = switch (bound.column()) {
+                case TIME -> wanted.at(millis(bound.least(), Long.MIN_VALUE), millis(bound.most(), Long.MAX_VALUE));
+                case METRIC -> wanted.where(series -> isWithin(series.metric(), bound));
+                default -> {
+                    String label = labels.stream()
+                            .filter(each -> SystemColumn.named(each).equals(bound.column()))
+                            .findFirst()
+                            .orElseThrow();
+                    yield wanted.where(series -> isWithin(series.value(label), bound));
+                }
+            };
+        }
+        return wanted;
+    }
+
+    private static long millis(@Nullable Object time, long otherwise) {
+        return time instanceof OffsetDateTime at ? at.toInstant().toEpochMilli() : otherwise;
+    }
+
+    /** Only what is equal: texts between two others are compared by whoever asks, in the order that they have there. */
+    private static boolean isWithin(@Nullable String value, Bound bound) {
+        return bound.least() == null || !bound.least().equals(bound.most()) || Objects.equals(value, bound.least());
+    }
+
+    /** When this returns nobody is asked for numbers any more. */
+    @Override
+    public void close() {
+        thread.interrupt();
+        try {
+            boolean _ = thread.join(PATIENCE);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.headgate.systables;
+
+import io.headgate.configuration.model.EndpointAddress;
+import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.secrets.FleetCipher;
+import io.headgate.sql.SqlRefused;
+import io.headgate.sql.SqlState;
+import io.headgate.sql.SystemTable.Asked;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+
+/**
+ * Asks the other nodes of a store: each once, all at the same time, and whoever has not begun to answer after a
+ * second is silent. Any thread but an event loop: it waits.
+ */
+public final class PeerQueryClient {
+    /** All answers to one question, which are in memory: a hundred thousand endpoints are some thirty. */
+    private static final long MOST_CHARACTERS = 64 << 20;
+
+    private final String self;
+    private final Supplier<List<NodeReport>> nodes;
+    private final FleetCipher seal;
+    private final PeerQueryTls tls;
+    private final Duration patience;
+
+    /**
+     * Asks nobody yet.
+     *
+     * @param nodes as the store said last, with or without this one
+     */
+    public PeerQueryClient(String self, Supplier<List<NodeReport>> nodes, FleetCipher seal, PeerQueryTls tls) {
+        this(self, nodes, seal, tls, Duration.ofSeconds(1));
+    }
+
+    PeerQueryClient(
+            String self, Supplier<List<NodeReport>> nodes, FleetCipher seal, PeerQueryTls tls, Duration patience) {
+        this.self = self;
+        this.nodes = nodes;
+        this.seal = seal;
+        this.tls = tls;
+        this.patience = patience;
+    }
+
+    /** Asks for rows. Gives a reply for each node; those that were asked come last. */
+    List<PeerQueryResult> ask(Asked asked, List<PeerQuery.Part> parts) {
+        return ask(
+                new PeerQuery(
+                        UUID.randomUUID().toString(),
+                        self,
+                        parts,
+                        asked.user(),
+                        asked.mayReadAll(),
+                        /* cancellation= */ null),
+                _ -> true);
+    }
+
+    /**
+     * Passes a client's wish on.
+     *
+     * @param which nodes, by their names, may run its statement
+     * @return whether one of them was told
+     */
+    public boolean cancel(StatementCancellation wanted, Predicate<String> which) {
+        var question = new PeerQuery(
+                UUID.randomUUID().toString(), self, List.of(), /* user= */ "", /* mayReadAll= */ false, wanted);
+        return ask(question, which).stream().anyMatch(PeerQueryResult.Answered.class::isInstance);
+    }
+
+    private List<PeerQueryResult> ask(PeerQuery question, Predicate<String> which) {
+        List<PeerQueryResult> replies = new ArrayList<>();
+        List<PeerQueryCall> begun = new ArrayList<>();
+        // Before the time begins that others have to answer.
+        SSLContext context;
+        try {
+            context = tls.context();
+        } catch (IOException e) {
+            throw new SqlRefused(SqlState.CANNOT_CONNECT_NOW, "no other node can be asked: " + e.getMessage());
+        }
+        long deadlineNanos = System.nanoTime() + patience.toNanos();
+        var room = new AtomicLong(MOST_CHARACTERS);
+        for (NodeReport node : nodes.get()) {
+            String address = node.answers();
+            if (node.node().equals(self) || !which.test(node.node())) {
+                continue;
+            }
+            if (address == null) {
+                replies.add(new PeerQueryResult.Silent(
+                        node.node(),
+                        "it says no address at which it answers (expected: node.gossip in its file, TLS with the store,"
+                                + " and a release that answers)"));
+            } else {
+                begun.add(PeerQueryCall.begin(
+                        node.node(), socketAddress(address), question, seal, context, patience, room));
+            }
+        }
+        try {
+            for (PeerQueryCall asking : begun) {
+                replies.add(asking.await(deadlineNanos));
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new SqlRefused(SqlState.QUERY_CANCELED, "canceled while other nodes were asked");
+        } finally {
+            begun.forEach(PeerQueryCall::giveUp);
+        }
+        if (room.get() < 0) {
+            throw new SqlRefused(
+                    SqlState.PROGRAM_LIMIT,
+                    "other nodes have more than " + MOST_CHARACTERS + " characters to say",
+                    0,
+                    "a narrower question, such as one metric of history");
+        }
+        return replies;
+    }
+
+    private static InetSocketAddress socketAddress(String shown) {
+        int colon = shown.lastIndexOf(':');
+        var address = new EndpointAddress(
+                shown.substring(0, colon).replaceAll("[\\[\\]]", ""), Integer.parseInt(shown.substring(colon + 1)));
+        return new InetSocketAddress(address.host(), address.port());
+    }
+}

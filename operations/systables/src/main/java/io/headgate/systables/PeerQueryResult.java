@@ -1,0 +1,18 @@
+package io.headgate.systables;
+
+import java.util.Map;
+
+/** What became of a question to another node. */
+sealed interface PeerQueryResult {
+    String node();
+
+    /** It has answered. */
+    record Answered(String node, Map<String, TableRowCodec.Sent> tables) implements PeerQueryResult {
+        public Answered {
+            tables = Map.copyOf(tables);
+        }
+    }
+
+    /** It has not, or not all of it. */
+    record Silent(String node, String why) implements PeerQueryResult {}
+}

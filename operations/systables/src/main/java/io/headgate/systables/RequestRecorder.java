@@ -1,0 +1,157 @@
+package io.headgate.systables;
+
+import io.headgate.pki.AddressText;
+import io.headgate.proxy.accesslog.CompletedExchange;
+import io.headgate.proxy.accesslog.ExchangeObserver;
+import io.headgate.proxy.route.Route;
+import io.headgate.sql.SqlType;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What became of requests: those that were refused or failed are counted, of the others there are samples. Each event
+ * loop writes to a part of its own, whose monitor only a question ever contends for. Any thread.
+ */
+public final class RequestRecorder {
+    /** On each event loop; one comes each second, so these are the last minutes. */
+    static final int SAMPLES = 1_024;
+
+    private static final long MILLIS_PER_MINUTE = 60_000;
+    private static final double NANOS_PER_MILLI = 1e6;
+
+    private final List<Part> parts = new CopyOnWriteArrayList<>();
+
+    /** One event loop's. Guarded by its monitor. */
+    private static final class Part implements ExchangeObserver {
+        private final RejectedClientCounts refused = new RejectedClientCounts();
+        private final Deque<Sample> samples = new ArrayDeque<>();
+
+        @Override
+        public synchronized void ended(CompletedExchange exchange) {
+            long nowMillis = System.currentTimeMillis();
+            if (exchange.isRefusedOrFailed()) {
+                String reason = exchange.reason();
+                refused.add(
+                        nowMillis / MILLIS_PER_MINUTE,
+                        exchange.client(),
+                        reason == null ? "status-" + exchange.status() : reason);
+            } else {
+                if (samples.size() == SAMPLES) {
+                    samples.removeFirst();
+                }
+                samples.addLast(new Sample(nowMillis, exchange));
+            }
+        }
+
+        synchronized void addTo(Map<Long, Map<RejectedClientCounts.Key, Long>> all) {
+            refused.read((minute, key, times) ->
+                    all.computeIfAbsent(minute, _ -> new HashMap<>()).merge(key, times, Long::sum));
+        }
+
+        synchronized List<Sample> samples() {
+            return List.copyOf(samples);
+        }
+    }
+
+    private record Sample(long atMillis, CompletedExchange exchange) {}
+
+    /** A part for one more event loop. */
+    public ExchangeObserver part() {
+        var part = new Part();
+        parts.add(part);
+        return part;
+    }
+
+    /** {@code refused_requests} and {@code sampled_requests}. */
+    public List<SystemTableDefinition> tables() {
+        return List.of(refused(), sampled());
+    }
+
+    private SystemTableDefinition refused() {
+        return SystemTableDefinition.whole(
+                "refused_requests",
+                "Requests that were refused or failed, by client, reason and minute.",
+                List.of(
+                        new SystemColumn("minute", SqlType.TIMESTAMPTZ, "When the minute began."),
+                        new SystemColumn(
+                                "client",
+                                SqlType.TEXT,
+                                "The address of who asked; null: of all whom there was no room for, as more than "
+                                        + RejectedClientCounts.MOST_PER_MINUTE + " had been refused in that minute."),
+                        new SystemColumn(
+                                "reason",
+                                SqlType.TEXT,
+                                "Why, as docs/access-log.md lists the reasons; status-503 and its like: an endpoint"
+                                        + " answered so."),
+                        new SystemColumn("requests", SqlType.BIGINT, "How many.")),
+                _ -> refusedRows());
+    }
+
+    private List<List<@Nullable Object>> refusedRows() {
+        Map<Long, Map<RejectedClientCounts.Key, Long>> all = new TreeMap<>();
+        parts.forEach(part -> part.addTo(all));
+        List<List<@Nullable Object>> rows = new ArrayList<>();
+        all.forEach((minute, counts) -> {
+            Object time = RelationTables.moment(Instant.ofEpochMilli(minute * MILLIS_PER_MINUTE));
+            counts.forEach((key, times) -> rows.add(Arrays.asList(time, shown(key.address()), key.reason(), times)));
+        });
+        return rows;
+    }
+
+    private static @Nullable String shown(byte[] address) {
+        try {
+            return address.length == 0 ? null : AddressText.of(InetAddress.getByAddress(address));
+        } catch (UnknownHostException e) {
+            throw new IllegalStateException(address.length + " bytes (expected: 4 or 16)", e);
+        }
+    }
+
+    private SystemTableDefinition sampled() {
+        return SystemTableDefinition.whole(
+                "sampled_requests",
+                "Of requests that went well, the first one that ended in each second on each event loop: the last "
+                        + SAMPLES + " of these.",
+                List.of(
+                        new SystemColumn("time", SqlType.TIMESTAMPTZ, "When it was over."),
+                        new SystemColumn("client", SqlType.TEXT, "The address of who asked."),
+                        new SystemColumn("listener", SqlType.TEXT, "Where it came in."),
+                        new SystemColumn("host", SqlType.TEXT, "The pattern of the host."),
+                        new SystemColumn("route", SqlType.TEXT, "The name of the route."),
+                        new SystemColumn("pool", SqlType.TEXT, "Null: Headgate answered itself."),
+                        new SystemColumn("endpoint", SqlType.TEXT, "Which one has answered."),
+                        new SystemColumn("status", SqlType.BIGINT, "What the client got."),
+                        new SystemColumn(
+                                "duration_millis", SqlType.DOUBLE, "From the request's head to the response's end.")),
+                _ -> {
+                    List<List<@Nullable Object>> rows = new ArrayList<>();
+                    parts.forEach(part -> part.samples().forEach(sample -> rows.add(row(sample))));
+                    return rows;
+                });
+    }
+
+    private static List<@Nullable Object> row(Sample sample) {
+        CompletedExchange exchange = sample.exchange;
+        Route route = exchange.route();
+        return Arrays.asList(
+                RelationTables.moment(Instant.ofEpochMilli(sample.atMillis)),
+                shown(exchange.client()),
+                exchange.listener(),
+                route == null ? null : route.host(),
+                route == null ? null : route.name(),
+                exchange.pool(),
+                exchange.endpoint(),
+                (long) exchange.status(),
+                Math.round(exchange.durationNanos() / NANOS_PER_MILLI * 1e3) / 1e3);
+    }
+}

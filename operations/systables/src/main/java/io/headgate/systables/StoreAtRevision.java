@@ -1,0 +1,76 @@
+package io.headgate.systables;
+
+import io.headgate.store.Bytes;
+import io.headgate.store.IsolationLevel;
+import io.headgate.store.KeyRange;
+import io.headgate.store.KeyValue;
+import io.headgate.store.LeaseHold;
+import io.headgate.store.Store;
+import io.headgate.store.Subscription;
+import io.headgate.store.Transaction;
+import io.headgate.store.WatchRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** A store as it was at a revision, for who only reads. */
+record StoreAtRevision(Store store, long revision) implements Store {
+    @Override
+    public Optional<KeyValue> get(Bytes key) {
+        return store.getAt(revision, key);
+    }
+
+    @Override
+    public List<KeyValue> range(KeyRange range, int limit) {
+        return store.rangeAt(revision, range, limit);
+    }
+
+    @Override
+    public List<KeyValue> rangeAt(long other, KeyRange range, int limit) {
+        return store.rangeAt(other, range, limit);
+    }
+
+    private static UnsupportedOperationException past() {
+        return new UnsupportedOperationException("the past (expected: that it is only read)");
+    }
+
+    @Override
+    public Transaction begin(IsolationLevel level) {
+        throw past();
+    }
+
+    @Override
+    public <T> T run(IsolationLevel level, Function<Transaction, T> body) {
+        throw past();
+    }
+
+    @Override
+    public long put(Bytes key, Bytes value, long lease) {
+        throw past();
+    }
+
+    @Override
+    public long delete(KeyRange range) {
+        throw past();
+    }
+
+    @Override
+    public Subscription watch(WatchRequest request) {
+        throw past();
+    }
+
+    @Override
+    public LeaseHold lease(Duration ttl) {
+        throw past();
+    }
+
+    @Override
+    public void compact(long other) {
+        throw past();
+    }
+
+    /** The store is whoever's it was. */
+    @Override
+    public void close() {}
+}

@@ -1,0 +1,32 @@
+package io.headgate.systables;
+
+import io.headgate.sql.SqlColumn;
+import io.headgate.sql.SqlType;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * A column of a table.
+ *
+ * @param name in lower case, and no word that SQL keeps for itself: nobody needs quotes
+ * @param help what it says, for people
+ */
+public record SystemColumn(String name, SqlType type, String help) {
+    /** Names of ours that SQL keeps for itself, and what stands in their place. */
+    private static final Map<String, String> RENAMED = Map.of("limit", "limit_name", "end", "ends");
+
+    /** What {@code name} is called as a column: {@code latencyMillis} is {@code latency_millis}. */
+    static String named(String name) {
+        String snake = snake(name);
+        return RENAMED.getOrDefault(snake, snake);
+    }
+
+    /** Words with underscores between them, whichever way they were written. */
+    static String snake(String name) {
+        return name.replaceAll("([a-z0-9])([A-Z])", "$1_$2").replace('-', '_').toLowerCase(Locale.ROOT);
+    }
+
+    SqlColumn sql() {
+        return new SqlColumn(name, type);
+    }
+}

@@ -1,0 +1,84 @@
+package io.headgate.pki;
+
+import java.net.InetAddress;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whether a certificate is that of who is reached at an address, as who connects there checks it (RFC 9525, section
+ * 6.3): by the names for servers that it has. Java does that for the side that connects only.
+ */
+public final class CertificateHostMatcher {
+    /** Of a DNS name and of an address among a certificate's names (RFC 5280, section 4.2.1.6). */
+    private static final int DNS = 2;
+
+    private static final int IP = 7;
+
+    private CertificateHostMatcher() {}
+
+    /**
+     * Whether the certificate is for this host.
+     *
+     * @param host a name, or an address without brackets
+     */
+    public static boolean include(X509Certificate certificate, String host) {
+        InetAddress address = address(host);
+        if (address != null) {
+            return names(certificate, IP).anyMatch(name -> address.equals(address(name)));
+        }
+        List<String> names = names(certificate, DNS).toList();
+        return (names.isEmpty() ? commonNames(certificate) : names).stream().anyMatch(name -> covers(name, host));
+    }
+
+    private static @Nullable InetAddress address(String text) {
+        try {
+            return InetAddress.ofLiteral(text);
+        } catch (IllegalArgumentException _) {
+            return null;
+        }
+    }
+
+    private static Stream<String> names(X509Certificate certificate, int type) {
+        try {
+            Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+            return names == null
+                    ? Stream.of()
+                    : names.stream()
+                            .filter(name -> name.getFirst().equals(type))
+                            .map(name -> (String) name.get(1));
+        } catch (CertificateParsingException _) {
+            return Stream.of();
+        }
+    }
+
+    /** Where certificates had their name before there were others; Java takes it still. */
+    private static List<String> commonNames(X509Certificate certificate) {
+        try {
+            return new LdapName(certificate.getSubjectX500Principal().getName())
+                    .getRdns().stream()
+                            .filter(part -> part.getType().equalsIgnoreCase("CN"))
+                            .map(part -> part.getValue().toString())
+                            .toList();
+        } catch (InvalidNameException _) {
+            return List.of();
+        }
+    }
+
+    /** A star stands for the whole first label. */
+    private static boolean covers(String certified, String host) {
+        String pattern = certified.toLowerCase(Locale.ROOT);
+        String name = host.toLowerCase(Locale.ROOT);
+        int firstDot = name.indexOf('.');
+        return pattern.equals(name)
+                || (pattern.startsWith("*.")
+                        && firstDot > 0
+                        && pattern.substring(1).equals(name.substring(firstDot)));
+    }
+}

@@ -1,0 +1,179 @@
+package io.headgate.pki;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.ByteArrayInputStream;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.MessageDigest;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.Signature;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.ECGenParameterSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * An authority that signs certificates (RFC 5280) for keys that it makes, within a millisecond each. All keys are ECDSA
+ * P-256. Immutable.
+ *
+ * <p>No public class of the JDK makes certificates. Its program keytool does, in a process of its own for each step.
+ */
+public final class CertificateIssuer {
+    private static final String SIGNATURE = "SHA256withECDSA";
+    private static final byte[] SIGNED_SO = DerEncoder.sequence(DerEncoder.identifier("1.2.840.10045.4.3.2"));
+    /** Some clients refuse longer ones. */
+    private static final int SERIAL_BITS = 126;
+    /** RFC 5280, appendix A.1: of a common name. */
+    private static final int MAX_NAME = 64;
+
+    private static final int CERT_AND_CRL_SIGN = 0x06;
+    private static final int DIGITAL_SIGNATURE = 0x80;
+
+    private final CertifiedKey own;
+
+    private CertificateIssuer(CertifiedKey own) {
+        this.own = own;
+    }
+
+    /** Makes an authority with a certificate of its own. */
+    public static CertificateIssuer create(String name, Instant from, Duration life) throws GeneralSecurityException {
+        KeyPair pair = pair();
+        byte[] subject = name(name);
+        List<byte[]> extensions = List.of(
+                extension("2.5.29.19", /* isCritical= */ true, DerEncoder.sequence(DerEncoder.yes())),
+                extension("2.5.29.15", /* isCritical= */ true, DerEncoder.bits(1, new byte[] {CERT_AND_CRL_SIGN})),
+                keyName(pair.getPublic()));
+        X509Certificate its =
+                certificate(subject, subject, pair.getPublic(), validity(from, life), extensions, pair.getPrivate());
+        return new CertificateIssuer(CertifiedKey.of(pair.getPrivate(), List.of(its)));
+    }
+
+    /** The authority that this key is. */
+    public static CertificateIssuer of(CertifiedKey authority) {
+        return new CertificateIssuer(authority);
+    }
+
+    /**
+     * Makes a key that nobody but itself has signed.
+     *
+     * @param hosts DNS names and IP addresses that it is for
+     */
+    public static CertifiedKey selfSigned(String name, List<String> hosts, Instant from, Duration life)
+            throws GeneralSecurityException {
+        KeyPair pair = pair();
+        byte[] subject = name(name);
+        X509Certificate its = certificate(
+                subject,
+                subject,
+                pair.getPublic(),
+                validity(from, life),
+                List.of(hosts(hosts), keyName(pair.getPublic())),
+                pair.getPrivate());
+        return CertifiedKey.of(pair.getPrivate(), List.of(its));
+    }
+
+    /** Its own key and certificate. */
+    public CertifiedKey own() {
+        return own;
+    }
+
+    /**
+     * Makes a key for either side of TLS, certified by this authority.
+     *
+     * @param hosts DNS names and IP addresses that it is for, at least one
+     */
+    public CertifiedKey issue(String name, List<String> hosts, Instant from, Duration life)
+            throws GeneralSecurityException {
+        KeyPair pair = pair();
+        byte[] purposes = DerEncoder.sequence(
+                DerEncoder.identifier("1.3.6.1.5.5.7.3.1"), DerEncoder.identifier("1.3.6.1.5.5.7.3.2"));
+        byte[] signer =
+                DerEncoder.sequence(DerEncoder.of(0x80, digest(own.leaf().getPublicKey())));
+        List<byte[]> extensions = List.of(
+                extension(
+                        "2.5.29.15", /* isCritical= */ true, DerEncoder.bits(7, new byte[] {(byte) DIGITAL_SIGNATURE})),
+                extension("2.5.29.37", /* isCritical= */ false, purposes),
+                hosts(hosts),
+                keyName(pair.getPublic()),
+                extension("2.5.29.35", /* isCritical= */ false, signer));
+        byte[] issuer = own.leaf().getSubjectX500Principal().getEncoded();
+        X509Certificate its =
+                certificate(issuer, name(name), pair.getPublic(), validity(from, life), extensions, own.privateKey());
+        return CertifiedKey.of(pair.getPrivate(), List.of(its));
+    }
+
+    private static KeyPair pair() throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(new ECGenParameterSpec("secp256r1"));
+        return generator.generateKeyPair();
+    }
+
+    private static X509Certificate certificate(
+            byte[] issuer, byte[] subject, PublicKey key, byte[] validity, List<byte[]> extensions, PrivateKey signer)
+            throws GeneralSecurityException {
+        byte[] version3 = DerEncoder.of(0xa0, DerEncoder.integer(BigInteger.TWO));
+        byte[] serial = DerEncoder.integer(new BigInteger(SERIAL_BITS, new SecureRandom()).add(BigInteger.ONE));
+        byte[] all = DerEncoder.of(0xa3, DerEncoder.sequence(extensions.toArray(byte[][]::new)));
+        byte[] signed =
+                DerEncoder.sequence(version3, serial, SIGNED_SO, issuer, validity, subject, key.getEncoded(), all);
+        Signature signature = Signature.getInstance(SIGNATURE);
+        signature.initSign(signer);
+        signature.update(signed);
+        byte[] certificate = DerEncoder.sequence(signed, SIGNED_SO, DerEncoder.bits(0, signature.sign()));
+        return (X509Certificate)
+                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(certificate));
+    }
+
+    private static byte[] validity(Instant from, Duration life) {
+        return DerEncoder.sequence(DerEncoder.time(from), DerEncoder.time(from.plus(life)));
+    }
+
+    private static byte[] name(String commonName) {
+        String name = commonName.length() > MAX_NAME ? commonName.substring(0, MAX_NAME) : commonName;
+        return DerEncoder.sequence(
+                DerEncoder.of(0x31, DerEncoder.sequence(DerEncoder.identifier("2.5.4.3"), DerEncoder.text(name))));
+    }
+
+    private static byte[] hosts(List<String> hosts) {
+        List<byte[]> names = new ArrayList<>();
+        for (String host : hosts) {
+            names.add(host(host));
+        }
+        return extension("2.5.29.17", /* isCritical= */ false, DerEncoder.sequence(names.toArray(byte[][]::new)));
+    }
+
+    private static byte[] host(String host) {
+        try {
+            return DerEncoder.of(0x87, InetAddress.ofLiteral(host).getAddress());
+        } catch (IllegalArgumentException _) {
+            return DerEncoder.of(0x82, host.getBytes(US_ASCII));
+        }
+    }
+
+    /** By it clients find the certificate of who has signed another one. */
+    private static byte[] keyName(PublicKey key) throws GeneralSecurityException {
+        return extension("2.5.29.14", /* isCritical= */ false, DerEncoder.octets(digest(key)));
+    }
+
+    /** A name, no protection: 160 bits are what others use. */
+    private static byte[] digest(PublicKey key) throws GeneralSecurityException {
+        byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());
+        return Arrays.copyOf(digest, 20);
+    }
+
+    private static byte[] extension(String identifier, boolean isCritical, byte[] value) {
+        return isCritical
+                ? DerEncoder.sequence(DerEncoder.identifier(identifier), DerEncoder.yes(), DerEncoder.octets(value))
+                : DerEncoder.sequence(DerEncoder.identifier(identifier), DerEncoder.octets(value));
+    }
+}

@@ -1,0 +1,54 @@
+package io.headgate.pki;
+
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * For how long a certificate is valid, and when somebody has to be told that it ends. Immutable.
+ *
+ * @param from its first moment
+ * @param until its last one
+ */
+public record CertificateValidity(Instant from, Instant until) {
+    /** Time enough for who renews by hand. */
+    private static final Duration AHEAD = Duration.ofDays(30);
+
+    /**
+     * What lives for days is renewed by a program, when two thirds of its life are over: sooner there is nothing to say
+     * of it.
+     */
+    private static final int PART_OF_LIFE = 3;
+
+    /** That of a certificate. */
+    public static CertificateValidity of(X509Certificate certificate) {
+        return new CertificateValidity(
+                certificate.getNotBefore().toInstant(),
+                certificate.getNotAfter().toInstant());
+    }
+
+    /** From when on it should have been renewed: 30 days before its end, later if it lives for less than 90. */
+    public Instant due() {
+        // Not by dividedBy, which makes a BigDecimal: the first one costs a start 50 ms.
+        Duration part = Duration.ofSeconds(Duration.between(from, until).toSeconds() / PART_OF_LIFE);
+        return until.minus(part.compareTo(AHEAD) < 0 ? part : AHEAD);
+    }
+
+    /**
+     * What is to be said of the certificate at this moment, such as {@code ends in 12 days, at ...}; null for nothing.
+     */
+    public @Nullable String concern(Instant now) {
+        if (now.isAfter(until)) {
+            return "expired at " + until;
+        }
+        if (now.isBefore(from)) {
+            return "is valid from " + from + " only";
+        }
+        return now.isBefore(due()) ? null : "ends in " + left(Duration.between(now, until)) + ", at " + until;
+    }
+
+    private static String left(Duration left) {
+        return left.toDays() > 1 ? left.toDays() + " days" : Math.max(1, left.toHours()) + " h";
+    }
+}

@@ -1,0 +1,41 @@
+package io.headgate.pki;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/** TLS for who asks by the JDK's own means. */
+public final class JdkClientTls {
+    /** Of a store that never leaves this memory. */
+    private static final char[] PASSWORD = new char[0];
+
+    private JdkClientTls() {}
+
+    /**
+     * Trusts whoever has a certificate of these authorities.
+     *
+     * @param shown null: nothing is shown to a server that asks for a certificate
+     * @throws IOException naming the file that is not what it should be
+     */
+    public static SSLContext context(PemFile authorities, @Nullable CertifiedKey shown) throws IOException {
+        try {
+            KeyStore trusted = KeyStore.getInstance("PKCS12");
+            trusted.load(null, PASSWORD);
+            for (X509Certificate certificate : authorities.certificates()) {
+                trusted.setCertificateEntry("authority-" + trusted.size(), certificate);
+            }
+            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            trust.init(trusted);
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(shown == null ? null : new KeyManager[] {shown}, trust.getTrustManagers(), null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IOException(authorities.path() + ": " + e.getMessage() + " (expected: certificates in PEM)", e);
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.headgate.coordination;
+
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Where coordination is enough: the smallest sets of actions that have to be ordered, each with everything else, so
+ * that the others need none among themselves.
+ */
+public final class CoordinationPlacement {
+    /** Of more actions than that, all sets are too many to try. */
+    private static final int MOST_ACTIONS = 6;
+
+    private CoordinationPlacement() {}
+
+    /**
+     * The smallest sets, all of one size; where there is a choice, first what leaves the earlier ones of the
+     * specification's operations free. The empty one alone: nothing has to be ordered. None at all: it is not enough to
+     * order all but one, or there are too many actions to tell.
+     *
+     * @param action of an operation: operations with the same are ordered together
+     */
+    public static <O> List<Set<String>> of(
+            Specification<O, ?> specification, Function<O, String> action, SearchBounds bounds) {
+        List<String> actions =
+                specification.operations().stream().map(action).distinct().toList();
+        if (actions.size() > MOST_ACTIONS) {
+            return List.of();
+        }
+        for (int size = 0; size < actions.size(); size++) {
+            int wanted = size;
+            List<Set<String>> enough = IntStream.iterate((1 << actions.size()) - 1, set -> set >= 0, set -> set - 1)
+                    .filter(set -> Integer.bitCount(set) == wanted)
+                    .mapToObj(set -> IntStream.range(0, actions.size())
+                            .filter(i -> (set >> i & 1) != 0)
+                            .mapToObj(actions::get)
+                            .collect(Collectors.toUnmodifiableSet()))
+                    .filter(ordered -> isEnough(specification, action, ordered, bounds))
+                    .toList();
+            if (!enough.isEmpty()) {
+                return enough;
+            }
+        }
+        return List.of();
+    }
+
+    private static <O, A> boolean isEnough(
+            Specification<O, A> specification, Function<O, String> action, Set<String> ordered, SearchBounds bounds) {
+        CoordinationMechanism<? super O> mechanism = ordered.isEmpty()
+                ? CoordinationMechanism.none()
+                : CoordinationMechanism.ordering(operation -> ordered.contains(action.apply(operation)));
+        return !(new CoordinationSearch<>(specification, mechanism, CoordinationSearch.Question.COORDINATION, bounds)
+                        .run()
+                instanceof CoordinationVerdict.Needed);
+    }
+}

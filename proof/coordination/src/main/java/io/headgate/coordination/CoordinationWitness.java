@@ -1,0 +1,19 @@
+package io.headgate.coordination;
+
+/**
+ * Why coordination is needed: an outcome that was right, and a future that contradicts it.
+ *
+ * @param history all that has happened in the end; each answer was right by what its process knew
+ * @param told events after which the outcome was right
+ * @param outcome what was said then, and is not so any more
+ */
+public record CoordinationWitness<O, A>(CausalHistory<O> history, long told, A outcome) {
+    public int size() {
+        return history.size();
+    }
+
+    /** What has contradicted the outcome. */
+    public long since() {
+        return history.all() & ~told;
+    }
+}

@@ -1,0 +1,43 @@
+package io.headgate.property;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Makes new test cases of old ones by copying one part over another that was made alike: many defects need a value
+ * twice, and two draws that agree by chance are rare. After Hypothesis' mutation of generated test cases.
+ */
+final class TestCaseMutator {
+    private TestCaseMutator() {}
+
+    /** A test case with the choices of one span put in place of another's; the same one if no two are alike. */
+    static List<Choice> mutate(Trial trial, Random64 random) {
+        List<List<ChoiceSpan>> groups = new ArrayList<>();
+        Map<Integer, List<ChoiceSpan>> byLabel = new LinkedHashMap<>();
+        for (ChoiceSpan span : trial.spans()) {
+            if (span.length() > 0) {
+                byLabel.computeIfAbsent(span.label(), _ -> new ArrayList<>()).add(span);
+            }
+        }
+        for (List<ChoiceSpan> group : byLabel.values()) {
+            if (group.size() > 1) {
+                groups.add(group);
+            }
+        }
+        if (groups.isEmpty()) {
+            return trial.choices();
+        }
+        List<ChoiceSpan> group = groups.get(random.below(groups.size()));
+        int first = random.below(group.size());
+        int second = random.below(group.size() - 1);
+        ChoiceSpan from = group.get(first);
+        ChoiceSpan to = group.get(second < first ? second : second + 1);
+        List<Choice> choices = trial.choices();
+        List<Choice> mutated = new ArrayList<>(choices.subList(0, to.start()));
+        mutated.addAll(choices.subList(from.start(), from.end()));
+        mutated.addAll(choices.subList(to.end(), choices.size()));
+        return mutated;
+    }
+}

@@ -1,0 +1,448 @@
+package io.headgate.drill;
+
+import io.headgate.configuration.error.ConfigRejectedException;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.drill.plan.DrillPlan;
+import io.headgate.drill.plan.PlanReader;
+import io.headgate.drill.plan.PlanResult;
+import io.headgate.drill.plan.ProxyConfigSnapshot;
+import io.headgate.drill.plan.RunKind;
+import io.headgate.drill.plan.StepGraph;
+import io.headgate.drill.readiness.FailoverReadiness;
+import io.headgate.drill.rehearsal.Rehearsal;
+import io.headgate.drill.report.DrillReport;
+import io.headgate.drill.report.DrillReport.ReportedFinding;
+import io.headgate.drill.report.DrillReport.ServiceReport;
+import io.headgate.drill.report.RunRecord;
+import io.headgate.drill.run.DrillRun;
+import io.headgate.drill.run.DrillRunner;
+import io.headgate.drill.run.DrillStore;
+import io.headgate.drill.run.OperatorPrompt;
+import io.headgate.drill.run.PlanExecutor;
+import io.headgate.drill.run.RunAudit;
+import io.headgate.drill.run.RunTimeline;
+import io.headgate.drill.run.Runbook;
+import io.headgate.failover.DataStore;
+import io.headgate.failover.DataStoreCheck;
+import io.headgate.failover.DataStoreException;
+import io.headgate.failover.DataStoreSpec;
+import io.headgate.failover.ReplicationStatus.Role;
+import io.headgate.failover.stores.DataStores;
+import io.headgate.fleet.leader.LeaderLease;
+import io.headgate.sandbox.Sandbox;
+import io.headgate.store.EphemeralMember;
+import io.headgate.store.MemberStore;
+import io.headgate.store.Store;
+import io.headgate.telemetry.ReadinessFinding;
+import io.headgate.telemetry.ReadinessFinding.Severity;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Begins runs, goes on with them, and says what came of them: for commands, demos and tests. Confined to one thread,
+ * which may be interrupted: then nothing new begins, and somebody can {@link #resume} the run.
+ */
+public final class DrillCoordinator {
+    private final Environment around;
+    private final DrillStore drills;
+    private final InstantSource clock = InstantSource.system();
+
+    /**
+     * Where drills are run.
+     *
+     * @param store keeps them; also the configuration that nodes share, unless a plan names a file
+     * @param folder for copies and logs, on this machine
+     * @param user who runs this, as {@code user@machine}
+     * @param headgate the words that run this program
+     * @param prompt shows the questions of {@code confirm} steps to an operator
+     * @param told what happens, a line each; called by several threads; must not wait
+     */
+    public record Environment(
+            Store store,
+            Path folder,
+            String user,
+            List<String> headgate,
+            OperatorPrompt prompt,
+            Consumer<String> told) {
+        public Environment {
+            headgate = List.copyOf(headgate);
+        }
+    }
+
+    public DrillCoordinator(Environment around) {
+        this.around = around;
+        this.drills = new DrillStore(around.store());
+    }
+
+    /** Who carries out runs here; no two processes are called the same. */
+    private String runner() {
+        return around.user() + "/" + ProcessHandle.current().pid();
+    }
+
+    /**
+     * Carries a plan out.
+     *
+     * @param file of the plan
+     * @param isForced whether it begins although something speaks against that
+     * @return what came of it, which is kept
+     * @throws ConfigRejectedException saying why it does not begin
+     */
+    public DrillReport run(RunKind kind, PlanResult.Valid plan, Path file, boolean isForced)
+            throws IOException, InterruptedException {
+        return run(kind, plan, file, isForced, /* isReversed= */ kind == RunKind.FAILBACK);
+    }
+
+    /**
+     * Recovers from the loss of either site of a plan, as {@link #run} does.
+     *
+     * @param isForced whether a run that is not over is ended for this
+     */
+    public DrillReport disaster(PlanResult.Valid plan, Path file, String lostSite, boolean isForced)
+            throws IOException, InterruptedException {
+        DrillPlan its = plan.plan();
+        if (!List.of(its.from(), its.to()).contains(lostSite)) {
+            throw new ConfigRejectedException(
+                    List.of("--lost " + lostSite + " (expected: " + its.from() + " or " + its.to() + ")"));
+        }
+        return run(RunKind.DISASTER, plan, file, isForced, /* isReversed= */ lostSite.equals(its.to()));
+    }
+
+    private DrillReport run(RunKind kind, PlanResult.Valid plan, Path file, boolean isForced, boolean isReversed)
+            throws IOException, InterruptedException {
+        DrillPlan its = plan.plan();
+        String from = isReversed ? its.to() : its.from();
+        String to = isReversed ? its.from() : its.to();
+        if (kind == RunKind.FAILBACK && !isForced) {
+            rejoinBeforeFailback(plan, file);
+        }
+        List<ReadinessFinding> found = switch (kind) {
+            case DISASTER, REHEARSAL, REJOIN -> List.of();
+            case FAILOVER, FAILBACK, PRACTICE -> FailoverReadiness.of(its, from, to, around.store(), folder(file));
+        };
+        refuse(kind, its, found, isForced);
+        var record = new RunRecord(
+                0,
+                kind.word(),
+                its.name(),
+                file.toAbsolutePath().normalize().toString(),
+                from,
+                to,
+                clock.instant().truncatedTo(ChronoUnit.MILLIS).toString(),
+                around.user(),
+                null,
+                null,
+                "",
+                isForced);
+        if (kind == RunKind.DISASTER) {
+            makeWayForDisaster(its, from, to, isForced);
+        }
+        long id = DrillRunner.inTurn(around.store(), runner(), clock, turn -> {
+            sweep(turn);
+            return drills.begin(turn, record, plan.text());
+        });
+        if (id < 0) {
+            throw new ConfigRejectedException(
+                    List.of("drill " + -id + " is not over (expected: one at a time; headgate drill"
+                            + " resume goes on with it, headgate drill stop puts everything back)"));
+        }
+        RunRecord begun = drills.run(id).orElseThrow();
+        return kind == RunKind.REHEARSAL ? rehearse(begun, its, file) : carryOut(begun, its, file, found);
+    }
+
+    /** Rejects a disaster that gives up the only surviving site, and ends a run that stands in its way. */
+    private void makeWayForDisaster(DrillPlan plan, String from, String to, boolean isForced) {
+        for (String store : Runbook.promotedStores(plan)) {
+            if (!Set.of(Role.PRIMARY, Role.STANDBY).contains(role(plan, store, to))
+                    && role(plan, store, from) == Role.STANDBY) {
+                throw new ConfigRejectedException(
+                        List.of(store + " is a running standby at " + from + ", and does not answer at " + to + ". If "
+                                + to + " is the lost site, add --lost " + to + "."));
+            }
+        }
+        drills.supersede(clock.instant(), "a disaster began, by " + around.user(), isForced)
+                .ifPresent(ended -> around.told()
+                        .accept("drill " + ended.id() + ", a " + ended.kind() + " by " + ended.by()
+                                + ", is ended for this"));
+        drills.active().ifPresent(active -> {
+            throw new ConfigRejectedException(List.of("drill " + active.id() + ", a " + active.kind()
+                    + ", is not over. If it cannot finish," + " add --force to abandon it."));
+        });
+    }
+
+    /** The readiness of a site can be checked only while it runs, so a stopped one is rejoined in a run of its own. */
+    private void rejoinBeforeFailback(PlanResult.Valid valid, Path file) throws IOException, InterruptedException {
+        DrillPlan plan = valid.plan();
+        if (Runbook.promotedStores(plan).stream()
+                .anyMatch(store -> Set.of(Role.FENCED, Role.DOWN).contains(role(plan, store, plan.from())))) {
+            refuse(RunKind.FAILBACK, plan, List.of(), /* isForced= */ false);
+            around.told().accept(plan.from() + " is stopped, so it rejoins first");
+            DrillReport rejoin = run(RunKind.REJOIN, valid, file, /* isForced= */ false);
+            if (!"done".equals(rejoin.run().ending())) {
+                throw new ConfigRejectedException(
+                        List.of(plan.from() + " did not rejoin: " + rejoin.run().why()));
+            }
+        }
+    }
+
+    private Role role(DrillPlan plan, String name, String site) {
+        try (DataStore store =
+                DataStores.open(name, Objects.requireNonNull(plan.stores().get(name)), around.store())) {
+            return store.standing(site).role();
+        } catch (DataStoreException _) {
+            return Role.UNREACHABLE;
+        }
+    }
+
+    /** A rehearsal whose process is gone is over: what it had went with it. */
+    private void sweep(LeaderLease turn) {
+        drills.active()
+                .filter(run -> run.kind().equals(RunKind.REHEARSAL.word()))
+                .ifPresent(run ->
+                        DrillStore.end(turn, run.ended(clock.instant().toString(), "failed", "its process died")));
+    }
+
+    private void refuse(RunKind kind, DrillPlan plan, List<ReadinessFinding> found, boolean isForced) {
+        List<String> reasons = new ArrayList<>();
+        if (kind == RunKind.REJOIN && Runbook.promotedStores(plan).isEmpty()) {
+            throw new ConfigRejectedException(
+                    List.of("the plan promotes no data store, so there is nothing to rejoin"));
+        }
+        boolean isMoving = kind != RunKind.REHEARSAL
+                && kind != RunKind.REJOIN
+                && (kind == RunKind.PRACTICE
+                        || plan.steps().stream().anyMatch(step -> "where clients go".equals(StepGraph.target(step))));
+        if (isMoving && plan.configuration() != null) {
+            throw new ConfigRejectedException(List.of("configuration: " + plan.configuration()
+                    + " (expected: none, and nodes that share theirs by the store, as clients are moved by that)"));
+        }
+        if (kind == RunKind.PRACTICE && plan.practice() == null) {
+            throw new ConfigRejectedException(
+                    List.of("practice: missing (expected: practice: { share: 5%, for: 10m })"));
+        }
+        if (kind != RunKind.DISASTER
+                && kind != RunKind.REHEARSAL
+                && kind != RunKind.REJOIN
+                && plan.blackouts().stream().anyMatch(hours -> hours.contain(clock.instant()))) {
+            reasons.add("this is a time of the plan's blackouts (expected: another time, or --force)");
+        }
+        found.stream()
+                .filter(finding -> finding.severity() == Severity.CRITICAL)
+                .forEach(finding -> reasons.add(finding.subject() + ": " + finding.message() + " (expected: "
+                        + finding.expected() + "; --force begins all the same)"));
+        if (!isForced && !reasons.isEmpty()) {
+            throw new ConfigRejectedException(reasons);
+        }
+    }
+
+    private static Path folder(Path file) {
+        Path folder = file.toAbsolutePath().normalize().getParent();
+        return folder == null ? Path.of("").toAbsolutePath() : folder;
+    }
+
+    /**
+     * Goes on with the run that is not over, whoever has begun it.
+     *
+     * @throws ConfigRejectedException if there is none, or its plan cannot be read here
+     */
+    public DrillReport resume() throws IOException, InterruptedException {
+        RunRecord run = drills.active()
+                .orElseThrow(() -> new ConfigRejectedException(
+                        List.of("no drill is under way (expected: one whose runner is gone)")));
+        if (run.kind().equals(RunKind.REHEARSAL.word())) {
+            throw new ConfigRejectedException(List.of("drill " + run.id()
+                    + " is a rehearsal, which ends with its process (expected: headgate drill rehearse,"
+                    + " to begin anew)"));
+        }
+        DrillRunner.awaitTurn(around.store(), around.told());
+        Path file = Path.of(run.file());
+        return switch (PlanReader.read(run.file(), drills.text(run.id()), folder(file))) {
+            case PlanResult.Valid valid -> carryOut(run, valid.plan(), file, List.of());
+            case PlanResult.Invalid(var problems) ->
+                throw new ConfigRejectedException(
+                        problems.stream().map(ConfigProblem::toString).toList());
+        };
+    }
+
+    private DrillReport carryOut(RunRecord record, DrillPlan plan, Path file, List<ReadinessFinding> found)
+            throws IOException, InterruptedException {
+        DrillRun run = run(record, plan);
+        List<ServiceReport> services;
+        List<DataStoreCheck> checks;
+        RunRecord over;
+        try (DrillCanaries canaries = DrillCanaries.start(plan, around.folder());
+                PlanExecutor executor = new PlanExecutor(
+                        plan, folder(file), around.store(), around.prompt(), Boolean.TRUE.equals(record.forced()))) {
+            // A site that is gone serves nobody, and one who goes on with a run has no time to lose.
+            if (run.kind() != RunKind.DISASTER
+                    && run.kind() != RunKind.REJOIN
+                    && drills.journal(run.id()).isEmpty()) {
+                canaries.meet();
+            }
+            over = new DrillRunner(around.store(), executor, runner(), clock, around.told()).run(run, record);
+            RunTimeline timeline = timeline(run);
+            checks = RunAudit.of(
+                    run, Runbook.of(run), timeline.parts(), "done".equals(over.ending()), executor.stores());
+            canaries.settle();
+            Supplier<List<ServiceReport>> measured = () -> canaries.measured(
+                    run.from(), run.to(), timeline.phases(Runbook.of(run), run.begun()), addresses(plan, file));
+            // Who was put back stays where they were, and after a practice everybody comes home.
+            boolean hasMoved =
+                    run.kind() != RunKind.PRACTICE && run.kind() != RunKind.REJOIN && "done".equals(over.ending());
+            services = hasMoved ? DrillCanaries.arrived(measured) : measured.get();
+        }
+        RunTimeline timeline = timeline(run);
+        return keep(new DrillReport(
+                over, timeline.parts(), timeline.turns(), services, List.of(), known(plan, found), notes(run), checks));
+    }
+
+    private static DrillRun run(RunRecord record, DrillPlan plan) {
+        return new DrillRun(
+                record.id(),
+                RunKind.of(record.kind()),
+                plan,
+                record.from(),
+                record.to(),
+                Instant.parse(record.begun()),
+                record.by());
+    }
+
+    /** Names what a disaster leaves out. */
+    private static List<String> notes(DrillRun run) {
+        if (run.kind() != RunKind.DISASTER) {
+            return List.of();
+        }
+        List<String> notes = new ArrayList<>(List.of("Not checked in a disaster: the readiness of " + run.to()
+                + ", the replication lag unless the primary answered, and whether a rollback could work."));
+        run.plan().steps().stream()
+                .filter(step -> !step.scope().includes(RunKind.DISASTER))
+                .forEach(step -> notes.add("Step " + step.name() + " is not part of a disaster and was not run."));
+        return notes;
+    }
+
+    private RunTimeline timeline(DrillRun run) {
+        return RunTimeline.of(Runbook.of(run), drills.journal(run.id()));
+    }
+
+    private Map<String, List<InetAddress>> addresses(DrillPlan plan, Path file) {
+        Map<String, List<InetAddress>> addresses = new LinkedHashMap<>();
+        try {
+            ProxyConfigSnapshot doors = ProxyConfigSnapshot.read(plan, around.store(), folder(file));
+            for (String site : List.of(plan.from(), plan.to())) {
+                addresses.put(site, doors.addresses(site));
+            }
+        } catch (ConfigRejectedException _) {
+            // The answers may say the site, too.
+        }
+        return addresses;
+    }
+
+    /** Findings with how often the same was found before. */
+    private List<ReportedFinding> known(DrillPlan plan, List<ReadinessFinding> found) {
+        List<DrillReport> before = drills.reports().stream()
+                .filter(report -> report.run().plan().equals(plan.name()))
+                .toList();
+        return found.stream()
+                .map(finding -> new ReportedFinding(finding, (int) before.stream()
+                        .filter(report -> report.findings().stream().anyMatch(each -> isSame(each.finding(), finding)))
+                        .count()))
+                .toList();
+    }
+
+    private static boolean isSame(ReadinessFinding one, ReadinessFinding other) {
+        return one.id().equals(other.id()) && one.subject().equals(other.subject());
+    }
+
+    private DrillReport keep(DrillReport report) {
+        drills.keep(report);
+        return report;
+    }
+
+    private DrillReport rehearse(RunRecord record, DrillPlan plan, Path file) throws InterruptedException {
+        return DrillRunner.inTurn(around.store(), runner(), clock, turn -> {
+            String why = "";
+            @Nullable Rehearsal rehearsal = null;
+            var eviction = new LeaseLossInterrupter(turn);
+            try (eviction) {
+                rehearsal = new Rehearsal(
+                        run(record, plan),
+                        ProxyConfigSnapshot.read(plan, around.store(), folder(file)),
+                        around.store(),
+                        around.folder(),
+                        around.headgate(),
+                        around.told());
+                rehearsal.run();
+            } catch (ConfigRejectedException | IOException | IllegalStateException failed) {
+                why = String.valueOf(failed.getMessage());
+            } catch (InterruptedException interrupted) {
+                if (!eviction.hasCome()) {
+                    throw interrupted;
+                }
+            }
+            boolean hasPassed = why.isEmpty() && rehearsal != null && rehearsal.hasPassed();
+            RunRecord over = end(turn, record.ended(clock.instant().toString(), hasPassed ? "passed" : "failed", why));
+            // What was broken off has found that it was.
+            @Nullable Rehearsal whole = eviction.hasCome() ? null : rehearsal;
+            return keep(new DrillReport(
+                    over,
+                    whole == null ? List.of() : whole.parts(),
+                    List.of(),
+                    List.of(),
+                    whole == null ? List.of() : whole.results(),
+                    whole == null ? List.of() : known(plan, whole.found()),
+                    whole == null ? List.of() : whole.notes(),
+                    whole == null ? List.of() : whole.checks()));
+        });
+    }
+
+    /** Gives what the store has of it then: somebody may have ended it before. */
+    private RunRecord end(LeaderLease turn, RunRecord over) {
+        try {
+            DrillStore.end(turn, over);
+            return over;
+        } catch (LeaderLease.LostException _) {
+            return drills.run(over.id()).orElse(over);
+        }
+    }
+
+    /**
+     * Removes what rehearsals have left whose process was killed.
+     *
+     * @param folder as in {@link Environment}
+     * @return what was removed, for people
+     */
+    public static List<String> cleanUp(DrillPlan plan, Path folder) throws IOException {
+        List<String> removed = new ArrayList<>();
+        for (Path bubble : Sandbox.sweep(folder)) {
+            removed.add(bubble.toString());
+        }
+        try (var member = new EphemeralMember();
+                var nowhere = new MemberStore(member, Duration.ofSeconds(1))) {
+            for (Map.Entry<String, DataStoreSpec> each : plan.stores().entrySet()) {
+                try (DataStore data = DataStores.open(each.getKey(), each.getValue(), nowhere)) {
+                    removed.addAll(data.sweep(Rehearsal.copies(folder)));
+                }
+            }
+        }
+        return removed;
+    }
+
+    /** What came of a run; empty if nobody has said. */
+    public Optional<DrillReport> report(long id) {
+        return drills.report(id);
+    }
+}

@@ -1,0 +1,97 @@
+package io.headgate.drill.plan;
+
+import io.headgate.configuration.ConfigReader;
+import io.headgate.configuration.ConfigResult;
+import io.headgate.configuration.error.ConfigRejectedException;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.SiteConfig;
+import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.configuration.objects.ConfigObjects;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.configuration.yaml.TextFile;
+import io.headgate.configuration.yaml.YamlNode;
+import io.headgate.dns.wire.IpAddress;
+import io.headgate.fleet.config.ConfigEditor;
+import io.headgate.fleet.config.ConfigRepository;
+import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.store.Store;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The front door's configuration that a plan is about: a file, or what nodes share.
+ *
+ * @param frontDoor the model
+ * @param text as a file has it
+ * @param folder where names of other files are taken from
+ * @param revision of the shared configuration; 0 for a file
+ */
+public record ProxyConfigSnapshot(Configuration frontDoor, String text, Path folder, long revision) {
+    /**
+     * Reads it as it is now.
+     *
+     * @param folder of the plan
+     * @throws ConfigRejectedException saying what is wrong with it
+     */
+    public static ProxyConfigSnapshot read(DrillPlan plan, Store store, Path folder) {
+        return read(plan.configuration(), store, folder);
+    }
+
+    /** @param file null: what nodes share */
+    public static ProxyConfigSnapshot read(@Nullable Path file, Store store, Path folder) {
+        return file == null ? shared(store, folder) : ofFile(file);
+    }
+
+    private static ProxyConfigSnapshot ofFile(Path file) {
+        try {
+            Path folder = file.toAbsolutePath().normalize().getParent();
+            return new ProxyConfigSnapshot(
+                    valid(ConfigReader.read(file)),
+                    TextFile.read(file),
+                    folder == null ? Path.of("").toAbsolutePath() : folder,
+                    0);
+        } catch (IOException e) {
+            throw new ConfigRejectedException(List.of(e + " (expected: the front door's configuration)"));
+        }
+    }
+
+    private static ProxyConfigSnapshot shared(Store store, Path folder) {
+        var editor = new ConfigEditor(new ConfigRepository(store), ConfigFiles.elsewhere(folder));
+        ConfigRevision newest = editor.newest();
+        if (newest.number() == 0) {
+            throw new ConfigRejectedException(
+                    List.of("the store has no configuration (expected: one that nodes share, or"
+                            + " configuration: FILE in the plan)"));
+        }
+        YamlNode document = editor.document(newest, Set.of());
+        return new ProxyConfigSnapshot(
+                valid(ConfigReader.read(document, ConfigFiles.elsewhere(folder))),
+                ConfigObjects.text(document) + "\n",
+                folder,
+                newest.number());
+    }
+
+    private static Configuration valid(ConfigResult result) {
+        return switch (result) {
+            case ConfigResult.Valid(var frontDoor, var _) -> frontDoor;
+            case ConfigResult.Invalid(var problems) ->
+                throw new ConfigRejectedException(
+                        problems.stream().map(ConfigProblem::toString).toList());
+        };
+    }
+
+    /** Where clients of a site come to; none if DNS sends nobody there. */
+    public List<InetAddress> addresses(String site) {
+        return frontDoor.sites().stream()
+                .filter(each -> each.name().equals(site))
+                .map(SiteConfig::addresses)
+                .flatMap(List::stream)
+                .map(IpAddress::toString)
+                .map(InetAddress::ofLiteral)
+                .toList();
+    }
+}

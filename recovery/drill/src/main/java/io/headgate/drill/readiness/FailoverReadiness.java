@@ -1,0 +1,159 @@
+package io.headgate.drill.readiness;
+
+import io.headgate.configuration.error.Attempt;
+import io.headgate.configuration.error.ConfigRejectedException;
+import io.headgate.drill.plan.DrillPlan;
+import io.headgate.drill.plan.ProxyConfigSnapshot;
+import io.headgate.drill.plan.RunKind;
+import io.headgate.drill.plan.RunbookStep;
+import io.headgate.drill.plan.StepAction;
+import io.headgate.drill.plan.StepRollback;
+import io.headgate.drill.run.DrillStore;
+import io.headgate.drill.run.ReadinessStatus;
+import io.headgate.drill.run.Runbook;
+import io.headgate.failover.CommandHost;
+import io.headgate.failover.DataStore;
+import io.headgate.failover.DataStoreException;
+import io.headgate.failover.DataStoreSpec;
+import io.headgate.failover.stores.DataStores;
+import io.headgate.fleet.membership.NodeReport;
+import io.headgate.store.Store;
+import io.headgate.telemetry.ReadinessFinding;
+import io.headgate.telemetry.ReadinessFinding.Severity;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/** Whether a site could take over now: the front door, the site as clients see it, the data stores. Stateless. */
+public final class FailoverReadiness {
+    /** What was rehearsed before is another system. */
+    private static final Duration REHEARSED = Duration.ofDays(30);
+
+    private FailoverReadiness() {}
+
+    /**
+     * Looks at everything that a plan needs, and keeps the result for nodes to show. Changes nothing else. Takes
+     * seconds.
+     *
+     * @param store that nodes share their configuration by, if the plan names no file; and that keeps drills
+     * @param folder of the plan's file
+     * @return the worst first
+     */
+    public static List<ReadinessFinding> of(DrillPlan plan, Store store, Path folder) {
+        List<ReadinessFinding> found = of(plan, plan.from(), plan.to(), store, folder);
+        new DrillStore(store).keep(ReadinessStatus.of(plan, found, Instant.now()));
+        return found;
+    }
+
+    /** The same for a failover from one site to another, in the plan's direction or back. */
+    public static List<ReadinessFinding> of(DrillPlan plan, String from, String to, Store store, Path folder) {
+        List<ReadinessFinding> found = new ArrayList<>();
+        door(plan, from, to, store, folder, found);
+        for (Map.Entry<String, DataStoreSpec> each : plan.stores().entrySet()) {
+            Attempt<List<ReadinessFinding>> seen = Attempt.at(() -> {
+                try (DataStore data = DataStores.open(each.getKey(), each.getValue(), store)) {
+                    return data.findings(from, to);
+                } catch (DataStoreException e) {
+                    throw new IllegalStateException(e.getMessage(), e); // whose words are for people
+                }
+            });
+            switch (seen) {
+                case Attempt.Made<List<ReadinessFinding>>(var its) -> found.addAll(its);
+                case Attempt.Failed<List<ReadinessFinding>>(var why) ->
+                    found.add(ProxyReadiness.finding(
+                            "store-unseen",
+                            Severity.CRITICAL,
+                            "stores." + each.getKey(),
+                            why,
+                            "a data store that can be asked"));
+            }
+        }
+        undoCommands(plan, from.equals(plan.from()) ? RunKind.FAILOVER : RunKind.FAILBACK, from, found);
+        history(plan, store, found);
+        return sorted(found);
+    }
+
+    /** Finds steps whose rollback cannot even start. */
+    private static void undoCommands(DrillPlan plan, RunKind kind, String from, List<ReadinessFinding> found) {
+        for (RunbookStep step : Runbook.of(plan, kind, from)) {
+            if (step.undo() instanceof StepRollback.By(StepAction.Command(var command))
+                    && !CommandHost.canRun(command.getFirst())) {
+                found.add(ProxyReadiness.finding(
+                        "cannot-undo",
+                        Severity.CRITICAL,
+                        "steps." + step.name(),
+                        "the undo command " + command.getFirst() + " is not an executable file on this machine",
+                        "a command that a rollback can run, or undo: nothing"));
+            }
+            if (step.action() instanceof StepAction.Fence(var name)
+                    && plan.stores().get(name) instanceof DataStoreSpec.Commands commands
+                    && !commands.commands().containsKey(io.headgate.failover.StoreCommandAction.UNFENCE)) {
+                found.add(ProxyReadiness.finding(
+                        "cannot-undo",
+                        Severity.WARNING,
+                        "steps." + step.name(),
+                        "a rollback cannot return the writes of " + name + " to " + from,
+                        "an unfence command for the store"));
+            }
+        }
+    }
+
+    /** The worst first, otherwise as they were found. */
+    public static List<ReadinessFinding> sorted(List<ReadinessFinding> found) {
+        return found.stream()
+                .sorted(Comparator.comparing(ReadinessFinding::severity).reversed())
+                .toList();
+    }
+
+    private static void door(
+            DrillPlan plan, String from, String to, Store store, Path folder, List<ReadinessFinding> found) {
+        ProxyConfigSnapshot doors;
+        try {
+            doors = ProxyConfigSnapshot.read(plan, store, folder);
+        } catch (ConfigRejectedException refused) {
+            found.add(ProxyReadiness.finding(
+                    "configuration-unreadable",
+                    Severity.CRITICAL,
+                    "configuration",
+                    String.join("; ", refused.reasons()),
+                    "the configuration that the front door serves"));
+            return;
+        }
+        List<NodeReport> nodes = plan.configuration() == null ? NodeReport.all(store) : null;
+        found.addAll(ProxyReadiness.of(plan, from, to, doors.frontDoor(), nodes, doors.revision()));
+        List<String> hosts = plan.services().stream()
+                .flatMap(service -> service.hosts().stream())
+                .distinct()
+                .filter(host -> !host.startsWith("*"))
+                .toList();
+        found.addAll(SiteCheck.at(to, doors, hosts));
+        try {
+            found.addAll(VersionCheck.at(plan, from, to, doors.frontDoor()));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void history(DrillPlan plan, Store store, List<ReadinessFinding> found) {
+        Instant last = new DrillStore(store)
+                .runs().stream()
+                        .filter(run -> run.plan().equals(plan.name()) && "passed".equals(run.ending()))
+                        .map(run -> Instant.parse(run.begun()))
+                        .findFirst()
+                        .orElse(null);
+        if (last == null || last.isBefore(Instant.now().minus(REHEARSED))) {
+            found.add(ProxyReadiness.finding(
+                    "not-rehearsed",
+                    Severity.NOTE,
+                    "plans." + plan.name(),
+                    last == null ? "no rehearsal has passed yet" : "the last rehearsal that passed was at " + last,
+                    "one within " + REHEARSED.toDays() + " days: headgate drill rehearse",
+                    "last",
+                    last == null ? "never" : last));
+        }
+    }
+}

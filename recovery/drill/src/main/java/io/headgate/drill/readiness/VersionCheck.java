@@ -1,0 +1,114 @@
+package io.headgate.drill.readiness;
+
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.EndpointConfig;
+import io.headgate.configuration.model.PoolConfig;
+import io.headgate.drill.plan.DrillPlan;
+import io.headgate.drill.plan.VersionSource;
+import io.headgate.drill.run.PlanCommandRunner;
+import io.headgate.probe.HttpStep;
+import io.headgate.telemetry.ReadinessFinding;
+import io.headgate.telemetry.ReadinessFinding.Severity;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Compares what runs at two sites, as far as a plan names a way to ask. Asks applications themselves, not by way of a
+ * front door, which may send a request anywhere. Confined to one thread; blocks.
+ */
+final class VersionCheck {
+    private static final Duration ANSWER = Duration.ofSeconds(5);
+    private static final Duration PROGRAM = Duration.ofSeconds(30);
+    private static final String VERSION = "version";
+
+    private final DrillPlan plan;
+    private final Configuration door;
+    private final List<ReadinessFinding> found = new ArrayList<>();
+
+    private VersionCheck(DrillPlan plan, Configuration door) {
+        this.plan = plan;
+        this.door = door;
+    }
+
+    static List<ReadinessFinding> at(DrillPlan plan, String from, String to, Configuration door)
+            throws InterruptedException {
+        var look = new VersionCheck(plan, door);
+        for (Map.Entry<String, VersionSource> each : plan.versions().entrySet()) {
+            look.compare(each.getKey(), each.getValue(), from, to);
+        }
+        return look.found;
+    }
+
+    private void compare(String name, VersionSource source, String from, String to) throws InterruptedException {
+        SortedSet<String> here = new TreeSet<>();
+        SortedSet<String> there = new TreeSet<>();
+        try {
+            ask(source, from, here);
+            ask(source, to, there);
+        } catch (IOException unknown) {
+            found.add(ProxyReadiness.finding(
+                    "version-unknown",
+                    Severity.WARNING,
+                    "versions." + name,
+                    String.valueOf(unknown.getMessage()),
+                    "an answer from both sites"));
+            return;
+        }
+        if (!here.equals(there)) {
+            found.add(ProxyReadiness.finding(
+                    "version-other",
+                    Severity.WARNING,
+                    "versions." + name,
+                    "it is " + words(here) + " at " + from + " and " + words(there) + " at " + to,
+                    "the same at both",
+                    from,
+                    words(here),
+                    to,
+                    words(there)));
+        }
+    }
+
+    private static String words(SortedSet<String> versions) {
+        return versions.isEmpty() ? "nowhere" : String.join(" and ", versions);
+    }
+
+    private void ask(VersionSource source, String site, SortedSet<String> versions)
+            throws IOException, InterruptedException {
+        switch (source) {
+            case VersionSource.Command(var words) -> {
+                PlanCommandRunner.Result result = PlanCommandRunner.run(words, Map.of("HEADGATE_SITE", site), PROGRAM);
+                if (result.exitCode() != 0) {
+                    throw new IOException(words.getFirst() + " for " + site + ": " + result.words());
+                }
+                versions.add(result.words());
+            }
+            case VersionSource.Endpoints asked -> {
+                PoolConfig pool = door.pool(asked.pool())
+                        .orElseThrow(() -> new IOException("the front door has no pool " + asked.pool()));
+                for (EndpointConfig endpoint : pool.endpoints()) {
+                    if (Objects.equals(endpoint.site(), site)) {
+                        versions.add(ask(asked, (pool.tls() == null ? "http://" : "https://") + endpoint.address()));
+                    }
+                }
+            }
+        }
+    }
+
+    private String ask(VersionSource.Endpoints asked, String endpoint) throws IOException, InterruptedException {
+        HttpStep step = HttpStep.of(VERSION, "GET", endpoint + asked.path())
+                .taking(VERSION, asked.taking())
+                .within(ANSWER);
+        try {
+            return Objects.requireNonNull(step.take(plan.vantage()).get(VERSION))
+                    .strip();
+        } catch (IOException e) {
+            throw new IOException(endpoint + ": " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package io.headgate.drill.run;
+
+import io.headgate.drill.plan.DrillPlan;
+import io.headgate.drill.plan.RunKind;
+import java.time.Instant;
+
+/**
+ * A plan that is carried out. It is the same whoever carries it out.
+ *
+ * @param id its number, from 1
+ * @param plan as it was when the run began
+ * @param from the site that clients leave; the plan's other one for a failback
+ * @param to the site that they come to
+ * @param by who has begun it, as {@code user@machine}
+ */
+public record DrillRun(long id, RunKind kind, DrillPlan plan, String from, String to, Instant begun, String by) {}

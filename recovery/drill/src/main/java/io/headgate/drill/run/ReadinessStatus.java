@@ -1,0 +1,75 @@
+package io.headgate.drill.run;
+
+import static io.headgate.telemetry.ColumnOutput.gauge;
+import static io.headgate.telemetry.ColumnOutput.shown;
+import static io.headgate.telemetry.StatusColumn.count;
+import static io.headgate.telemetry.StatusColumn.text;
+
+import io.headgate.drill.plan.DrillPlan;
+import io.headgate.telemetry.ReadinessFinding;
+import io.headgate.telemetry.ReadinessFinding.Severity;
+import io.headgate.telemetry.Relation;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What {@code FailoverReadiness} has last said of a plan, as the store keeps it and as every node shows it.
+ *
+ * @param checked when, in ISO 8601
+ * @param worst the worst finding, for people; empty if there is none
+ */
+public record ReadinessStatus(String plan, String checked, long critical, long warnings, String worst) {
+    public static final Relation<ReadinessStatus> RELATION = Relation.<ReadinessStatus>of("drill")
+            .labelled("plan", ReadinessStatus::plan)
+            .with(
+                    text("plan", "The name of the plan.", ReadinessStatus::plan, shown("PLAN")),
+                    text(
+                            "checked",
+                            "When its readiness was last looked at.",
+                            ReadinessStatus::checked,
+                            shown("CHECKED")),
+                    count(
+                            "critical",
+                            "Findings for which a failover would fail or lose something.",
+                            ReadinessStatus::critical,
+                            gauge("headgate_drill_critical_findings"),
+                            shown("CRITICAL")),
+                    count(
+                            "warnings",
+                            "Findings that somebody would notice in a failover.",
+                            ReadinessStatus::warnings,
+                            gauge("headgate_drill_warnings"),
+                            shown("WARNINGS")),
+                    text(
+                            "worst",
+                            "The worst finding; empty if there is none.",
+                            ReadinessStatus::worst,
+                            shown("WORST")));
+
+    /** @param found the worst first */
+    public static ReadinessStatus of(DrillPlan plan, List<ReadinessFinding> found, Instant now) {
+        return new ReadinessStatus(
+                plan.name(),
+                now.truncatedTo(ChronoUnit.SECONDS).toString(),
+                number(found, Severity.CRITICAL),
+                number(found, Severity.WARNING),
+                found.isEmpty()
+                        ? ""
+                        : found.getFirst().subject() + ": " + found.getFirst().message());
+    }
+
+    private static long number(List<ReadinessFinding> found, Severity severity) {
+        return found.stream().filter(finding -> finding.severity() == severity).count();
+    }
+
+    /** What changes for whoever may have to fail over; null if nothing does. */
+    public static @Nullable String news(@Nullable ReadinessStatus before, ReadinessStatus now) {
+        boolean wasCritical = before != null && before.critical > 0;
+        if (wasCritical == now.critical > 0) {
+            return null;
+        }
+        return "plan " + now.plan + (wasCritical ? " could be carried out again" : " would fail now: " + now.worst);
+    }
+}

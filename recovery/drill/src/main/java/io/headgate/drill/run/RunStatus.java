@@ -1,0 +1,85 @@
+package io.headgate.drill.run;
+
+import io.headgate.drill.plan.PlanReader;
+import io.headgate.drill.plan.PlanResult;
+import io.headgate.drill.plan.RunKind;
+import io.headgate.drill.report.RunRecord;
+import io.headgate.fleet.leader.LeaderLease;
+import io.headgate.store.Store;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How the run stands that is not over.
+ *
+ * @param runner who carries it out; null: nobody does, and somebody has to go on with it
+ * @param isForward whether it goes on; if not, everything is put back
+ * @param isCommitted whether it can still be put back
+ * @param why the direction was changed last; empty if it never was
+ * @param steps in their order; none of a rehearsal
+ */
+public record RunStatus(
+        RunRecord run,
+        @Nullable String runner,
+        boolean isForward,
+        boolean isCommitted,
+        String why,
+        List<StepStatus> steps) {
+    /**
+     * A step.
+     *
+     * @param state such as {@code doing, failed 2 times}
+     * @param words what was said of it last
+     * @param canBeSkipped whether somebody may say now that it does not matter
+     */
+    public record StepStatus(String step, String state, int attempt, String words, boolean canBeSkipped) {}
+
+    public RunStatus {
+        steps = List.copyOf(steps);
+    }
+
+    /** Empty if no run is under way. */
+    public static Optional<RunStatus> of(Store store) {
+        var drills = new DrillStore(store);
+        return drills.active().map(run -> of(run, drills, LeaderLease.holder(store, DrillRunner.TURN)));
+    }
+
+    /**
+     * The site at which a rehearsal is under way, with words that say so. Empty if there is none; one whose process was
+     * killed is over, whatever the store still has of it.
+     */
+    public static Map<String, String> rehearsed(Store store) {
+        return new DrillStore(store)
+                .active()
+                .filter(run -> run.kind().equals(RunKind.REHEARSAL.word()))
+                .filter(_ -> LeaderLease.holder(store, DrillRunner.TURN) != null)
+                .map(run ->
+                        Map.of(run.to(), "site " + run.to() + " rehearses " + run.plan() + " (drill " + run.id() + ")"))
+                .orElse(Map.of());
+    }
+
+    private static RunStatus of(RunRecord run, DrillStore drills, @Nullable String runner) {
+        PlanResult read =
+                PlanReader.read(run.file(), drills.text(run.id()), Path.of("").toAbsolutePath());
+        if (run.kind().equals(RunKind.REHEARSAL.word()) || !(read instanceof PlanResult.Valid valid)) {
+            return new RunStatus(run, runner, /* isForward= */ true, /* isCommitted= */ false, "", List.of());
+        }
+        var its = new DrillRun(
+                run.id(),
+                RunKind.of(run.kind()),
+                valid.plan(),
+                run.from(),
+                run.to(),
+                Instant.parse(run.begun()),
+                run.by());
+        var machine = new RunStateMachine(Runbook.of(its));
+        for (RunJournalEntry entry : drills.journal(run.id())) {
+            List<RunStateMachine.Effect> _ = machine.step(entry.input(), entry.millis());
+        }
+        return new RunStatus(run, runner, !machine.isBack(), machine.isCommitted(), machine.why(), machine.views());
+    }
+}

@@ -1,0 +1,28 @@
+package io.headgate.drill.run;
+
+import io.headgate.drill.plan.RunGuard;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The hands of a run: does what has been decided, and decides nothing. Called by several threads at once, which may
+ * wait; a thread that is interrupted stops what it does as soon as possible and leaves nothing running.
+ */
+public interface StepExecutor {
+    /**
+     * Does a part of a step, within the step's timeout. May be asked for the same again after a runner has died, and
+     * then finds done what was done.
+     */
+    StepOutcome carryOut(StepTask order) throws InterruptedException;
+
+    /** Looks whether a {@link RunGuard} of the plan holds at this moment. Gives null if so, and otherwise why not. */
+    @Nullable
+    String trouble(DrillRun run, RunGuard guard) throws InterruptedException;
+
+    /**
+     * Whether a data store has taken a write at the run's new site, after which nothing is put back.
+     *
+     * @param facts as in {@link StepTask}
+     */
+    boolean hasTakenWrites(DrillRun run, String store, Map<String, String> facts) throws InterruptedException;
+}

@@ -1,0 +1,42 @@
+package io.headgate.drill.rehearsal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.headgate.drill.plan.ProxyConfigSnapshot;
+import io.headgate.store.EphemeralMember;
+import io.headgate.store.MemberStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class StandaloneProxyTest {
+    @TempDir
+    private Path folder;
+
+    /** The words that run this program may run anything. */
+    @ParameterizedTest
+    @CsvSource({"exit, ''", "echo one; echo two; echo three; echo four; exit, two / three / four"})
+    void aFrontDoorThatDoesNotStartSaysWhy(String program, String lastWords) throws Exception {
+        Path file = Files.writeString(folder.resolve("front-door.yaml"), """
+                sites: { east: {} }
+                listeners: { web: { bind: "127.0.0.1:80" } }
+                hosts: { "*": { routes: [{ pool: shop }] } }
+                pools: { shop: { endpoints: ["127.0.0.1:81"] } }
+                """);
+        Path own = folder.resolve("own");
+        try (var member = new EphemeralMember();
+                var store = new MemberStore(member, Duration.ofSeconds(20))) {
+            ProxyConfigSnapshot doors = ProxyConfigSnapshot.read(file, store, folder);
+            assertThatThrownBy(() -> StandaloneProxy.start("east", doors, own, List.of("sh", "-c", program)))
+                    .isInstanceOf(IOException.class)
+                    .hasMessage("it does not serve: it has ended: " + lastWords);
+        }
+        assertThat(own).isEmptyDirectory();
+    }
+}

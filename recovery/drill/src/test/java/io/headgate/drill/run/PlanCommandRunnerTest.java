@@ -1,0 +1,18 @@
+package io.headgate.drill.run;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class PlanCommandRunnerTest {
+    @Test
+    void aProgramThatHangsIsEnded() {
+        assertThatThrownBy(() -> PlanCommandRunner.run(List.of("sleep", "1d"), Map.of(), Duration.ofMillis(100)))
+                .isInstanceOf(IOException.class)
+                .hasMessage("sleep: not over after 100ms");
+    }
+}

@@ -1,0 +1,70 @@
+package io.headgate.failover;
+
+import io.headgate.failover.DataStoreException.Kind;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who takes the writes of a data store, by decision of whoever fails over. Immutable.
+ *
+ * <p>In one epoch writes end once and begin once. So a process that was stopped in the middle of a failover, and wakes
+ * up when all is over, cannot take anything back.
+ *
+ * @param epoch the newest that was seen; 0 before the first
+ * @param site null: nobody, as one was fenced and none promoted yet; in epoch 0 nobody has decided anything
+ * @param since where its writes begin; null where nobody has to know
+ */
+public record WriterAssignment(
+        long epoch, @Nullable String site, @Nullable ReplicationPosition since) {
+    static final WriterAssignment UNDECIDED = new WriterAssignment(0, null, null);
+
+    /** After a site was fenced. One that takes no writes leaves the one that does in its place. */
+    public WriterAssignment fenced(String from, long next) {
+        requireNotOlder(next);
+        if (site != null && !site.equals(from)) {
+            return new WriterAssignment(next, site, since);
+        }
+        if (site != null && next == epoch) {
+            throw new DataStoreException(
+                    Kind.REFUSED, from + " was promoted in epoch " + epoch + " (expected: a newer epoch to fence it)");
+        }
+        return new WriterAssignment(next, null, null);
+    }
+
+    /** After a site was promoted. One that takes the writes already has taken them since it began to. */
+    public WriterAssignment promoted(String to, long next, @Nullable ReplicationPosition from) {
+        requireNotOlder(next);
+        if (to.equals(site)) {
+            return new WriterAssignment(next, to, since == null ? from : since);
+        }
+        if (site != null && next == epoch) {
+            throw new DataStoreException(
+                    Kind.REFUSED,
+                    site + " was promoted in epoch " + epoch + " (expected: a newer epoch to promote " + to + ")");
+        }
+        return new WriterAssignment(next, to, from);
+    }
+
+    private void requireNotOlder(long next) {
+        if (next < 1 || next < epoch) {
+            throw new DataStoreException(
+                    Kind.REFUSED, "epoch " + next + " is over (expected: " + Math.max(1, epoch) + " or newer)");
+        }
+    }
+
+    /** As it stands in the store. */
+    String text() {
+        return epoch + " " + (site == null ? "-" : site) + " " + (since == null ? "-" : since);
+    }
+
+    static WriterAssignment parse(String text) {
+        String[] parts = text.split(" ", 3);
+        if (parts.length < 3) {
+            throw new DataStoreException(
+                    Kind.SETUP, "'" + text + "' in the store (expected: an epoch, a site and a position)");
+        }
+        return new WriterAssignment(
+                Long.parseLong(parts[0]),
+                parts[1].equals("-") ? null : parts[1],
+                parts[2].equals("-") ? null : new ReplicationPosition(parts[2]));
+    }
+}

@@ -1,0 +1,13 @@
+package io.headgate.sandbox.egress;
+
+import io.headgate.sandbox.model.SandboxSettings;
+
+/**
+ * That somebody has asked for a name's address.
+ *
+ * @param application who; as in {@link EgressCall}
+ * @param name without the last dot, in lower case
+ * @param resolver the address that was asked instead of the bubble's own; empty if it was that
+ * @param known whether the name is one of {@link SandboxSettings#names}
+ */
+public record ObservedDnsQuery(String application, String name, String resolver, boolean known) {}

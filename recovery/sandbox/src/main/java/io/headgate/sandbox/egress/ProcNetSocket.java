@@ -1,0 +1,80 @@
+package io.headgate.sandbox.egress;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A line of {@code /proc/net/tcp} and its like.
+ *
+ * @param remote as the socket's owner sees it: what was called, not where the kernel has sent it
+ * @param inode by which a process has it; {@code "0"} if none has
+ */
+record ProcNetSocket(InetSocketAddress local, InetSocketAddress remote, String inode) {
+    private static final int INODE_FIELD = 9;
+    /** Behind the addresses: nobody is at the other end, and the socket listens. */
+    private static final String LISTENING = ":0000 0A ";
+
+    /** The socket that is bound there, or to that port at every address; null if there is none. */
+    static @Nullable ProcNetSocket find(List<String> table, InetSocketAddress local) {
+        String port = ":%04X ".formatted(local.getPort());
+        for (String line : table) {
+            if (line.contains(port)) {
+                ProcNetSocket row = read(line);
+                if (row != null
+                        && row.local.getPort() == local.getPort()
+                        && (row.local.getAddress().isAnyLocalAddress() || row.local.equals(local))) {
+                    return row;
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Whether a program waits for connections there, or at that port everywhere. */
+    static boolean isListening(InetSocketAddress address) {
+        for (String table : List.of("/proc/net/tcp", "/proc/net/tcp6")) {
+            try {
+                List<String> listening = Files.readAllLines(Path.of(table)).stream()
+                        .filter(line -> line.contains(LISTENING))
+                        .toList();
+                if (find(listening, address) != null) {
+                    return true;
+                }
+            } catch (IOException _) {
+                // A kernel without IPv6 has no such table.
+            }
+        }
+        return false;
+    }
+
+    private static @Nullable ProcNetSocket read(String line) {
+        String[] fields = line.strip().split("\\s+", -1);
+        return fields.length <= INODE_FIELD || !fields[0].endsWith(":")
+                ? null
+                : new ProcNetSocket(address(fields[1]), address(fields[2]), fields[INODE_FIELD]);
+    }
+
+    /** Such as {@code 0100007F:1F90}: the address in words of the machine's order, the port as one reads it. */
+    private static InetSocketAddress address(String text) {
+        int colon = text.indexOf(':');
+        ByteBuffer octets = ByteBuffer.allocate(colon / 2).order(ByteOrder.nativeOrder());
+        for (int word = 0; word < colon; word += 8) {
+            octets.putInt(Integer.parseUnsignedInt(text, word, word + 8, 16));
+        }
+        try {
+            // An IPv4 address in the form of an IPv6 one becomes an IPv4 address.
+            return new InetSocketAddress(
+                    InetAddress.getByAddress(octets.array()), Integer.parseInt(text.substring(colon + 1), 16));
+        } catch (UnknownHostException impossible) {
+            throw new IllegalStateException(text, impossible);
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package io.headgate.sandbox.model;
+
+import io.headgate.pki.AddressText;
+import java.net.InetAddress;
+
+/**
+ * Addresses that belong together.
+ *
+ * @param address the first of them
+ * @param length how many leading bits they share: {@code 32} or {@code 128} for a single one
+ */
+public record IpNetwork(InetAddress address, int length) {
+    public IpNetwork {
+        int bits = address.getAddress().length * Byte.SIZE;
+        if (length < 0 || length > bits) {
+            throw new IllegalArgumentException("length: " + length + " (expected: 0.." + bits + ")");
+        }
+    }
+
+    /** One address. */
+    public static IpNetwork of(InetAddress address) {
+        return new IpNetwork(address, address.getAddress().length * Byte.SIZE);
+    }
+
+    /**
+     * Reads {@code 10.0.0.0/16} or {@code 10.0.1.5}. Looks nothing up.
+     *
+     * @throws IllegalArgumentException if it is neither
+     */
+    public static IpNetwork parse(String text) {
+        int slash = text.indexOf('/');
+        try {
+            InetAddress address = InetAddress.ofLiteral(slash < 0 ? text : text.substring(0, slash));
+            return slash < 0 ? of(address) : new IpNetwork(address, Integer.parseInt(text.substring(slash + 1)));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(text + " (expected: an address or a network, such as 10.0.0.0/16)", e);
+        }
+    }
+
+    /** Whether {@code other} is one of them. */
+    public boolean contains(InetAddress other) {
+        byte[] mine = address.getAddress();
+        byte[] its = other.getAddress();
+        if (mine.length != its.length) {
+            return false;
+        }
+        for (int bit = 0; bit < length; bit += Byte.SIZE) {
+            int mask = length - bit >= Byte.SIZE ? 0xff : 0xff00 >> (length - bit) & 0xff;
+            if (((mine[bit / Byte.SIZE] ^ its[bit / Byte.SIZE]) & mask) != 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public String toString() {
+        String first = AddressText.of(address);
+        return length == address.getAddress().length * Byte.SIZE ? first : first + "/" + length;
+    }
+}

@@ -1,0 +1,31 @@
+package io.headgate.sandbox.model;
+
+/**
+ * What the sink says to an HTTP request that would have left. The first that fits answers.
+ *
+ * @param host of the request, such as {@code api.payments.example}; {@code *} for every one
+ * @param path that the request's begins with; {@code /} for every one
+ * @param status {@code 200..599}
+ * @param contentType of the body
+ * @param body as text
+ */
+public record StubResponse(String host, String path, int status, String contentType, String body) {
+    /** An empty object in JSON: most clients of APIs go on with that. */
+    public static final StubResponse EMPTY = new StubResponse("*", "/", 200, "application/json", "{}");
+
+    public StubResponse {
+        if (status < 200 || status > 599) {
+            throw new IllegalArgumentException("status: " + status + " (expected: 200..599)");
+        }
+        if (!path.startsWith("/")) {
+            throw new IllegalArgumentException("path: " + path + " (expected: /...)");
+        }
+        if (contentType.chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException("contentType: more than a line (expected: such as text/plain)");
+        }
+    }
+
+    public boolean fits(String itsHost, String itsPath) {
+        return (host.equals("*") || HostFormat.normalize(host).equalsIgnoreCase(itsHost)) && itsPath.startsWith(path);
+    }
+}

@@ -1,0 +1,98 @@
+package io.headgate.release;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDateTime;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.regex.Pattern;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+
+/**
+ * All jars of a class path in one. Java opens every jar when something is looked for that none has, and a start looks
+ * for several such things: with one jar it takes nine tenths of the time.
+ */
+final class MergedJar {
+    /** Any will do, as long as it is always the same. */
+    private static final LocalDateTime TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
+
+    /** What is said of one jar, or read by those who have modules. */
+    private static final Pattern OF_ONE = Pattern.compile(
+            "META-INF/(MANIFEST\\.MF|INDEX\\.LIST|[^/]+\\.(SF|RSA|DSA|EC)|maven/.*)|(.*/)?module-info\\.class");
+
+    /** Lists: each jar has its own lines of them. */
+    private static final Pattern LISTS = Pattern.compile("META-INF/(services/.+|io\\.netty\\.versions\\.properties)");
+
+    /** Files that several jars have, and nobody reads at run time. */
+    private static final Pattern TEXTS =
+            Pattern.compile("META-INF/(license/.+|[^/]*(LICENSE|NOTICE)[^/]*)|[^/]+\\.proto");
+
+    private MergedJar() {}
+
+    /**
+     * Writes it.
+     *
+     * @param jars in the order of the class path
+     * @param version of the whole
+     * @throws IOException if two jars have the same class, too: one of them would be lost
+     */
+    static void write(Path to, SortedMap<String, Path> jars, String version) throws IOException {
+        SortedMap<String, ByteArrayOutputStream> files = new TreeMap<>();
+        for (var jar : jars.entrySet()) {
+            try (var file = new JarFile(jar.getValue().toFile())) {
+                for (JarEntry entry : Collections.list(file.entries())) {
+                    String name = entry.getName();
+                    boolean isIgnored = name.startsWith("META-INF/versions/") && !file.isMultiRelease();
+                    if (!entry.isDirectory()
+                            && !isIgnored
+                            && !OF_ONE.matcher(name).matches()) {
+                        add(files, name, file.getInputStream(entry).readAllBytes(), jar.getKey());
+                    }
+                }
+            }
+        }
+        try (var out = new ZipOutputStream(Files.newOutputStream(to))) {
+            put(out, JarFile.MANIFEST_NAME, manifest(version));
+            for (var file : files.entrySet()) {
+                put(out, file.getKey(), file.getValue().toByteArray());
+            }
+        }
+    }
+
+    /** By the version, a program knows itself. */
+    private static byte[] manifest(String version) {
+        return "Manifest-Version: 1.0\nMulti-Release: true\nImplementation-Version: %s\n\n"
+                .formatted(version)
+                .getBytes(StandardCharsets.US_ASCII);
+    }
+
+    private static void add(SortedMap<String, ByteArrayOutputStream> files, String name, byte[] content, String jar)
+            throws IOException {
+        ByteArrayOutputStream there = files.get(name);
+        if (there == null) {
+            there = new ByteArrayOutputStream(content.length + 1);
+            there.writeBytes(content);
+            files.put(name, there);
+        } else if (LISTS.matcher(name).matches()) {
+            there.write('\n');
+            there.writeBytes(content);
+        } else if (!TEXTS.matcher(name).matches()) {
+            throw new IOException(jar + ": " + name + " is in another jar, too (expected: once)");
+        }
+    }
+
+    private static void put(ZipOutputStream out, String name, byte[] content) throws IOException {
+        var entry = new ZipEntry(name);
+        entry.setTimeLocal(TIME);
+        out.putNextEntry(entry);
+        out.write(content);
+        out.closeEntry();
+    }
+}

@@ -1,0 +1,120 @@
+package io.headgate.admin;
+
+import static io.headgate.telemetry.ColumnOutput.gauge;
+import static io.headgate.telemetry.StatusColumn.text;
+import static io.headgate.telemetry.StatusColumn.time;
+
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.model.ListenerConfig.Certificate;
+import io.headgate.pki.CertificateValidity;
+import io.headgate.pki.PemFile;
+import io.headgate.pki.TrustedCas;
+import io.headgate.telemetry.Relation;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Until when a certificate can be used that a node shows, or by which it knows others.
+ *
+ * @param use who needs it first, such as {@code listener web}
+ * @param due from when on it should have been renewed
+ */
+public record CertificateExpiry(String file, String use, Instant due, Instant end) {
+    public static final Relation<CertificateExpiry> RELATION = Relation.<CertificateExpiry>of("certificate")
+            .labelled("file", CertificateExpiry::file)
+            .with(
+                    text("file", "Where it is.", CertificateExpiry::file),
+                    text("use", "Who needs it, such as listener web.", CertificateExpiry::use),
+                    time("due", "From when on it should have been renewed.", CertificateExpiry::due),
+                    time(
+                            "end",
+                            "When it expires.",
+                            CertificateExpiry::end,
+                            gauge("headgate_certificate_end_timestamp_seconds")
+                                    .saying("When a certificate expires that the node shows or knows others by, in"
+                                            + " seconds since 1970.")));
+
+    private static CertificateExpiry of(Path file, String use, X509Certificate certificate) {
+        CertificateValidity validity = CertificateValidity.of(certificate);
+        return new CertificateExpiry(file.toString(), use, validity.due(), validity.until());
+    }
+
+    /** What a configuration shows, as it is in force: nothing is read. */
+    public static List<CertificateExpiry> of(Configuration frontDoor) {
+        List<CertificateExpiry> ends = new ArrayList<>();
+        for (ListenerConfig listener : frontDoor.listeners()) {
+            if (listener instanceof ListenerConfig.Http http
+                    && http.transport() instanceof ListenerConfig.Transport.Tls(var certificates, var _)) {
+                certificates.forEach(certificate -> ends.add(of(certificate, "listener " + http.name())));
+            } else if (listener instanceof ListenerConfig.RateLimit inquiries && inquiries.tls() != null) {
+                ends.add(of(inquiries.tls().certificate(), "listener " + inquiries.name()));
+            }
+        }
+        if (frontDoor.admin() != null && frontDoor.admin().certificate() != null) {
+            ends.add(of(frontDoor.admin().certificate(), "admin"));
+        }
+        if (frontDoor.sql() != null && frontDoor.sql().certificate() != null) {
+            ends.add(of(frontDoor.sql().certificate(), "sql"));
+        }
+        return distinct(ends);
+    }
+
+    private static CertificateExpiry of(Certificate certificate, String use) {
+        return of(certificate.cert(), use, certificate.served().leaf());
+    }
+
+    /**
+     * Reads the expiry of a certificate and of a CA from their files. Omits a file that is null or unreadable: the code
+     * that uses the file reports that.
+     */
+    public static List<CertificateExpiry> read(@Nullable Path shown, @Nullable Path authority, String use) {
+        List<CertificateExpiry> ends = new ArrayList<>();
+        if (shown != null) {
+            // The first one is the node's; those after it have signed it.
+            certificates(shown).stream().findFirst().ifPresent(certificate -> ends.add(of(shown, use, certificate)));
+        }
+        if (authority != null && !TrustedCas.SYSTEM.equals(authority)) {
+            // While an authority is renewed both are there: it is the last one that counts.
+            certificates(authority).stream()
+                    .max(Comparator.comparing(X509Certificate::getNotAfter))
+                    .ifPresent(certificate -> ends.add(of(authority, use, certificate)));
+        }
+        return distinct(ends);
+    }
+
+    private static List<X509Certificate> certificates(Path file) {
+        try {
+            return PemFile.read(file).certificates();
+        } catch (IOException _) {
+            return List.of();
+        }
+    }
+
+    /** One for each file, that which ends first in front. */
+    public static List<CertificateExpiry> distinct(List<CertificateExpiry> all) {
+        Map<String, CertificateExpiry> byFile = new LinkedHashMap<>();
+        all.forEach(each -> byFile.putIfAbsent(each.file, each));
+        return byFile.values().stream()
+                .sorted(Comparator.comparing(CertificateExpiry::end))
+                .toList();
+    }
+
+    /** Whether it should have been renewed. */
+    public boolean isDue(Instant now) {
+        return !now.isBefore(due);
+    }
+
+    /** {@code certs/web.pem of listener web ends at 2027-01-02T03:04:05Z}. */
+    public String words(Instant now) {
+        return file + " of " + use + (now.isAfter(end) ? " ended at " : " ends at ") + end;
+    }
+}

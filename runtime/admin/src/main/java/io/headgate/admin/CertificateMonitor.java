@@ -1,0 +1,98 @@
+package io.headgate.admin;
+
+import static java.util.Map.entry;
+
+import io.headgate.configuration.error.BackgroundSteps;
+import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Knows until when the certificates of a process can be used, and says so in events before they end. Any thread may ask
+ * and tell; files are read on a thread of its own.
+ */
+public final class CertificateMonitor implements AutoCloseable {
+    private static final Duration PERIOD = Duration.ofHours(1);
+
+    private final EventLog events;
+    private final InstantSource clock;
+    private final Semaphore news = new Semaphore(0);
+    private final Thread thread;
+
+    /** Of the configuration in force. */
+    private volatile List<CertificateExpiry> served = List.of();
+
+    /** Reads those that no configuration names. */
+    private volatile Supplier<List<CertificateExpiry>> files = List::of;
+
+    /** What that gave last. Written by this thread. */
+    private volatile List<CertificateExpiry> read = List.of();
+
+    /** Begins. */
+    public CertificateMonitor(EventLog events, InstantSource clock) {
+        this.events = events;
+        this.clock = clock;
+        // Not a virtual one: it would be the first of a process, which takes a start a while.
+        thread = Thread.ofPlatform().daemon().name("headgate-certificates").start(this::run);
+    }
+
+    /** Another configuration is in force. */
+    public void serve(List<CertificateExpiry> ends) {
+        served = ends;
+        news.release();
+    }
+
+    /** Has others looked at, too, as their files are at the time. */
+    public void read(Supplier<List<CertificateExpiry>> others) {
+        files = others;
+        news.release();
+    }
+
+    /** All that are known, the one that ends first in front. */
+    public List<CertificateExpiry> ends() {
+        List<CertificateExpiry> all = new ArrayList<>(served);
+        all.addAll(read);
+        return CertificateExpiry.distinct(all);
+    }
+
+    private void run() {
+        var reminders = new CertificateReminders();
+        try {
+            while (true) {
+                boolean _ = news.tryAcquire(PERIOD.toNanos(), TimeUnit.NANOSECONDS);
+                news.drainPermits();
+                BackgroundSteps.run("certificates", () -> look(reminders));
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void look(CertificateReminders reminders) {
+        read = files.get();
+        Instant now = clock.instant();
+        reminders.step(ends(), now).forEach(end -> tell(end, now));
+    }
+
+    private void tell(CertificateExpiry end, Instant now) {
+        events.publish(
+                NodeEvent.Kind.CERTIFICATE,
+                end.words(now),
+                EventLog.fields(
+                        entry("file", end.file()),
+                        entry("use", end.use()),
+                        entry("end", end.end().toString())));
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

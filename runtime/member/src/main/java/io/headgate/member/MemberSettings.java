@@ -1,0 +1,78 @@
+package io.headgate.member;
+
+import io.headgate.etcd.EtcdClientTls;
+import io.headgate.etcd.EtcdServerTls;
+import io.headgate.pki.PrivateFiles;
+import io.headgate.replica.MemberIdentity;
+import io.headgate.replica.ReplicaSettings;
+import io.headgate.replica.RunningMember;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a member of a store is started, by whom ever.
+ *
+ * @param client where it serves clients
+ * @param advertised where clients are told to connect
+ * @param peer where it listens for other members
+ * @param reached where other members are told to connect
+ * @param join where a member of a cluster that is there serves clients, if this one was added; null: the cluster begins
+ *     with it
+ * @param clientTls null for plain text
+ * @param peerTls likewise
+ * @param asClient how it speaks to {@code join}
+ * @param replica its sizes and times
+ * @param progressInterval time between progress notifications for an idle watch
+ */
+public record MemberSettings(
+        MemberSelector origin,
+        URI client,
+        URI advertised,
+        URI peer,
+        URI reached,
+        @Nullable URI join,
+        @Nullable EtcdServerTls clientTls,
+        @Nullable TlsFiles peerTls,
+        @Nullable EtcdClientTls asClient,
+        ReplicaSettings replica,
+        Duration progressInterval) {
+
+    /**
+     * Starts the member whose folder this is, or makes it.
+     *
+     * @param fatal told when it cannot go on: it has ended, and must not be started again in this process
+     * @throws IOException if the folder is another one's, an address cannot be had, or nobody lets it join
+     */
+    public StoreMember start(Path folder, RunningMember.FatalHandler fatal) throws IOException {
+        return StoreMember.start(
+                new StoreMember.Settings(
+                        folder, identity(folder), client, peer, clientTls, peerTls, replica, progressInterval),
+                fatal);
+    }
+
+    /** As the folder says; at the first start as this does, which is written down before anything else happens. */
+    private MemberIdentity identity(Path folder) throws IOException {
+        List<String> clientUrls = List.of(advertised.toString());
+        Optional<MemberFile> before = MemberFile.read(folder);
+        if (before.isPresent()) {
+            origin.requireSame(folder, before.get());
+            PrivateFiles.close(folder);
+            return before.get().identity(clientUrls);
+        }
+        String name = origin.nameOrDefault();
+        ClusterBootstrap founding = origin.founding(reached, "");
+        MemberIdentity identity = join == null
+                ? founding.identity(name, clientUrls)
+                : ClusterJoin.ask(join, "https".equals(join.getScheme()) ? asClient : null, name, reached, clientUrls);
+        PrivateFiles.createFolders(folder);
+        PrivateFiles.close(folder);
+        MemberFile.of(identity, join == null ? founding.origin() : "joined " + join)
+                .write(folder);
+        return identity;
+    }
+}

@@ -1,0 +1,64 @@
+package io.headgate.member;
+
+import io.headgate.etcd.EtcdClientTls;
+import io.headgate.etcd.EtcdConnection;
+import io.headgate.etcd.EtcdStore;
+import io.headgate.fleet.StoreAddress;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a store is, Headgate's or etcd's, and how to speak to it.
+ *
+ * @param endpoints where its members serve clients; at least one
+ * @param tls null: plain text, unless an endpoint says otherwise
+ */
+public record StoreConnectionSettings(
+        List<StoreEndpoint> endpoints, @Nullable EtcdClientTls tls) implements StoreAddress {
+    private static final EtcdClientTls TRUSTING_THE_SYSTEM = new EtcdClientTls(null, null, null);
+
+    public StoreConnectionSettings {
+        endpoints = List.copyOf(endpoints);
+        if (endpoints.isEmpty()) {
+            throw new IllegalArgumentException("endpoints: none (expected: at least one)");
+        }
+    }
+
+    /** Whether TLS is spoken with all of them. */
+    public boolean isTls() {
+        return tls != null || endpoints.stream().anyMatch(StoreEndpoint::isTls);
+    }
+
+    /**
+     * Connects to one member, when it is asked something.
+     *
+     * @throws IOException if a file of {@code tls} is not what it should be
+     */
+    public EtcdConnection connection(StoreEndpoint endpoint) throws IOException {
+        return EtcdConnection.to(
+                endpoint.host(), endpoint.port(), tls == null && endpoint.isTls() ? TRUSTING_THE_SYSTEM : tls);
+    }
+
+    @Override
+    public @Nullable String leaderless() {
+        return QuorumDiagnosis.of(this);
+    }
+
+    @Override
+    public EtcdStore connect(Duration timeout) throws IOException {
+        boolean isTls = isTls();
+        String scheme = isTls ? "https://" : "http://";
+        List<URI> members = endpoints.stream()
+                .map(endpoint -> URI.create(scheme + endpoint))
+                .toList();
+        return EtcdStore.connect(members, isTls && tls == null ? TRUSTING_THE_SYSTEM : tls, timeout);
+    }
+
+    @Override
+    public String toString() {
+        return String.join(", ", endpoints.stream().map(StoreEndpoint::toString).toList());
+    }
+}

@@ -1,0 +1,86 @@
+package io.headgate.node;
+
+import io.headgate.node.config.EmbeddedMember;
+import io.headgate.process.HandoverCoordinator;
+import io.headgate.process.MaintenanceThread;
+import io.headgate.proxy.Proxy;
+import io.headgate.proxy.io.IoTransport;
+import io.headgate.proxy.l4.UdpSessionHandover;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node has that a new process takes over. Used by the thread that hands over, while the node's configuration is
+ * held: nobody else changes it.
+ *
+ * @param member null: the node keeps no store
+ * @param left told when another process serves; must not wait
+ */
+record HandoverState(
+        ServingNode node, Proxy proxy, @Nullable EmbeddedMember member, MaintenanceThread upkeep, Runnable left)
+        implements HandoverCoordinator.Node {
+
+    @Override
+    public @Nullable String obstacle() {
+        IoTransport transport = proxy.transport();
+        if (transport != IoTransport.EPOLL) {
+            return "the transport is " + transport + " (expected: epoll, whose sockets can be taken over; or stop this"
+                    + " process and start another one)";
+        }
+        return HandoverCoordinator.obstacleOfProcess();
+    }
+
+    @Override
+    public MaintenanceThread.Hold holdConfiguration() throws IOException {
+        return upkeep.hold();
+    }
+
+    @Override
+    public List<String> verdicts() {
+        return HealthStateCodec.lines(proxy.foundHealth());
+    }
+
+    @Override
+    public void saveState() {
+        node.saveForHandover();
+    }
+
+    @Override
+    public boolean hasMember() {
+        return member != null;
+    }
+
+    @Override
+    public void giveMember() {
+        if (member != null) {
+            member.give();
+        }
+    }
+
+    @Override
+    public void takeMemberBack() throws IOException {
+        if (member != null) {
+            member.open();
+        }
+    }
+
+    @Override
+    public List<UdpSessionHandover> pauseDatagrams() {
+        return proxy.pauseDatagrams();
+    }
+
+    @Override
+    public void resumeDatagrams() {
+        proxy.resumeDatagrams(List.of());
+    }
+
+    @Override
+    public void leave(long process) {
+        try {
+            node.release();
+        } finally {
+            left.run();
+        }
+    }
+}

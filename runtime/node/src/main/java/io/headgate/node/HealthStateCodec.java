@@ -1,0 +1,39 @@
+package io.headgate.node;
+
+import io.headgate.balance.EndpointHealth;
+import io.headgate.proxy.health.HealthPeers;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** What health checks have found, as one process tells it to the next: a line for each endpoint. Stateless. */
+final class HealthStateCodec {
+    private static final String BETWEEN = "\t";
+
+    private HealthStateCodec() {}
+
+    static List<String> lines(Map<HealthPeers.Endpoint, EndpointHealth> found) {
+        return found.entrySet().stream()
+                .filter(each -> each.getValue() != EndpointHealth.PENDING)
+                .map(each -> String.join(
+                        BETWEEN,
+                        each.getValue().name(),
+                        each.getKey().pool(),
+                        each.getKey().id()))
+                .toList();
+    }
+
+    /** Lines that another version may have written otherwise are left out: checks find it anew. */
+    static Map<HealthPeers.Endpoint, EndpointHealth> of(List<String> lines) {
+        Map<HealthPeers.Endpoint, EndpointHealth> found = new HashMap<>();
+        for (String line : lines) {
+            String[] parts = line.split(BETWEEN, 3);
+            for (EndpointHealth health : EndpointHealth.values()) {
+                if (parts.length == 3 && health.name().equals(parts[0])) {
+                    found.put(new HealthPeers.Endpoint(parts[1], parts[2]), health);
+                }
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,405 @@
+package io.headgate.node;
+
+import io.headgate.autoscale.Autoscaler;
+import io.headgate.configuration.ConfigReloader;
+import io.headgate.configuration.ConfigSource;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.drill.PracticeController;
+import io.headgate.drill.run.RunStatus;
+import io.headgate.fleet.SharedConfigSource;
+import io.headgate.fleet.leader.SiteFailoverController;
+import io.headgate.fleet.secrets.FleetSecrets;
+import io.headgate.handover.HandoverClient;
+import io.headgate.handover.SystemdNotifier;
+import io.headgate.node.api.NodeAdmin;
+import io.headgate.node.component.NodeContext;
+import io.headgate.node.config.EmbeddedMember;
+import io.headgate.node.config.NodeConfigWatcher;
+import io.headgate.node.config.NodeFile;
+import io.headgate.node.config.SecretFile;
+import io.headgate.node.dns.RoundTripRecorder;
+import io.headgate.process.ControlQueue;
+import io.headgate.process.ControlQueue.Order;
+import io.headgate.process.GracefulShutdown;
+import io.headgate.process.HandoverCoordinator;
+import io.headgate.process.HandoverServer;
+import io.headgate.process.MaintenanceThread;
+import io.headgate.process.Signals;
+import io.headgate.process.ThreadPriorities;
+import io.headgate.proxy.Proxy;
+import io.headgate.proxy.health.HealthFeed;
+import io.headgate.proxy.io.IoTransport;
+import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+
+/**
+ * A node that serves, from its first configuration to its last connection. The command's thread starts and ends it;
+ * while it serves, a {@link MaintenanceThread} does the work.
+ */
+public final class NodeRuntime {
+    /** How soon a node that waits for its first configuration sees that a file has changed. */
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
+
+    private final Settings settings;
+
+    /** Null: the file is the configuration. */
+    private final @Nullable NodeConfigWatcher own;
+
+    /** Null: the node keeps no store. */
+    private final @Nullable EmbeddedMember member;
+
+    private final ControlQueue orders;
+    private final GracefulShutdown end;
+    private final SystemdNotifier manager;
+    private final EventLog events;
+
+    /** Whether pools have other endpoints than those that are served. */
+    private final AtomicBoolean isRefillDue = new AtomicBoolean();
+
+    /**
+     * What the command line says.
+     *
+     * @param file the configuration, or the node's own part of it
+     * @param workers event loops, {@code 1..}
+     * @param site null: the one that the configuration says
+     * @param roundTrips where to write how far away clients are; null for nowhere
+     * @param data what has to outlive the node is kept here
+     * @param arguments all of them, for the process that takes over
+     */
+    public record Settings(
+            Path file,
+            int workers,
+            IoTransport transport,
+            @Nullable String site,
+            @Nullable Path roundTrips,
+            Path data,
+            List<String> arguments) {
+        public Settings {
+            arguments = List.copyOf(arguments);
+        }
+    }
+
+    public NodeRuntime(
+            Settings settings,
+            @Nullable NodeConfigWatcher own,
+            @Nullable EmbeddedMember member,
+            ControlQueue orders,
+            GracefulShutdown end,
+            SystemdNotifier manager,
+            EventLog events) {
+        this.settings = settings;
+        this.own = own;
+        this.member = member;
+        this.orders = orders;
+        this.end = end;
+        this.manager = manager;
+        this.events = events;
+    }
+
+    /**
+     * Serves until told to stop, or until another process does.
+     *
+     * @return the exit code
+     */
+    public int run() throws IOException, InterruptedException {
+        Path file = settings.file();
+        int workers = settings.workers();
+        String site = settings.site();
+        Path roundTrips = settings.roundTrips();
+        ConfigSource source = own == null ? ConfigSource.ahead(file) : ConfigSource.of(file);
+        var practice = new PracticeController(
+                own == null ? "" : own.atStart().name(),
+                folderOf(file),
+                words -> events.publish(NodeEvent.Kind.DRILL, words));
+        try (HandoverClient before = HandoverClient.of(System.getenv());
+                Autoscaler capacity = new Autoscaler(surroundings(before != null));
+                RoundTripRecorder times =
+                        roundTrips == null || site == null ? null : new RoundTripRecorder(roundTrips, site);
+                SharedConfigSource shared = own == null
+                        ? null
+                        : new SharedConfigSource(
+                                own.atStart().identity(),
+                                own::now,
+                                List.of(
+                                        new SiteFailoverController(
+                                                done -> events.publish(NodeEvent.Kind.SITE, done.words())),
+                                        practice,
+                                        capacity.loop()),
+                                file,
+                                settings.data(),
+                                before != null,
+                                events,
+                                () -> orders.give(Order.FOLLOW));
+                Proxy proxy = new Proxy(workers, settings.transport(), new ProxyEventLogger(events));
+                ServingNode serving = new ServingNode(new NodeContext(
+                        file,
+                        workers,
+                        settings.data(),
+                        own == null ? null : own.atStart(),
+                        shared,
+                        member,
+                        /* isSuccessor= */ before != null,
+                        proxy,
+                        capacity,
+                        practice,
+                        events))) {
+            if (shared != null) {
+                capacity.lookBy(shared::lookAround);
+            }
+            proxy.measureHandshakes(times);
+            if (before != null) {
+                serving.inherit(before);
+            }
+            ConfigReloader configuration = shared == null || own == null
+                    ? new ConfigReloader(source, site, new SecretFile(settings.data(), this::tell), serving)
+                    : new ConfigReloader(shared, site == null ? own.atStart().site() : site, shared, serving);
+            boolean hasBegun = (shared == null || own == null)
+                    ? configuration.load()
+                    : begin(configuration, own, shared, serving, proxy);
+            if (!hasBegun) {
+                if (before != null) {
+                    before.refuse(problems());
+                }
+                return CommandLine.ExitCode.SOFTWARE;
+            }
+            orders.takeSignals();
+            if (before != null && !serving.takeOver(before, this::openMember)) {
+                drain(configuration.inForce(), serving, /* isReplaced= */ true);
+                return CommandLine.ExitCode.SOFTWARE;
+            }
+            if (before != null) {
+                openMemberLate();
+            }
+            if (before != null && shared != null) {
+                shared.takeOver(proxy, serving.dns()::deserted);
+            }
+            serving.answerOtherNodes();
+            String summary = configuration.inForce().summary() + "; " + workers + " workers on " + proxy.transport();
+            boolean isReplaced = serve(configuration, shared, serving, proxy, summary);
+            if (!isReplaced) {
+                serving.admin().draining();
+            }
+            drain(configuration.inForce(), serving, isReplaced);
+        }
+        return CommandLine.ExitCode.OK;
+    }
+
+    private static Path folderOf(Path file) {
+        Path folder = file.toAbsolutePath().normalize().getParent();
+        return folder == null ? Path.of("").toAbsolutePath() : folder;
+    }
+
+    /** Other nodes reach replicas of this one where they reach itself. */
+    private Autoscaler.Environment surroundings(boolean isSuccessor) {
+        NodeFile node = own == null ? null : own.atStart();
+        InetSocketAddress gossip = node == null ? null : node.identity().gossip();
+        return new Autoscaler.Environment(
+                node == null ? null : node.name(),
+                own == null ? null : () -> own.now().store().connect(FleetComponent.STORE_TIMEOUT),
+                gossip == null ? InetAddress.getLoopbackAddress() : gossip.getAddress(),
+                folderOf(settings.file()),
+                settings.data(),
+                isSuccessor,
+                events,
+                RunStatus::rehearsed,
+                () -> {
+                    if (!isRefillDue.getAndSet(true)) {
+                        orders.give(Order.REFILL);
+                    }
+                });
+    }
+
+    private void refill(ConfigReloader configuration) {
+        isRefillDue.set(false);
+        try {
+            configuration.refill();
+        } catch (IOException e) {
+            events.publish(NodeEvent.Kind.PROBLEM, "pools keep the endpoints that they had: " + e.getMessage());
+        }
+    }
+
+    private void tell(FleetSecrets secrets) {
+        events.publish(NodeEvent.Kind.SECRET, secrets.summary(), secrets.fields());
+    }
+
+    private void openMember() throws IOException {
+        if (member != null) {
+            member.open();
+        }
+    }
+
+    /** A member that the process before did not have. Without it the node serves on, as with one that has ended. */
+    private void openMemberLate() {
+        if (member != null && member.running() == null) {
+            try {
+                member.open();
+            } catch (IOException e) {
+                events.publish(
+                        NodeEvent.Kind.PROBLEM, "the node serves without its member of the store: " + e.getMessage());
+            }
+        }
+    }
+
+    /** Why this process serves nothing. */
+    private String problems() {
+        return events.since(0).stream()
+                .filter(event -> event.kind() == NodeEvent.Kind.PROBLEM)
+                .map(NodeEvent::message)
+                .collect(Collectors.joining("\n"));
+    }
+
+    /** Waits for a configuration that can be served. Others may put it right, or somebody this node's own file. */
+    private boolean begin(
+            ConfigReloader configuration,
+            NodeConfigWatcher own,
+            SharedConfigSource shared,
+            ServingNode node,
+            Proxy proxy)
+            throws InterruptedException {
+        // Who waits is told to read its file again like who serves.
+        Signals.on("HUP", () -> orders.give(Order.RELOAD));
+        try {
+            if (!shared.waits()) {
+                node.answerAs(own);
+                if (!shared.hasAny()) {
+                    manager.ready("waits for its first configuration: headgate apply");
+                }
+            }
+            while (true) {
+                boolean isDue = shared.awaitNext(LOOK_AGAIN);
+                isDue |= own.hasChanged() && node.take(own) && shared.hasAny();
+                if (isDue || configuration.hasChanged()) {
+                    shared.join(proxy, node.dns()::deserted);
+                    if (configuration.load()) {
+                        return true;
+                    }
+                }
+            }
+        } catch (IOException e) {
+            events.publish(NodeEvent.Kind.PROBLEM, String.valueOf(e.getMessage()));
+            return false;
+        }
+    }
+
+    /** Reads all files again, the node's own first: the rest is served as that says. */
+    private void reload(ConfigReloader configuration, ServingNode node) {
+        if (own == null || node.take(own)) {
+            configuration.load();
+        }
+    }
+
+    /** What a node does from time to time, whether or not something has happened. */
+    private void lookAround(ConfigReloader configuration, ServingNode node) {
+        if (own != null && own.hasChanged()) {
+            reload(configuration, node);
+        } else {
+            configuration.loadIfChanged();
+        }
+        node.maintain();
+    }
+
+    /**
+     * Serves until told to stop, and then for as long as it is announced; or until another process does. Nothing here
+     * waits for anything but orders, once the node is ready.
+     *
+     * @param summary what is served, for people
+     * @return whether another process serves now
+     */
+    private boolean serve(
+            ConfigReloader configuration,
+            @Nullable SharedConfigSource shared,
+            ServingNode node,
+            Proxy proxy,
+            String summary)
+            throws InterruptedException {
+        var upkeep = new MaintenanceThread(() -> lookAround(configuration, node));
+        var estate = new HandoverState(node, proxy, member, upkeep, () -> orders.give(Order.LEAVE));
+        try (upkeep;
+                HealthFeed.Subscription _ = node.followHealth(upkeep::add);
+                var _ = HandoverServer.open(new HandoverCoordinator(estate, settings.arguments(), events, manager))) {
+            node.admin().serving();
+            events.publish(NodeEvent.Kind.READY, summary);
+            manager.ready(summary);
+            ThreadPriorities.keep();
+            while (true) {
+                switch (orders.take()) {
+                    case STOP -> {
+                        Configuration inForce = configuration.inForce();
+                        announce(inForce.announce(), inForce.tunnelDrain(), node.admin());
+                        node.end();
+                        return false;
+                    }
+                    case LEAVE -> {
+                        return true;
+                    }
+                    case RELOAD -> upkeep.add(() -> reload(configuration, node));
+                    case FOLLOW ->
+                        upkeep.add(() -> {
+                            if (shared != null && shared.hasNext()) {
+                                configuration.load();
+                            }
+                        });
+                    case REFILL -> upkeep.add(() -> refill(configuration));
+                    case CLOSE_MEMBER -> {
+                        if (member != null) {
+                            upkeep.add(member::close);
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    /**
+     * Lets balancers notice that this node ends, while it serves on. Without one that asks there is nobody to wait for.
+     * Ends early when told to stop again.
+     */
+    private void announce(Duration announce, Duration drain, NodeAdmin admin) throws InterruptedException {
+        if (announce.isZero() || !admin.isWatched()) {
+            return;
+        }
+        admin.draining();
+        end.announce(announce, drain);
+        events.publish(
+                NodeEvent.Kind.DRAINING,
+                "/ready says no; new connections are taken for " + announce.toSeconds() + " s more, so that balancers"
+                        + " notice");
+        orders.awaitStop(announce);
+    }
+
+    /** @param isReplaced another process serves; to be told to stop once more is no reason to hurry then */
+    private void drain(Configuration active, ServingNode serving, boolean isReplaced) {
+        Duration drain = active.drain();
+        Duration tunnelDrain = active.tunnelDrain();
+        if (isReplaced) {
+            end.beginReplaced(tunnelDrain);
+        } else {
+            end.begin(tunnelDrain);
+        }
+        String tunnels = tunnelDrain.equals(drain) ? "" : ", tunnels for up to " + tunnelDrain.toSeconds() + " s";
+        events.publish(NodeEvent.Kind.DRAINING, "for up to " + drain.toSeconds() + " s" + tunnels);
+        Thread draining = Thread.currentThread();
+        Runnable stopAgain = isReplaced ? () -> {} : draining::interrupt;
+        Signals.on("TERM", stopAgain);
+        Signals.on("INT", stopAgain);
+        String how;
+        try {
+            how = serving.drain(drain, tunnelDrain)
+                    ? "every connection ended by itself"
+                    : "closed connections that did not end in time";
+        } catch (InterruptedException _) {
+            how = "closed all connections, as it was told to stop again";
+        }
+        events.publish(NodeEvent.Kind.STOPPED, how);
+    }
+}

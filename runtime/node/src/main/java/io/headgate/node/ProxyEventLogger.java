@@ -1,0 +1,122 @@
+package io.headgate.node;
+
+import static io.headgate.telemetry.EventLog.fields;
+import static java.util.Map.entry;
+
+import io.headgate.balance.BalanceEvent;
+import io.headgate.balance.EndpointHealth;
+import io.headgate.pki.AddressText;
+import io.headgate.proxy.health.HealthFeed;
+import io.headgate.proxy.health.HealthUpdate;
+import io.headgate.proxy.stats.ProxyEvent;
+import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
+import java.util.List;
+import java.util.Locale;
+import java.util.SequencedMap;
+
+/** Puts what the data plane reports into words and into the log. Stateless. */
+public final class ProxyEventLogger implements ProxyEvent.Sink, HealthFeed.Listener {
+    private final EventLog log;
+
+    public ProxyEventLogger(EventLog log) {
+        this.log = log;
+    }
+
+    @Override
+    public void hear(List<HealthUpdate> verdicts) {
+        verdicts.stream().filter(HealthUpdate::isNews).forEach(this::tell);
+    }
+
+    private void tell(HealthUpdate verdict) {
+        String pool = verdict.endpoint().pool();
+        String endpoint = AddressText.canonical(verdict.endpoint().id());
+        String from = word(verdict.from());
+        String to = word(verdict.to());
+        log.publish(
+                NodeEvent.Kind.HEALTH,
+                "pool " + pool + ", endpoint " + endpoint + ": " + from + " -> " + to + ": " + verdict.why(),
+                fields(
+                        entry("pool", pool),
+                        entry("endpoint", endpoint),
+                        entry("from", from),
+                        entry("to", to),
+                        entry("reason", verdict.why())));
+    }
+
+    @Override
+    public void accept(ProxyEvent event) {
+        switch (event) {
+            case ProxyEvent.TlsFailed(var pool, var endpoint, var why) ->
+                log.publish(
+                        NodeEvent.Kind.HEALTH,
+                        "pool " + pool + ", endpoint " + endpoint + ": requests fail, since TLS does: " + why,
+                        fields(entry("pool", pool), entry("endpoint", endpoint), entry("reason", why)));
+            case ProxyEvent.Balance(var pool, var worker, var what) -> balance(pool, worker, what);
+            case ProxyEvent.Swapped(var revision) ->
+                log.publish(
+                        NodeEvent.Kind.APPLIED,
+                        "revision " + revision + " is in force",
+                        fields(entry("revision", revision)));
+            case ProxyEvent.DatagramsDropped(var listener, var reason) ->
+                log.publish(
+                        NodeEvent.Kind.DATAGRAMS_DROPPED,
+                        "listener " + listener + " dropped datagrams (" + reason.code() + "): " + reason.explanation(),
+                        fields(entry("listener", listener), entry("reason", reason.code())));
+            case ProxyEvent.DescriptorsLow(var descriptors) ->
+                log.publish(
+                        NodeEvent.Kind.DESCRIPTORS,
+                        "clients are refused: nearly all of the " + descriptors
+                                + " files and sockets that may be open are (expected: a higher limit, by ulimit -n or"
+                                + " systemd's LimitNOFILE)",
+                        fields(entry("limit", (long) descriptors)));
+        }
+    }
+
+    private void balance(String pool, int worker, BalanceEvent event) {
+        String where = "pool " + pool + ", worker " + worker + ": ";
+        SequencedMap<String, Object> fields = fields(entry("pool", pool), entry("worker", (long) worker));
+        switch (event) {
+            case BalanceEvent.Ejected(var id, var failures, var duration) -> {
+                String endpoint = AddressText.canonical(id);
+                fields.put("endpoint", endpoint);
+                fields.put("failures", (long) failures);
+                fields.put("seconds", duration.toSeconds());
+                log.publish(
+                        NodeEvent.Kind.EJECTED,
+                        where + "endpoint " + endpoint + " failed " + failures + " times in a row, out of use for "
+                                + duration.toSeconds() + " s",
+                        fields);
+            }
+            case BalanceEvent.Returned(var id) -> {
+                String endpoint = AddressText.canonical(id);
+                fields.put("endpoint", endpoint);
+                log.publish(NodeEvent.Kind.RETURNED, where + "endpoint " + endpoint + " is back in use", fields);
+            }
+            case BalanceEvent.PanicEntered(var available, var known) ->
+                log.publish(
+                        NodeEvent.Kind.PANIC_ENTERED,
+                        where
+                                + (available == 0
+                                        ? "no endpoint is available, they are used all the same"
+                                        : "only " + available + " of " + known
+                                                + " endpoints are available, others are used as well"),
+                        counts(fields, available, known));
+            case BalanceEvent.PanicLeft(var available, var known) ->
+                log.publish(
+                        NodeEvent.Kind.PANIC_LEFT,
+                        where + available + " of " + known + " endpoints are available again",
+                        counts(fields, available, known));
+        }
+    }
+
+    private static SequencedMap<String, Object> counts(SequencedMap<String, Object> fields, int available, int known) {
+        fields.put("available", (long) available);
+        fields.put("known", (long) known);
+        return fields;
+    }
+
+    private static String word(EndpointHealth health) {
+        return health.name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,46 @@
+package io.headgate.node;
+
+import static io.headgate.telemetry.EventLog.fields;
+import static java.util.Map.entry;
+
+import io.headgate.member.MemberAdmin;
+import io.headgate.node.config.NodeConfigWatcher;
+import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
+import java.nio.file.Path;
+
+/**
+ * The configuration of a node that keeps the store and serves nobody else: its own file is all there is of it. Confined
+ * to one thread at a time.
+ */
+public final class WitnessNode {
+    private final NodeConfigWatcher own;
+    private final MemberAdmin admin;
+    private final EventLog events;
+    private final ConfigProblemLogger refusals;
+    private long revision = 1;
+
+    public WitnessNode(NodeConfigWatcher own, Path file, MemberAdmin admin, EventLog events) {
+        this.own = own;
+        this.admin = admin;
+        this.events = events;
+        refusals = new ConfigProblemLogger(file, events);
+    }
+
+    public void load() {
+        if (own.load(admin, refusals, revision)) {
+            refusals.accepted();
+            revision++;
+            events.publish(
+                    NodeEvent.Kind.APPLIED,
+                    "revision " + revision + " is in force",
+                    fields(entry("revision", revision)));
+        }
+    }
+
+    public void loadIfChanged() {
+        if (own.hasChanged()) {
+            load();
+        }
+    }
+}

@@ -1,0 +1,311 @@
+package io.headgate.node.api;
+
+import io.headgate.admin.AdminEndpoint;
+import io.headgate.admin.AdminListener;
+import io.headgate.admin.AdminRoute;
+import io.headgate.admin.AdminRoute.Form;
+import io.headgate.admin.AdminRoute.Parameter;
+import io.headgate.admin.AdminServer;
+import io.headgate.admin.AdminServer.Answer;
+import io.headgate.admin.AdminServer.Request;
+import io.headgate.admin.CertificateExpiry;
+import io.headgate.admin.CertificateMonitor;
+import io.headgate.admin.MetricsResponse;
+import io.headgate.admin.OpenApi;
+import io.headgate.configuration.model.AdminConfig;
+import io.headgate.configuration.model.AdminRole;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.handover.HandoverClient;
+import io.headgate.member.MemberRow;
+import io.headgate.member.StoreMember;
+import io.headgate.node.component.NodeComponent;
+import io.headgate.node.component.NodeContext;
+import io.headgate.node.component.StatusRows;
+import io.headgate.node.config.EmbeddedMember;
+import io.headgate.node.config.NodeFile;
+import io.headgate.node.status.NodeState;
+import io.headgate.node.status.NodeState.Phase;
+import io.headgate.node.status.NodeStatus;
+import io.headgate.process.BuildInfo;
+import io.headgate.process.JvmRow;
+import io.headgate.proxy.Proxy;
+import io.headgate.proxy.route.ProxySnapshot;
+import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.EventRow;
+import io.headgate.telemetry.MetricDescriptor;
+import io.headgate.telemetry.NodeEvent;
+import io.headgate.telemetry.SampleListener;
+import java.io.IOException;
+import java.lang.reflect.Type;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's admin endpoint: health, readiness, status, metrics and events, and the routes of all other components. One
+ * thread at a time changes its state; the admin server's threads read it.
+ */
+public final class NodeAdmin implements NodeComponent, AdminEndpoint {
+    private static final Type EVENTS = OpenApi.listOf(OpenApi.rowOf(() -> EventRow.RELATION));
+
+    /** A balancer asks {@code /ready} more often than this. */
+    private static final Duration WATCHED_FOR = Duration.ofMinutes(1);
+
+    private final Path file;
+    private final Proxy proxy;
+    private final @Nullable EmbeddedMember member;
+    private final Iterable<NodeComponent> components;
+    private final int workers;
+    private final EventLog log;
+    private final InstantSource clock;
+    private final Instant started;
+    /** Written by the command's thread, read by the server's. */
+    private volatile NodeState state = NodeState.STARTING;
+    /** When {@code /ready} was asked last; written by the server's threads. */
+    private volatile Instant readyAsked = Instant.MIN;
+
+    /** Written by the command's thread before it answers. Null: this process took over from none. */
+    private volatile NodeStatus.@Nullable Predecessor predecessor;
+
+    private final CertificateMonitor certificates;
+
+    /** Confined to the command's thread. */
+    private final AdminListener place;
+
+    /** @param components supply status rows and routes; the list may still grow until an address is bound */
+    public NodeAdmin(NodeContext context, Iterable<NodeComponent> components, InstantSource clock) {
+        file = context.file();
+        proxy = context.proxy();
+        member = context.member();
+        workers = context.workers();
+        log = context.events();
+        this.components = components;
+        this.clock = clock;
+        started = clock.instant();
+        certificates = new CertificateMonitor(log, clock);
+        place = new AdminListener(this::routes, "/status", log);
+        NodeFile node = context.node();
+        if (node != null) {
+            certificates.read(node::certificates);
+        }
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // What the command reports.
+
+    /**
+     * Answers where the node's own file says, which may be before there is a configuration: it may have to be given
+     * here.
+     */
+    @Override
+    public void become(@Nullable AdminConfig wanted) throws IOException {
+        place.become(wanted);
+    }
+
+    /** Binds the configured address without answering there. The previous address stays open until the commit. */
+    @Override
+    public Change prepare(Configuration next, ProxySnapshot snapshot) throws IOException {
+        AdminListener.Move move = place.prepare(next.admin());
+        boolean isFirst = state.inForce() == null;
+        return new Change() {
+            // A starting node answers operators while its first health checks are in flight.
+            @Override
+            public void afterSwap() {
+                if (isFirst) {
+                    activate();
+                }
+            }
+
+            @Override
+            public void commit() {
+                if (!isFirst) {
+                    activate();
+                }
+            }
+
+            private void activate() {
+                state = state.with(new NodeState.InForce(next, snapshot.revision(), clock.instant()));
+                certificates.serve(CertificateExpiry.of(next));
+                move.commit();
+            }
+
+            @Override
+            public void abort() {
+                move.close();
+            }
+        };
+    }
+
+    @Override
+    public Change prepareEndpoints(Configuration next, ProxySnapshot snapshot) {
+        return () -> state = state.with(next);
+    }
+
+    /** A configuration did not come into force; {@code problems} say why. */
+    public void rejected(List<String> problems) {
+        state = state.with(new NodeState.Rejected(clock.instant(), problems));
+    }
+
+    /** {@code /ready} says yes from now on. */
+    public void serving() {
+        state = state.in(Phase.SERVING);
+    }
+
+    /** {@code /ready} says no from now on. */
+    public void draining() {
+        state = state.in(Phase.DRAINING);
+    }
+
+    /** Whether somebody goes by what {@code /ready} says: it has been asked within the last minute. */
+    public boolean isWatched() {
+        return readyAsked.isAfter(clock.instant().minus(WATCHED_FOR));
+    }
+
+    @Override
+    public void inherit(HandoverClient previous) {
+        place.succeed(previous.sockets());
+        // The previous process serves, and either of the two may answer a readiness check.
+        state = state.in(Phase.SERVING);
+        predecessor = new NodeStatus.Predecessor(previous.process(), clock.instant(), /* isEnding= */ true);
+    }
+
+    @Override
+    public void release() {
+        place.leave();
+    }
+
+    /** Where it answers; empty when it does not. For the command's thread. */
+    public Optional<InetSocketAddress> address() {
+        return Optional.ofNullable(place.server()).map(AdminServer::address);
+    }
+
+    @Override
+    public void close() {
+        certificates.close();
+        place.close();
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // What an operator asks.
+
+    private List<AdminRoute> routes() {
+        List<AdminRoute> routes = new ArrayList<>(List.of(
+                AdminRoute.get(
+                        "/healthz",
+                        null,
+                        "Whether the process lives",
+                        Alive.class,
+                        _ -> Answer.json(200, new Alive("alive"))),
+                AdminRoute.get("/ready", null, "Whether requests are taken: 200 or 503", Ready.class, _ -> ready()),
+                AdminRoute.get(
+                        "/status",
+                        AdminRole.READ,
+                        "All that there is to say of the node",
+                        OpenApi.rowOf(() -> NodeStatus.RELATION),
+                        _ -> Answer.json(200, NodeStatus.RELATION.json(status()))),
+                AdminRoute.get("/metrics", AdminRole.READ, "For Prometheus, and in OpenMetrics", null, this::metrics),
+                AdminRoute.get(
+                        "/events",
+                        AdminRole.READ,
+                        "What has happened, oldest first",
+                        EVENTS,
+                        request -> Answer.json(
+                                200,
+                                log.since(Objects.requireNonNullElse(request.number("since"), 0L)).stream()
+                                        .map(EventRow.RELATION::json)
+                                        .toList()),
+                        Parameter.optional("since", Form.NUMBER, "Only events after this id."))));
+        components.forEach(component -> routes.addAll(component.adminRoutes()));
+        routes.add(AdminRoute.get(
+                "/openapi.json",
+                AdminRole.READ,
+                "This document",
+                null,
+                _ -> Answer.json(200, OpenApi.document(BuildInfo.version(), routes))));
+        return routes;
+    }
+
+    private record Alive(String status) {}
+
+    /** {@code reason} is null when {@code ready}. */
+    private record Ready(
+            boolean ready, Phase state, @Nullable String reason) {}
+
+    private Answer ready() {
+        readyAsked = clock.instant();
+        Phase phase = state.phase();
+        return switch (phase) {
+            case STARTING ->
+                Answer.json(
+                        503,
+                        new Ready(
+                                false,
+                                phase,
+                                state.inForce() == null
+                                        ? "no configuration is in force yet"
+                                        : "the first health checks have not all come back yet"));
+            case SERVING -> Answer.json(200, new Ready(true, phase, null));
+            case DRAINING ->
+                Answer.json(503, new Ready(false, phase, "told to stop: new connections belong elsewhere"));
+        };
+    }
+
+    /** Tells all numbers that a scrape has. */
+    public void tell(SampleListener listener) {
+        NodeStatus.RELATION.tell(List.of(status()), listener);
+        StoreMember store = member == null ? null : member.running();
+        if (store != null) {
+            MemberRow.RELATION.tell(List.of(MemberRow.of(store)), listener);
+        }
+        JvmRow.RELATION.tell(List.of(JvmRow.now()), listener);
+    }
+
+    /** What {@link #tell} may tell. */
+    public static List<MetricDescriptor> metrics() {
+        return Stream.of(NodeStatus.RELATION, MemberRow.RELATION, JvmRow.RELATION)
+                .flatMap(relation -> relation.metrics().stream())
+                .toList();
+    }
+
+    private Answer metrics(Request request) {
+        NodeStatus status = status();
+        StoreMember store = member == null ? null : member.running();
+        return MetricsResponse.of(request, scrape -> {
+            scrape.add(NodeStatus.RELATION, List.of(status));
+            if (store != null) {
+                scrape.add(MemberRow.RELATION, List.of(MemberRow.of(store)));
+            }
+        });
+    }
+
+    /** The node at this moment. Asks the event loops, so any thread but theirs. */
+    public NodeStatus status() {
+        List<NodeEvent> events = log.since(0);
+        NodeState now = state;
+        NodeState.InForce active = now.inForce();
+        var reported = new StatusRows(active == null ? null : active.frontDoor());
+        components.forEach(component -> component.report(reported));
+        return new NodeStatus(
+                file.toString(),
+                started,
+                Duration.between(started, clock.instant()).toSeconds(),
+                now,
+                member == null ? null : member.status(),
+                predecessor == null ? null : predecessor.now(),
+                certificates.ends(),
+                proxy.transport().name().toLowerCase(Locale.ROOT),
+                workers,
+                proxy.stats(),
+                reported,
+                events.subList(Math.max(0, events.size() - NodeStatus.EVENTS), events.size()));
+    }
+}

@@ -1,0 +1,127 @@
+package io.headgate.node.config;
+
+import static io.headgate.telemetry.EventLog.fields;
+import static java.util.Map.entry;
+
+import io.headgate.configuration.read.BoundAddresses;
+import io.headgate.member.StoreMember;
+import io.headgate.member.StoreText;
+import io.headgate.store.MemberStatus;
+import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The member of the store that a node is. When it cannot go on it ends, and the node serves on with the other members:
+ * it is started again with the whole process only, since what a disk that failed once says afterwards is not to be
+ * believed. Any thread may ask how it is.
+ */
+public final class EmbeddedMember implements AutoCloseable {
+    private final MemberConfig its;
+    private final Path data;
+    private final String name;
+    private final EventLog events;
+    private final Runnable ended;
+
+    /** Why it has ended; null while it has not. Written once, by the member's loop or whoever removes it. */
+    private volatile @Nullable String end;
+
+    /** Null before it is opened, and after it was closed. */
+    private volatile @Nullable StoreMember member;
+
+    /**
+     * The member that a node's file asks for, before it is {@linkplain #open opened}.
+     *
+     * @param its what the file says of it
+     * @param data the node's folder
+     * @param ended told once when it cannot go on; must not wait. {@link #close} is due then
+     */
+    public EmbeddedMember(NodeFile node, MemberConfig its, Path data, EventLog events, Runnable ended) {
+        this.its = its;
+        this.data = data;
+        name = node.name();
+        this.events = events;
+        this.ended = ended;
+    }
+
+    /**
+     * Starts the member, unless it has ended for good.
+     *
+     * @throws IOException if it does not start
+     */
+    public void open() throws IOException {
+        if (hasEnded()) {
+            return;
+        }
+        StoreMember opened = its.start(name, data, this::end);
+        member = opened;
+        events.publish(
+                NodeEvent.Kind.STORE,
+                "member " + name + " serves the store's clients on "
+                        + BoundAddresses.shown(opened.clientAddress()) + "; "
+                        + StoreText.sizes(opened.member().status()),
+                fields(entry("member", name)));
+        var _ = opened.member().removed().thenRun(() -> end("it was removed from its cluster"));
+    }
+
+    /** Closes it, so that another process can open it. If it leads, another member does first. */
+    public void give() {
+        StoreMember open = member;
+        if (open != null) {
+            open.giveUpLeading();
+            close();
+        }
+    }
+
+    private void end(String why) {
+        if (end == null) {
+            end = why;
+            try {
+                events.publish(
+                        NodeEvent.Kind.PROBLEM,
+                        "member " + name + " of the store has ended: " + why + " (expected: that somebody starts the"
+                                + " node again when that is mended)");
+            } finally {
+                // Also when there is no memory for words: closing the member gives some.
+                ended.run();
+            }
+        }
+    }
+
+    boolean hasEnded() {
+        return end != null;
+    }
+
+    /** Null when it has ended. */
+    public @Nullable StoreMember running() {
+        return hasEnded() ? null : member;
+    }
+
+    public EmbeddedMemberRow status() {
+        StoreMember running = running();
+        if (running == null) {
+            return new EmbeddedMemberRow(name, "", false, false, 0, end);
+        }
+        MemberStatus status = running.member().status();
+        List<String> problems = running.problems();
+        return new EmbeddedMemberRow(
+                name,
+                StoreText.id(status.memberId()),
+                status.leader() == status.memberId(),
+                status.leader() != 0,
+                status.revision(),
+                problems.isEmpty() ? null : String.join("; ", problems));
+    }
+
+    @Override
+    public void close() {
+        StoreMember running = member;
+        member = null;
+        if (running != null) {
+            running.close();
+        }
+    }
+}

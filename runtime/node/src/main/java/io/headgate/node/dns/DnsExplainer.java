@@ -1,0 +1,298 @@
+package io.headgate.node.dns;
+
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.DnsConfig;
+import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.SiteConfig;
+import io.headgate.configuration.model.SiteDrain;
+import io.headgate.configuration.model.ZoneConfig;
+import io.headgate.dns.steering.AllSitesDownPolicy;
+import io.headgate.dns.steering.SiteChoice;
+import io.headgate.dns.steering.SiteStates;
+import io.headgate.dns.steering.SteeredHost;
+import io.headgate.dns.steering.SteeringPolicy;
+import io.headgate.dns.wire.DnsName;
+import io.headgate.dns.wire.DnsRecordType;
+import io.headgate.dns.wire.IpAddress;
+import io.headgate.dns.wire.IpPrefix;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Says how DNS answers come about, from a configuration and the states of its sites. Immutable.
+ *
+ * @param states what answers go by
+ * @param views what the endpoints of hosts at their sites say
+ */
+public record DnsExplainer(
+        Configuration frontDoor, SiteStates states, Map<DnsName, Map<String, SiteHealthTracker.View>> views) {
+    /** Who has done that is not said here, as a file may have. */
+    private static final String DRAINED = "the configuration drains it; ";
+
+    private static final IpPrefix ANYBODY = IpPrefix.parse("0.0.0.0/0");
+
+    /** Of a node that nobody asked: only what is in its file is known. */
+    public static DnsExplainer ofFile(Configuration frontDoor) {
+        return new DnsExplainer(
+                frontDoor, new SiteStates(Set.of(), drained(frontDoor, Instant.now()), Map.of()), Map.of());
+    }
+
+    /** The sites that get no new clients, and how many thousandths of them. */
+    private static Map<String, Integer> drained(Configuration frontDoor, Instant now) {
+        Map<String, Integer> drained = new HashMap<>();
+        for (SiteConfig site : frontDoor.sites()) {
+            SiteDrain drain = site.drain();
+            int share = drain == null ? 0 : drain.share(Duration.between(drain.since(), now));
+            if (share > 0) {
+                drained.put(site.name(), share);
+            }
+        }
+        return drained;
+    }
+
+    /**
+     * The answer to one client.
+     *
+     * @param host as it stands in the configuration, without the last dot
+     * @param network everybody in it gets the same answer: the scope that resolvers are told
+     * @param sites in the order in which they suit the client
+     * @param outcome what is unusual about the answer, or empty
+     */
+    public record Explanation(
+            String host,
+            String client,
+            String policy,
+            int ttlSeconds,
+            String network,
+            List<Site> sites,
+            List<String> answer,
+            String outcome) {}
+
+    /**
+     * A site as a client gets it.
+     *
+     * @param state {@code up}, {@code down}, {@code draining} or {@code drained}
+     * @param percent of answers that name it to who asks for IPv4 addresses, or for those of IPv6 if the host has no
+     *     others
+     * @param percentByType the same for each type of address that the host has, {@code A} and {@code AAAA}
+     */
+    public record Site(
+            String site,
+            String state,
+            int percent,
+            SequencedMap<String, Integer> percentByType,
+            List<String> addresses,
+            String reason) {}
+
+    /**
+     * What clients in a network are answered.
+     *
+     * @param network {@code others} for clients in none that is listed
+     * @param answered sites, for who asks for IPv4 addresses, or for those of IPv6 if the host has no others
+     * @param answeredByType the same for each type of address that the host has, {@code A} and {@code AAAA}
+     */
+    public record Network(
+            String host,
+            String network,
+            List<String> order,
+            List<String> answered,
+            SequencedMap<String, List<String>> answeredByType) {}
+
+    /** The host that a name is answered by; empty if that is not by site. */
+    Optional<SteeredHost> host(DnsName name) {
+        DnsConfig dns = frontDoor.dns();
+        if (dns == null) {
+            return Optional.empty();
+        }
+        DnsName apex = name;
+        while (true) {
+            for (ZoneConfig zone : dns.zones()) {
+                if (zone.zone().apex().equals(apex)) {
+                    return zone.zone().hostOf(name);
+                }
+            }
+            if (apex.isRoot()) {
+                return Optional.empty();
+            }
+            apex = apex.parent();
+        }
+    }
+
+    /** All hosts that are answered by site, in the order of the file. */
+    public List<SteeredHost> hosts() {
+        List<SteeredHost> hosts = new ArrayList<>();
+        for (HostConfig host : frontDoor.hosts()) {
+            if (host.dns() != null) {
+                hosts.add(host.dns());
+            }
+        }
+        return hosts;
+    }
+
+    /** How a host stands at its sites, in the policy's order. */
+    List<DnsSiteRow> sites(SteeredHost host) {
+        Map<String, SiteHealthTracker.View> known = views.getOrDefault(host.name(), Map.of());
+        return host.policy().sites().stream()
+                .map(site -> {
+                    SiteHealthTracker.View view = known.getOrDefault(site, SiteHealthTracker.View.UNKNOWN);
+                    int gone = states.drained().getOrDefault(site, 0);
+                    if (!view.up() || gone == 0) {
+                        String state = view.up() ? DnsSiteRow.UP : DnsSiteRow.DOWN;
+                        return new DnsSiteRow(host.name().withoutDot(), site, state, view.why());
+                    }
+                    boolean isWhole = gone == SiteStates.ALL_CLIENTS;
+                    return new DnsSiteRow(
+                            host.name().withoutDot(),
+                            site,
+                            isWhole ? DnsSiteRow.DRAINED : DnsSiteRow.DRAINING,
+                            (isWhole ? DRAINED : gone / 10 + "% of the clients have left; ") + view.why());
+                })
+                .toList();
+    }
+
+    Explanation explain(SteeredHost host, IpAddress client) {
+        SiteChoice likeliest = SiteChoice.of(host, states, client);
+        SequencedMap<DnsRecordType, SiteChoice> choices = choices(host, states, client);
+        List<DnsSiteRow> standing = sites(host).stream()
+                .sorted(Comparator.comparingInt(site -> likeliest.order().indexOf(site.site())))
+                .toList();
+        List<Site> sites = new ArrayList<>();
+        List<String> answer = new ArrayList<>();
+        for (DnsSiteRow site : standing) {
+            SequencedMap<String, Integer> percentByType = new LinkedHashMap<>();
+            choices.forEach((type, choice) -> percentByType.put(type.name(), percent(choice, site.site())));
+            List<IpAddress> addresses = host.addresses().getOrDefault(site.site(), List.of());
+            sites.add(new Site(
+                    site.site(),
+                    site.state(),
+                    percent(likeliest, site.site()),
+                    percentByType,
+                    addresses.stream().map(IpAddress::toString).toList(),
+                    site.reason()));
+            for (IpAddress address : addresses) {
+                SiteChoice choice = choices.get(address.type());
+                if (choice != null && choice.shares().containsKey(site.site())) {
+                    answer.add(address.toString());
+                }
+            }
+        }
+        return new Explanation(
+                host.name().withoutDot(),
+                client.toString(),
+                policy(host.policy()),
+                host.ttlSeconds(),
+                likeliest.network().toString(),
+                sites,
+                answer,
+                outcome(host, choices.sequencedKeySet(), standing));
+    }
+
+    /** For each type of address that a host has. */
+    private static SequencedMap<DnsRecordType, SiteChoice> choices(
+            SteeredHost host, SiteStates states, IpAddress client) {
+        SequencedMap<DnsRecordType, SiteChoice> choices = new LinkedHashMap<>();
+        for (DnsRecordType type : List.of(DnsRecordType.A, DnsRecordType.AAAA)) {
+            if (host.has(type)) {
+                choices.put(type, SiteChoice.of(host, states, client, type));
+            }
+        }
+        return choices;
+    }
+
+    private static int percent(SiteChoice choice, String site) {
+        return 100 * choice.shares().getOrDefault(site, 0) / choice.total();
+    }
+
+    private static String outcome(SteeredHost host, Collection<DnsRecordType> types, List<DnsSiteRow> standing) {
+        List<DnsRecordType> down = types.stream()
+                .filter(type -> standing.stream()
+                        .filter(site -> site.state().equals(DnsSiteRow.UP))
+                        .allMatch(site -> host.addresses(site.site(), type).isEmpty()))
+                .toList();
+        if (down.isEmpty()) {
+            return "";
+        }
+        String which = down.size() == types.size() ? "" : " that has an address for " + down.getFirst();
+        return "no site" + which + " is up: " + allDown(host.whenAllDown());
+    }
+
+    private static String allDown(AllSitesDownPolicy whenAllDown) {
+        return switch (whenAllDown) {
+            case USE_ALL -> "answered as if all were that are not drained";
+            case FAIL -> "answered with an error";
+        };
+    }
+
+    /** As written in the configuration. */
+    static String policy(SteeringPolicy policy) {
+        return switch (policy) {
+            case SteeringPolicy.Failover _ -> "failover";
+            case SteeringPolicy.All _ -> "all";
+            case SteeringPolicy.Weighted _ -> "weighted";
+            case SteeringPolicy.Nearest _ -> "nearest";
+        };
+    }
+
+    /** What clients are answered, by their network. */
+    List<Network> networks(SteeredHost host) {
+        List<Network> networks = new ArrayList<>();
+        if (host.policy() instanceof SteeringPolicy.Nearest(var map, var sites)) {
+            map.networks().forEach((network, _) -> networks.add(network(network.toString(), host, network)));
+            // Who is in no network has the order of the sites alone.
+            var others = new SteeredHost(
+                    host.name(),
+                    host.ttlSeconds(),
+                    new SteeringPolicy.Failover(sites),
+                    host.whenAllDown(),
+                    host.addresses());
+            networks.add(network("others", others, ANYBODY));
+        } else {
+            networks.add(network("all", host, ANYBODY));
+        }
+        return networks;
+    }
+
+    private Network network(String name, SteeredHost host, IpPrefix network) {
+        SiteChoice likeliest = SiteChoice.of(host, states, network.address());
+        return new Network(
+                host.name().withoutDot(),
+                name,
+                likeliest.order(),
+                List.copyOf(likeliest.shares().sequencedKeySet()),
+                answered(host, states, network.address()));
+    }
+
+    /** The sites that a client is answered, for each type of address that the host has. */
+    public static SequencedMap<String, List<String>> answered(SteeredHost host, SiteStates states, IpAddress client) {
+        SequencedMap<String, List<String>> answered = new LinkedHashMap<>();
+        choices(host, states, client)
+                .forEach((type, choice) ->
+                        answered.put(type.name(), List.copyOf(choice.shares().sequencedKeySet())));
+        return answered;
+    }
+
+    /** As people read it: {@code east west}, or {@code east (A), west (AAAA)} if it depends on what is asked for. */
+    public static String shown(SequencedMap<String, List<String>> answeredByType) {
+        if (Set.copyOf(answeredByType.values()).size() == 1) {
+            return shown(answeredByType.firstEntry().getValue());
+        }
+        return answeredByType.entrySet().stream()
+                .map(answered -> shown(answered.getValue()) + " (" + answered.getKey() + ")")
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String shown(List<String> sites) {
+        return sites.isEmpty() ? "an error" : String.join(" ", sites);
+    }
+}

@@ -1,0 +1,94 @@
+package io.headgate.node.dns;
+
+import io.headgate.admin.AdminRoute;
+import io.headgate.admin.AdminRoute.Form;
+import io.headgate.admin.AdminRoute.Parameter;
+import io.headgate.admin.AdminServer;
+import io.headgate.admin.AdminServer.Answer;
+import io.headgate.admin.AdminServer.Request;
+import io.headgate.configuration.model.AdminRole;
+import io.headgate.configuration.yaml.ProblemCollector;
+import io.headgate.dns.steering.SteeredHost;
+import io.headgate.dns.wire.DnsName;
+import io.headgate.dns.wire.IpAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** The pages {@code /dns/explain} and {@code /dns/map}, and the same from a file. Stateless. */
+public final class DnsReports {
+    /** What a page has room for; a map of a whole internet has more, and is looked at by its file. */
+    static final int MAX_NETWORKS = 100_000;
+
+    private DnsReports() {}
+
+    /** Networks of hosts; {@code more} of them were left out. */
+    public record Networks(List<DnsExplainer.Network> networks, long more) {}
+
+    /** @param answers supplies the node's current state for each request */
+    static List<AdminRoute> routes(Supplier<DnsExplainer> answers) {
+        return List.of(
+                AdminRoute.get(
+                        "/dns/explain",
+                        AdminRole.READ,
+                        "What DNS answers a client, and why",
+                        DnsExplainer.Explanation.class,
+                        request -> explain(answers.get(), request),
+                        Parameter.required("host", Form.TEXT, "The name asked for."),
+                        Parameter.required("client", Form.TEXT, "The address of who asks.")),
+                AdminRoute.get(
+                        "/dns/map",
+                        AdminRole.READ,
+                        "What DNS answers each network",
+                        Networks.class,
+                        request -> map(answers.get(), request),
+                        Parameter.optional("host", Form.TEXT, "A name; all hosts unless given.")));
+    }
+
+    private static Answer explain(DnsExplainer answers, Request request) {
+        return answer(() -> explain(answers, request.parameter("host"), request.parameter("client")));
+    }
+
+    private static Answer map(DnsExplainer answers, Request request) {
+        return answer(() -> networks(answers, request.parameter("host"), MAX_NETWORKS));
+    }
+
+    private static Answer answer(Supplier<Object> page) {
+        try {
+            return Answer.json(200, page.get());
+        } catch (IllegalArgumentException e) {
+            throw new AdminServer.Refused(400, String.valueOf(e.getMessage()), List.of());
+        }
+    }
+
+    /** @throws IllegalArgumentException if the name is not answered by site, or one of the two is none */
+    public static DnsExplainer.Explanation explain(DnsExplainer answers, String host, String client) {
+        return answers.explain(host(answers, host), IpAddress.parse(client));
+    }
+
+    /**
+     * @param host empty for all
+     * @throws IllegalArgumentException if the name is not answered by site
+     */
+    public static Networks networks(DnsExplainer answers, String host, int most) {
+        List<SteeredHost> hosts = host.isEmpty() ? answers.hosts() : List.of(host(answers, host));
+        List<DnsExplainer.Network> networks = new ArrayList<>();
+        long more = 0;
+        for (SteeredHost one : hosts) {
+            List<DnsExplainer.Network> its = answers.networks(one);
+            int room = Math.min(most - networks.size(), its.size());
+            networks.addAll(its.subList(0, room));
+            more += its.size() - room;
+        }
+        return new Networks(networks, more);
+    }
+
+    private static SteeredHost host(DnsExplainer answers, String name) {
+        return answers.host(DnsName.parse(name))
+                .orElseThrow(() -> new IllegalArgumentException(name + ": not answered by site (expected: one of "
+                        + ProblemCollector.listed(answers.hosts().stream()
+                                .map(host -> host.name().withoutDot())
+                                .toList())
+                        + ")"));
+    }
+}

@@ -1,0 +1,130 @@
+package io.headgate.node.dns;
+
+import io.headgate.configuration.error.BackgroundSteps;
+import io.headgate.configuration.yaml.TextFile;
+import io.headgate.dns.map.RoundTripCollector;
+import io.headgate.dns.map.RoundTripReport;
+import io.headgate.dns.steering.ClientAddress;
+import io.headgate.proxy.stats.RoundTripObserver;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Collects how far away this node's clients are, and writes it to a file every minute, from which maps are made. What
+ * was in the file before is where it goes on from. Called by event loops; configured and closed by one thread.
+ */
+public final class RoundTripRecorder implements RoundTripObserver, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RoundTripRecorder.class);
+    private static final Duration INTERVAL = Duration.ofMinutes(1);
+
+    private final Path file;
+    private final String node;
+    private final String site;
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /** Guarded by {@link #lock}, as is the next one. */
+    private final RoundTripCollector roundTrips = new RoundTripCollector();
+
+    private final ClientAddress address = new ClientAddress();
+    private final Thread writer;
+
+    /**
+     * @param file relative names are those of the process; the node is named like the file, without what follows the
+     * first dot
+     */
+    public RoundTripRecorder(Path file, String site) {
+        this.file = file;
+        this.site = site;
+        node = file.getFileName().toString().replaceFirst("\\..*", "");
+        restore();
+        writer = Thread.ofVirtual().name("headgate-round-trips").start(this::run);
+    }
+
+    boolean is(Path otherFile, String otherSite) {
+        return file.equals(otherFile) && site.equals(otherSite);
+    }
+
+    private static long nowSeconds() {
+        return System.currentTimeMillis() / 1_000;
+    }
+
+    private void restore() {
+        try {
+            RoundTripReport before = RoundTripReport.parse(Files.readString(file));
+            if (before.site().equals(site)) {
+                roundTrips.restore(before, nowSeconds());
+            }
+        } catch (NoSuchFileException _) {
+            LOG.debug("{} is not there yet", file);
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("{}: {}; begins anew", file, e.getMessage());
+        }
+    }
+
+    /** Leaves a connection out rather than wait: others will be measured. */
+    @Override
+    public void took(InetAddress client, int micros) {
+        if (lock.tryLock()) {
+            try {
+                address.set(client.getAddress());
+                roundTrips.add(address, micros, RoundTripObserver.SAMPLED, nowSeconds());
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+
+    private void run() {
+        boolean failed = false;
+        var written = new AtomicBoolean();
+        try {
+            while (true) {
+                Thread.sleep(INTERVAL);
+                boolean quietly = failed;
+                failed = !BackgroundSteps.run("round trips", () -> written.set(write(quietly))) || !written.get();
+            }
+        } catch (InterruptedException _) {
+            write(/* quietly= */ failed);
+        }
+    }
+
+    /** False if it could not be written; the file is as it was then. */
+    private boolean write(boolean quietly) {
+        long now = nowSeconds();
+        RoundTripReport report;
+        lock.lock();
+        try {
+            report = new RoundTripReport(node, site, now, roundTrips.samples(now));
+        } finally {
+            lock.unlock();
+        }
+        try {
+            TextFile.replace(file, report.format());
+            return true;
+        } catch (IOException e) {
+            if (!quietly) {
+                LOG.warn("{} cannot be written: {}; tries again every minute", file, e.toString());
+            }
+            return false;
+        }
+    }
+
+    /** Writes for the last time. */
+    @Override
+    public void close() {
+        writer.interrupt();
+        try {
+            writer.join();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

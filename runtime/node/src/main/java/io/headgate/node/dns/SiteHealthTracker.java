@@ -1,0 +1,381 @@
+package io.headgate.node.dns;
+
+import io.headgate.balance.EndpointHealth;
+import io.headgate.configuration.model.SiteDrain;
+import io.headgate.dns.steering.SiteStates;
+import io.headgate.dns.wire.DnsName;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides at which sites a host is up, for DNS to send clients there. Sans-I/O; confined to one thread.
+ *
+ * <p>A host is up at a site unless one of its pools that has endpoints there has only dead ones: then part of what
+ * clients want would come from elsewhere or not at all. A pool with no endpoint at the site does not matter, since it
+ * is served from other sites in any case. Nor is it up where no node is left to come to.
+ *
+ * <p>An answer given is kept by resolvers for a while, so a site that comes and goes would only scatter clients.
+ * Therefore what is seen has to hold on before it counts:
+ *
+ * <pre>
+ *        dead or without a verdict for `fall`
+ *   UP ────────────────────────────────────────▶ DOWN
+ *    ▲                                             │
+ *    └─────────────────────────────────────────────┘
+ *      alive for `rise`; at once if it was never seen dead
+ * </pre>
+ *
+ * <p>A host that is new begins as it is first seen, and up without a verdict. Only what is there when the node starts
+ * begins down without one: nobody has been told of it yet, and what has not answered by then is most likely dead.
+ */
+public final class SiteHealthTracker {
+    /** An endpoint as the data plane has it; draining ones take no new clients and count as dead. */
+    public record Endpoint(String id, String site, boolean draining, EndpointHealth health) {}
+
+    /** A pool and all its endpoints. */
+    public record Pool(String name, List<Endpoint> endpoints) {
+        public Pool {
+            endpoints = List.copyOf(endpoints);
+        }
+    }
+
+    /**
+     * A host that DNS answers for.
+     *
+     * @param sites it is served at
+     * @param pools names of the pools that its requests go to
+     */
+    public record Host(DnsName name, List<String> sites, Set<String> pools) {
+        public Host {
+            sites = List.copyOf(sites);
+            pools = new LinkedHashSet<>(pools);
+        }
+    }
+
+    /**
+     * A site that is being emptied.
+     *
+     * @param sinceNanos monotonic
+     */
+    public record Drain(SiteDrain how, long sinceNanos) {
+        private Duration elapsed(long nowNanos) {
+            return Duration.ofNanos(nowNanos - sinceNanos);
+        }
+    }
+
+    /** What the machine is told. */
+    public sealed interface Input {
+        /**
+         * A configuration is in force. Hosts that stay keep their standing.
+         *
+         * @param drains sites that get no new clients
+         * @param pools with the verdicts of this moment
+         */
+        record Configured(Duration rise, Duration fall, Map<String, Drain> drains, List<Host> hosts, List<Pool> pools)
+                implements Input {}
+
+        /** The verdict on an endpoint has changed. */
+        record Verdict(String pool, String endpoint, EndpointHealth health) implements Input {}
+
+        /** No node of these sites answers, as far as is known; of all the others one does, or none ever did. */
+        record Deserted(Set<String> sites) implements Input {}
+
+        /** Time has passed. */
+        record Tick() implements Input {}
+    }
+
+    /** What the machine wants done. */
+    public sealed interface Effect {
+        /** Answer by these states from now on. */
+        record Publish(SiteStates states) implements Effect {}
+
+        /** A site went up or down for a host; {@code why} is for people. */
+        record Changed(DnsName host, String site, boolean up, String why) implements Effect {}
+
+        /** Tick then. Replaces the one before. */
+        record WakeAt(long nanos) implements Effect {}
+    }
+
+    /** How a host stands at a site; {@code why} says what was seen last. */
+    public record View(boolean up, String why) {
+        /** Of what is configured and not yet looked at. */
+        static final View UNKNOWN = new View(true, "not looked at yet");
+    }
+
+    /** What the endpoints of a host at a site say. */
+    private enum Sight {
+        ALIVE,
+        NO_VERDICT,
+        DEAD
+    }
+
+    private record Seen(Sight sight, String why) {}
+
+    /** A host at a site. */
+    private static final class Standing {
+        final Host host;
+        final String site;
+        boolean up;
+        /** Whether it was seen dead since it was last up. */
+        boolean dead;
+        /** Whether what is seen speaks against {@link #up}, and since when. */
+        boolean contrary;
+
+        long contrarySinceNanos;
+        String why = "";
+
+        Standing(Host host, String site) {
+            this.host = host;
+            this.site = site;
+        }
+    }
+
+    private long riseNanos;
+    private long fallNanos;
+    private Map<String, Drain> drains = Map.of();
+    /** Thousandths of the clients that have left a site, as last published. */
+    private Map<String, Integer> drained = Map.of();
+
+    private Set<String> deserted = Set.of();
+
+    private boolean started;
+    private final Map<String, Map<String, Endpoint>> pools = new HashMap<>();
+    private Map<DnsName, Map<String, Standing>> hosts = new LinkedHashMap<>();
+    private final Map<String, List<Standing>> byPool = new HashMap<>();
+    private final Set<Standing> contrary = new LinkedHashSet<>();
+
+    /**
+     * Takes one input.
+     *
+     * @param nowNanos monotonic, not earlier than in the call before
+     * @return what to do, in order. {@link Input.Configured} always publishes, others only when something changed
+     */
+    public List<Effect> step(Input input, long nowNanos) {
+        List<Effect> effects = new ArrayList<>();
+        switch (input) {
+            case Input.Configured configured -> configure(configured, nowNanos);
+            case Input.Verdict(var pool, var endpoint, var health) -> {
+                if (!learn(pool, endpoint, health)) {
+                    return effects;
+                }
+                byPool.getOrDefault(pool, List.of()).forEach(standing -> look(standing, nowNanos));
+            }
+            case Input.Deserted(var sites) -> {
+                deserted = Set.copyOf(sites);
+                hosts.values().forEach(standings -> standings.values().forEach(standing -> look(standing, nowNanos)));
+            }
+            case Input.Tick() -> {}
+        }
+        boolean changed = input instanceof Input.Configured;
+        long wakeAtNanos = 0;
+        boolean waits = false;
+        for (Standing standing : List.copyOf(contrary)) {
+            long dueNanos = standing.contrarySinceNanos + holdNanos(standing);
+            if (dueNanos - nowNanos <= 0) {
+                standing.up = !standing.up;
+                settle(standing);
+                effects.add(new Effect.Changed(standing.host.name(), standing.site, standing.up, standing.why));
+                changed = true;
+            } else if (!waits || dueNanos - wakeAtNanos < 0) {
+                wakeAtNanos = dueNanos;
+                waits = true;
+            }
+        }
+        Map<String, Integer> before = drained;
+        drained = drained(nowNanos);
+        changed |= !drained.equals(before);
+        for (Drain drain : drains.values()) {
+            Duration next = drain.how.next(drain.elapsed(nowNanos));
+            if (next != null) {
+                long dueNanos = drain.sinceNanos + next.toNanos();
+                wakeAtNanos = waits && wakeAtNanos - dueNanos < 0 ? wakeAtNanos : dueNanos;
+                waits = true;
+            }
+        }
+        if (changed) {
+            effects.addFirst(new Effect.Publish(states()));
+        }
+        if (waits) {
+            effects.add(new Effect.WakeAt(wakeAtNanos));
+        }
+        return effects;
+    }
+
+    private Map<String, Integer> drained(long nowNanos) {
+        Map<String, Integer> shares = new HashMap<>();
+        drains.forEach((site, drain) -> {
+            int share = drain.how.share(drain.elapsed(nowNanos));
+            if (share > 0) {
+                shares.put(site, share);
+            }
+        });
+        return shares;
+    }
+
+    private long holdNanos(Standing standing) {
+        if (standing.up) {
+            return fallNanos;
+        }
+        return standing.dead ? riseNanos : 0;
+    }
+
+    /** What is seen is how it stands. */
+    private void settle(Standing standing) {
+        standing.contrary = false;
+        standing.dead &= !standing.up;
+        contrary.remove(standing);
+    }
+
+    private void configure(Input.Configured next, long nowNanos) {
+        riseNanos = next.rise().toNanos();
+        fallNanos = next.fall().toNanos();
+        drains = Map.copyOf(next.drains());
+        pools.clear();
+        for (Pool pool : next.pools()) {
+            Map<String, Endpoint> endpoints = new LinkedHashMap<>();
+            pool.endpoints().forEach(endpoint -> endpoints.put(endpoint.id(), endpoint));
+            pools.put(pool.name(), endpoints);
+        }
+        Map<DnsName, Map<String, Standing>> before = hosts;
+        hosts = new LinkedHashMap<>();
+        byPool.clear();
+        contrary.clear();
+        for (Host host : next.hosts()) {
+            Map<String, Standing> known = before.getOrDefault(host.name(), Map.of());
+            Map<String, Standing> standings = new LinkedHashMap<>();
+            for (String site : host.sites()) {
+                Standing standing = standing(host, site, known.get(site), nowNanos);
+                standings.put(site, standing);
+                host.pools()
+                        .forEach(pool -> byPool.computeIfAbsent(pool, _ -> new ArrayList<>())
+                                .add(standing));
+            }
+            hosts.put(host.name(), standings);
+        }
+        started = true;
+    }
+
+    private Standing standing(Host host, String site, @Nullable Standing before, long nowNanos) {
+        var standing = new Standing(host, site);
+        if (before == null) {
+            Seen seen = see(standing);
+            standing.up = seen.sight == Sight.ALIVE || (seen.sight == Sight.NO_VERDICT && started);
+        } else {
+            standing.up = before.up;
+            standing.dead = before.dead;
+            standing.contrary = before.contrary;
+            standing.contrarySinceNanos = before.contrarySinceNanos;
+            if (before.contrary) {
+                contrary.add(standing);
+            }
+        }
+        look(standing, nowNanos);
+        return standing;
+    }
+
+    /** Whether it is news. */
+    private boolean learn(String pool, String id, EndpointHealth health) {
+        Map<String, Endpoint> endpoints = pools.get(pool);
+        Endpoint known = endpoints == null ? null : endpoints.get(id);
+        if (endpoints == null || known == null || known.health() == health) {
+            return false;
+        }
+        if (known.health() == EndpointHealth.PENDING && health == EndpointHealth.UNHEALTHY) {
+            // An endpoint that has never passed is not one that has died: it counts as soon as it passes.
+            return false;
+        }
+        endpoints.put(id, new Endpoint(id, known.site(), known.draining(), health));
+        return true;
+    }
+
+    private void look(Standing standing, long nowNanos) {
+        Seen seen = see(standing);
+        standing.why = seen.why;
+        standing.dead |= seen.sight == Sight.DEAD;
+        if ((seen.sight == Sight.ALIVE) == standing.up) {
+            settle(standing);
+        } else if (!standing.contrary) {
+            standing.contrary = true;
+            standing.contrarySinceNanos = nowNanos;
+            contrary.add(standing);
+        }
+    }
+
+    private Seen see(Standing standing) {
+        if (deserted.contains(standing.site)) {
+            return new Seen(Sight.DEAD, "none of the site's nodes answers");
+        }
+        Seen worst = new Seen(Sight.ALIVE, "every pool has an endpoint that is alive");
+        for (String pool : standing.host.pools()) {
+            Seen seen = see(
+                    pool,
+                    pools.getOrDefault(pool, Map.of()).values().stream()
+                            .filter(endpoint -> endpoint.site().equals(standing.site))
+                            .toList());
+            if (seen.sight.compareTo(worst.sight) > 0) {
+                worst = seen;
+            }
+        }
+        return worst;
+    }
+
+    private static Seen see(String pool, Collection<Endpoint> there) {
+        int draining = 0;
+        int pending = 0;
+        for (Endpoint endpoint : there) {
+            if (endpoint.draining()) {
+                draining++;
+            } else if (endpoint.health() == EndpointHealth.HEALTHY) {
+                return new Seen(Sight.ALIVE, "");
+            } else if (endpoint.health() == EndpointHealth.PENDING) {
+                pending++;
+            }
+        }
+        if (there.isEmpty()) {
+            return new Seen(Sight.ALIVE, "");
+        }
+        String noun = there.size() == 1 ? " endpoint " : " endpoints ";
+        var why = new StringJoiner(", ", "pool " + pool + ": of " + there.size() + noun, "");
+        count(why, there.size() - draining - pending, "unhealthy");
+        count(why, pending, "never healthy");
+        count(why, draining, "draining");
+        return new Seen(pending > 0 ? Sight.NO_VERDICT : Sight.DEAD, why.toString());
+    }
+
+    private static void count(StringJoiner into, int endpoints, String what) {
+        if (endpoints > 0) {
+            into.add(endpoints + " " + what);
+        }
+    }
+
+    private SiteStates states() {
+        Map<DnsName, Set<String>> down = new HashMap<>();
+        hosts.forEach((name, standings) -> standings.forEach((site, standing) -> {
+            if (!standing.up) {
+                down.computeIfAbsent(name, _ -> new HashSet<>()).add(site);
+            }
+        }));
+        return new SiteStates(Set.of(), drained, down);
+    }
+
+    /** How each host stands at each of its sites, in the order of the configuration; drains aside. */
+    public Map<DnsName, Map<String, View>> views() {
+        Map<DnsName, Map<String, View>> views = new LinkedHashMap<>();
+        hosts.forEach((name, standings) -> {
+            Map<String, View> bySite = new LinkedHashMap<>();
+            standings.forEach((site, standing) -> bySite.put(site, new View(standing.up, standing.why)));
+            views.put(name, bySite);
+        });
+        return views;
+    }
+}

@@ -1,0 +1,132 @@
+package io.headgate.node.sql;
+
+import static io.headgate.telemetry.EventLog.fields;
+import static java.util.Map.entry;
+
+import io.headgate.admin.DenialThrottle;
+import io.headgate.configuration.model.AdminConfig;
+import io.headgate.configuration.model.AdminRole;
+import io.headgate.pgwire.PgAuthenticator;
+import io.headgate.pki.AddressText;
+import io.headgate.sql.SqlEngine;
+import io.headgate.sql.SqlUser;
+import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who may ask by SQL: those of {@code admin.tokens}, whose name is the user and whose token is the password, and
+ * whoever shows a certificate of {@code client-ca} for the user. Where there is neither, whoever reaches loopback may
+ * look, as at the admin endpoint. Any thread.
+ */
+final class SqlAuthenticator implements PgAuthenticator {
+    private final Supplier<SqlEngine> engine;
+    private final EventLog events;
+    private final DenialThrottle denials = new DenialThrottle();
+
+    /** Written by whoever configures, read by all connections. */
+    private volatile Known known = new Known(List.of(), false);
+
+    /** @param hasAuthority whether certificates are another way in */
+    private record Known(List<AdminConfig.Token> tokens, boolean hasAuthority) {
+        boolean isAnybody() {
+            return tokens.isEmpty() && !hasAuthority;
+        }
+    }
+
+    /** @param engine asked for when the first client may ask */
+    SqlAuthenticator(Supplier<SqlEngine> engine, EventLog events) {
+        this.engine = engine;
+        this.events = events;
+    }
+
+    /** Whoever connects from now on is judged by this. */
+    void know(@Nullable AdminConfig admin, boolean hasAuthority) {
+        known = new Known(admin == null ? List.of() : admin.tokens(), hasAuthority);
+    }
+
+    @Override
+    public AuthResult admit(Login visitor) {
+        Known now = known;
+        X509Certificate certificate = visitor.certificate();
+        String password = visitor.password();
+        if (certificate != null && visitor.user().equals(name(certificate))) {
+            return welcome(visitor, role(now, visitor.user()).orElse(AdminRole.READ));
+        }
+        if (now.isAnybody() && visitor.from().isLoopbackAddress()) {
+            return welcome(visitor, AdminRole.READ);
+        }
+        if (password == null && !now.tokens.isEmpty()) {
+            return new AuthResult.PasswordWanted();
+        }
+        Optional<AdminConfig.Token> owned = password == null
+                ? Optional.empty()
+                : AdminConfig.owner(
+                        now.tokens.stream()
+                                .filter(token -> token.name().equals(visitor.user()))
+                                .toList(),
+                        password);
+        if (owned.isPresent()) {
+            return welcome(visitor, owned.get().role());
+        }
+        deny(visitor);
+        return new AuthResult.Refused("authentication failed for user \"" + visitor.user() + "\" (expected: "
+                + (now.tokens.isEmpty() ? "" : "a name of admin.tokens and its token")
+                + (now.tokens.isEmpty() || !now.hasAuthority ? "" : ", or ")
+                + (now.hasAuthority ? "a certificate for this name" : "")
+                + ")");
+    }
+
+    private static Optional<AdminRole> role(Known now, String user) {
+        return now.tokens.stream()
+                .filter(token -> token.name().equals(user))
+                .map(AdminConfig.Token::role)
+                .findFirst();
+    }
+
+    private AuthResult welcome(Login visitor, AdminRole role) {
+        var user = new SqlUser(
+                visitor.user(),
+                /* mayWrite= */ role.covers(AdminRole.OPERATE),
+                /* mayReadAll= */ role.covers(AdminRole.ADMIN));
+        return new AuthResult.Welcome(() -> engine.get().open(user));
+    }
+
+    /** The common name, as PostgreSQL has it; null if there is none. */
+    private static @Nullable String name(X509Certificate certificate) {
+        try {
+            return new LdapName(certificate.getSubjectX500Principal().getName())
+                    .getRdns().stream()
+                            .filter(part -> part.getType().equalsIgnoreCase("CN"))
+                            .map(part -> part.getValue().toString())
+                            .findFirst()
+                            .orElse(null);
+        } catch (InvalidNameException _) {
+            return null;
+        }
+    }
+
+    /** What strangers try fills no log. */
+    private void deny(Login visitor) {
+        long untold = denials.add(System.nanoTime());
+        if (untold >= 0) {
+            String from = AddressText.of(visitor.from());
+            String outcome = "refused: neither token nor certificate is known"
+                    + (untold == 0 ? "" : "; so were " + untold + " more before it");
+            events.publish(
+                    NodeEvent.Kind.AUDIT,
+                    visitor.user() + " from " + from + ": sql: " + outcome,
+                    fields(
+                            entry("by", visitor.user()),
+                            entry("from", from),
+                            entry("request", "sql"),
+                            entry("outcome", outcome)));
+        }
+    }
+}

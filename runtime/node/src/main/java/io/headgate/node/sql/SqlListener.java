@@ -1,0 +1,231 @@
+package io.headgate.node.sql;
+
+import static io.headgate.telemetry.EventLog.fields;
+import static java.util.Map.entry;
+
+import io.headgate.admin.AdminCertificate;
+import io.headgate.admin.DenialThrottle;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.ListenerConfig.Certificate;
+import io.headgate.configuration.model.SqlConfig;
+import io.headgate.configuration.read.BoundAddresses;
+import io.headgate.handover.HandoverClient;
+import io.headgate.handover.InheritedSockets;
+import io.headgate.node.component.NodeComponent;
+import io.headgate.node.component.StatusRows;
+import io.headgate.pgwire.CancelKey;
+import io.headgate.pgwire.PgWireServer;
+import io.headgate.pgwire.PgWireServer.Settings;
+import io.headgate.pgwire.PgWireServer.Stats;
+import io.headgate.pki.JdkClientTls;
+import io.headgate.pki.TrustedCas;
+import io.headgate.proxy.route.ProxySnapshot;
+import io.headgate.sql.SqlEngine;
+import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a node answers clients of PostgreSQL, which may be another place from one configuration to the next. Confined
+ * to one thread at a time, except for {@link #report} and {@link #cancel}.
+ */
+public final class SqlListener implements NodeComponent {
+    private static final int BACKLOG = 100;
+
+    /** Cancellations that are passed on at a time: whoever sends one has proved nothing. */
+    private static final int MOST_PASSED_ON = 4;
+
+    private final int node;
+    private final Predicate<CancelKey> elsewhere;
+    private final Semaphore passing = new Semaphore(MOST_PASSED_ON);
+    private final SqlAuthenticator gate;
+    private final EventLog events;
+    private final DenialThrottle strays = new DenialThrottle();
+
+    /** Used before an address is bound. */
+    private InheritedSockets handedOver = InheritedSockets.NONE;
+
+    /** Null while it answers nowhere. Written by whoever configures, read by any thread. */
+    private volatile @Nullable Served served;
+
+    private record Served(SqlConfig config, InetSocketAddress address, PgWireServer server) {}
+
+    /**
+     * Answers nowhere yet.
+     *
+     * @param node its name; empty if it has none
+     * @param elsewhere passes a cancellation on to the node that runs the statement; false if that cannot be asked
+     * @param engine asked for when the first client may ask
+     */
+    public SqlListener(String node, Predicate<CancelKey> elsewhere, Supplier<SqlEngine> engine, EventLog events) {
+        this.node = CancelKey.node(node);
+        this.elsewhere = elsewhere;
+        this.events = events;
+        gate = new SqlAuthenticator(engine, events);
+    }
+
+    @Override
+    public void inherit(HandoverClient predecessor) {
+        handedOver = predecessor.sockets();
+    }
+
+    @Override
+    public void report(StatusRows status) {
+        status.put(SqlRow.RELATION, row());
+    }
+
+    /** Returns the listener's address and counters; null if it is not configured. */
+    public @Nullable SqlRow row() {
+        Served now = served;
+        if (now == null) {
+            return null;
+        }
+        Stats figures = now.server.figures();
+        return new SqlRow(
+                BoundAddresses.shown(now.address),
+                now.config.certificate() != null,
+                figures.clients(),
+                figures.statements(),
+                figures.refused(),
+                figures.rows());
+    }
+
+    /** Binds the configured address without answering there. The previous address stays open until the commit. */
+    @Override
+    public Change prepare(Configuration next, ProxySnapshot snapshot) throws IOException {
+        SqlConfig wanted = next.sql();
+        if (wanted == null) {
+            return () -> move(null);
+        }
+        Settings settings = settings(wanted);
+        Served now = served;
+        ServerSocket socket = now != null && now.config.bind().equals(wanted.bind()) ? null : bind(wanted.bind());
+        return new Change() {
+            @Override
+            public void commit() {
+                gate.know(next.admin(), wanted.clientAuthority() != null);
+                serve(wanted, settings, socket);
+            }
+
+            @Override
+            public void abort() throws IOException {
+                if (socket != null) {
+                    socket.close();
+                }
+            }
+        };
+    }
+
+    private static Settings settings(SqlConfig wanted) throws IOException {
+        Certificate certificate = wanted.certificate();
+        if (certificate == null) {
+            return new Settings(wanted.connections(), null, /* knowsCertificates= */ false);
+        }
+        Path authority = wanted.clientAuthority();
+        SSLContext tls = authority == null
+                ? new AdminCertificate(certificate::served).context()
+                : JdkClientTls.context(TrustedCas.read(authority), certificate.served());
+        return new Settings(wanted.connections(), tls, /* knowsCertificates= */ authority != null);
+    }
+
+    private ServerSocket bind(InetSocketAddress address) throws IOException {
+        List<Integer> taken = handedOver.take(InheritedSockets.Kind.TCP, address);
+        var socket = new ServerSocket();
+        try {
+            // A socket of the JDK binds for itself, and can then go on with one that is put in its place.
+            socket.bind(
+                    taken.isEmpty() ? address : new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), BACKLOG);
+            if (!taken.isEmpty()) {
+                InheritedSockets.replace((InetSocketAddress) socket.getLocalSocketAddress(), taken.getFirst());
+            }
+            return socket;
+        } catch (IOException e) {
+            socket.close();
+            throw new IOException("sql.bind: " + BoundAddresses.shown(address) + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** @param socket null if the address stays the same */
+    private void serve(SqlConfig wanted, Settings settings, @Nullable ServerSocket socket) {
+        Served before = served;
+        if (socket != null) {
+            InetSocketAddress address =
+                    wanted.bind().getPort() == 0 ? (InetSocketAddress) socket.getLocalSocketAddress() : wanted.bind();
+            move(new Served(wanted, address, new PgWireServer(socket, settings, gate, node, this::passOn)));
+        } else if (before != null) {
+            before.server.configure(settings);
+            served = new Served(wanted, before.address, before.server);
+        }
+    }
+
+    private void move(@Nullable Served next) {
+        Served before = served;
+        served = next;
+        if (next != null) {
+            String address = BoundAddresses.shown(next.address);
+            events.publish(
+                    NodeEvent.Kind.SQL,
+                    "answers clients of PostgreSQL on " + address,
+                    fields(entry("address", address)));
+        } else if (before != null) {
+            events.publish(NodeEvent.Kind.SQL, "off");
+        }
+        if (before != null) {
+            before.server.close();
+        }
+    }
+
+    /** Ends a statement of this node, whose client has said so to another one. Any thread. */
+    public void cancel(CancelKey key) {
+        Served now = served;
+        if (now != null && key.node() == node) {
+            now.server.cancel(key);
+        }
+    }
+
+    /** A client wants something canceled that another node runs: a balancer may have sent it here. Any thread. */
+    private void passOn(CancelKey key) {
+        boolean isTold = false;
+        if (passing.tryAcquire()) {
+            try {
+                isTold = elsewhere.test(key);
+            } finally {
+                passing.release();
+            }
+        }
+        if (!isTold && strays.add(System.nanoTime()) >= 0) {
+            events.publish(
+                    NodeEvent.Kind.SQL,
+                    "a statement of another node was to be canceled here, and that node cannot be told (expected: nodes"
+                            + " that answer one another, or a balancer that sends each client to one node)");
+        }
+    }
+
+    @Override
+    public void release() {
+        Served now = served;
+        if (now != null) {
+            now.server.leave();
+        }
+    }
+
+    /** Ends what runs. */
+    @Override
+    public void close() {
+        Served now = served;
+        served = null;
+        if (now != null) {
+            now.server.close();
+        }
+    }
+}

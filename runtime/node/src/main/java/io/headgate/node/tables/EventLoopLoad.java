@@ -1,0 +1,42 @@
+package io.headgate.node.tables;
+
+import io.headgate.process.ThreadPriorities;
+import io.headgate.sql.Precedence;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+
+/**
+ * What goes before statements of SQL on a node: the event loops that serve clients. Not all that the process does, most
+ * of which may be collecting and compiling for the statements themselves. Stateless.
+ */
+final class EventLoopLoad implements Precedence {
+    private final ThreadMXBean times = ManagementFactory.getThreadMXBean();
+
+    @Override
+    public long usedNanos() {
+        ThreadGroup all = Thread.currentThread().getThreadGroup();
+        while (all.getParent() != null) {
+            all = all.getParent();
+        }
+        var threads = new Thread[2 * all.activeCount()];
+        int count = all.enumerate(threads);
+        long nanos = 0;
+        for (int i = 0; i < count; i++) {
+            if (ThreadPriorities.isLoop(threads[i].getName())) {
+                // Of one that has just ended it is -1.
+                nanos += Math.max(0, times.getThreadCpuTime(threads[i].threadId()));
+            }
+        }
+        return nanos;
+    }
+
+    @Override
+    public void comeLast() {
+        ThreadPriorities.comeLast();
+    }
+
+    @Override
+    public void giveWay() {
+        ThreadPriorities.giveWay();
+    }
+}

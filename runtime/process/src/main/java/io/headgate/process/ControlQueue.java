@@ -1,0 +1,54 @@
+package io.headgate.process;
+
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a running process is told to do: by signals, by the store, by the process that takes over. Any thread may tell;
+ * the command's own thread takes one order after another, and does nothing else, so that it is there for the one to
+ * stop.
+ */
+public final class ControlQueue {
+    public enum Order {
+        RELOAD,
+        /** The configuration that nodes share has changed. */
+        FOLLOW,
+        /** Pools have other endpoints. */
+        REFILL,
+        /** The member of the store that this node is cannot go on. */
+        CLOSE_MEMBER,
+        /** Another process serves. */
+        LEAVE,
+        STOP
+    }
+
+    private final BlockingQueue<Order> waiting = new LinkedBlockingQueue<>();
+
+    /** Does not wait. */
+    public void give(Order order) {
+        waiting.add(order);
+    }
+
+    /** From now on SIGTERM and SIGINT stop the process, and SIGHUP has it read its files again. */
+    public void takeSignals() {
+        Signals.on("TERM", () -> give(Order.STOP));
+        Signals.on("INT", () -> give(Order.STOP));
+        Signals.on("HUP", () -> give(Order.RELOAD));
+    }
+
+    public Order take() throws InterruptedException {
+        return waiting.take();
+    }
+
+    /** Waits for {@link Order#STOP} and leaves all others aside, at most {@code patience}. */
+    public void awaitStop(Duration patience) throws InterruptedException {
+        long endNanos = System.nanoTime() + patience.toNanos();
+        @Nullable Order next;
+        do {
+            next = waiting.poll(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } while (next != null && next != Order.STOP);
+    }
+}

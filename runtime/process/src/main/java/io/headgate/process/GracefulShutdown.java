@@ -1,0 +1,63 @@
+package io.headgate.process;
+
+import io.headgate.handover.SystemdNotifier;
+import io.headgate.telemetry.EventLog;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+
+/**
+ * The end of a process that was told to stop: in time, by force if need be, and the service manager knows when.
+ * Confined to the command's thread.
+ */
+public final class GracefulShutdown implements AutoCloseable {
+    /**
+     * Beyond the time to drain: for a step of upkeep that hangs, the access log's and the events' last lines, and
+     * closing the rest.
+     */
+    private static final Duration PATIENCE = Duration.ofSeconds(6);
+
+    private final SystemdNotifier manager;
+    private final EventLog events;
+
+    /** Null until the process is told to stop. */
+    private @Nullable ShutdownWatchdog deadline;
+
+    public GracefulShutdown(SystemdNotifier manager, EventLog events) {
+        this.manager = manager;
+        this.events = events;
+    }
+
+    /**
+     * The process goes on as it is for a while, so that others notice.
+     *
+     * @param drain what comes after that
+     */
+    public void announce(Duration announce, Duration drain) {
+        manager.stopping(announce.plus(drain).plus(PATIENCE), "tells balancers that it ends");
+    }
+
+    /** The process has this long for what is under way, and a few seconds more. */
+    public void begin(Duration drain) {
+        manager.stopping(drain.plus(PATIENCE), "ends what is under way");
+        beginReplaced(drain);
+    }
+
+    /** The same for a process whose place another one has taken: that is the one which the service manager knows. */
+    public void beginReplaced(Duration drain) {
+        deadline = new ShutdownWatchdog(
+                drain.plus(PATIENCE),
+                Thread.currentThread(),
+                events,
+                () -> Runtime.getRuntime().halt(CommandLine.ExitCode.SOFTWARE));
+    }
+
+    /** It has ended by itself. */
+    @Override
+    public void close() {
+        ShutdownWatchdog begun = deadline;
+        if (begun != null) {
+            begun.close();
+        }
+    }
+}

@@ -1,0 +1,341 @@
+package io.headgate.process;
+
+import static io.headgate.telemetry.EventLog.fields;
+import static java.util.Map.entry;
+
+import io.headgate.handover.HandoverClient;
+import io.headgate.handover.HandoverLink;
+import io.headgate.handover.HandoverLink.MessageType;
+import io.headgate.handover.HandoverLink.Packet;
+import io.headgate.handover.HandoverStateMachine;
+import io.headgate.handover.HandoverStateMachine.Effect;
+import io.headgate.handover.HandoverStateMachine.Input;
+import io.headgate.handover.InheritedSockets;
+import io.headgate.handover.SystemdNotifier;
+import io.headgate.proxy.l4.UdpSessionHandover;
+import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
+import java.io.File;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has a new process take over from this one: carries out what {@link HandoverStateMachine} decides. One handover at a
+ * time, on the thread that asks for it; any thread may {@link #stop} it.
+ */
+public final class HandoverCoordinator {
+    /** How soon it is seen that the new process has ended, or that this one is told to stop. */
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
+
+    private static final long END_PATIENCE_SECONDS = 5;
+
+    /** What this process does of it. */
+    public interface Node {
+        /** Why it cannot be handed over; null if it can. */
+        @Nullable
+        String obstacle();
+
+        /** Lets no other configuration come into force until that is closed. */
+        MaintenanceThread.Hold holdConfiguration() throws IOException;
+
+        /** What health checks have found, a line each. */
+        List<String> verdicts();
+
+        /** Saves the state that the new process starts from, such as that of rate limits. */
+        default void saveState() {}
+
+        /** Whether it keeps a member of the store. */
+        boolean hasMember();
+
+        /** Gives up leading the store, and closes the member. */
+        void giveMember();
+
+        /** Opens it again. */
+        void takeMemberBack() throws IOException;
+
+        /** Reads no datagrams of layer 4, and gives their clients with the sockets of their endpoints. */
+        List<UdpSessionHandover> pauseDatagrams();
+
+        void resumeDatagrams();
+
+        /**
+         * Leaves every address to the new process, and then ends what is under way. Returns when the addresses are
+         * left.
+         */
+        void leave(long process) throws IOException;
+    }
+
+    private final Node node;
+    private final List<String> arguments;
+    private final EventLog events;
+    private final SystemdNotifier manager;
+    private volatile boolean isStopped;
+
+    /** @param arguments of this process, which the new one gets, too */
+    public HandoverCoordinator(Node node, List<String> arguments, EventLog events, SystemdNotifier manager) {
+        this.node = node;
+        this.arguments = List.copyOf(arguments);
+        this.events = events;
+        this.manager = manager;
+    }
+
+    /** Returns why this process cannot be replaced, whatever it serves; null if it can. */
+    public static @Nullable String obstacleOfProcess() {
+        return ProcessHandle.current().pid() == 1
+                ? "this is process 1 of a container, which ends with it (expected: another container beside this one)"
+                : null;
+    }
+
+    /** This process ends: a handover under way comes to nothing, unless it is over but for words. */
+    void stop() {
+        isStopped = true;
+    }
+
+    /**
+     * Hands over.
+     *
+     * @param say told what happens, line by line
+     * @return null when the new process serves; otherwise why it does not, and all is as before
+     */
+    public @Nullable String handOver(Consumer<String> say) {
+        String obstacle = node.obstacle();
+        if (obstacle != null) {
+            return obstacle;
+        }
+        manager.reloading("a new process takes over", System.nanoTime());
+        try (var attempt = new Attempt(say)) {
+            var handover = new HandoverStateMachine(node.hasMember());
+            attempt.carryOut(handover, handover.begin(System.nanoTime()));
+            while (!handover.isOver()) {
+                Input input = isStopped ? new Input.Stopped() : attempt.next();
+                attempt.carryOut(handover, handover.step(input, System.nanoTime()));
+            }
+            return attempt.problem;
+        }
+    }
+
+    /** What one handover has open. */
+    private final class Attempt implements AutoCloseable {
+        private final Consumer<String> say;
+        private HandoverLink.@Nullable Listener door;
+        private @Nullable Process process;
+        private @Nullable HandoverLink link;
+        private MaintenanceThread.@Nullable Hold hold;
+        private @Nullable String problem;
+
+        Attempt(Consumer<String> say) {
+            this.say = say;
+        }
+
+        /** Waits for what the new process says or does, for a moment. */
+        Input next() {
+            try {
+                HandoverLink from = link;
+                if (from == null && door != null) {
+                    from = door.accept(LOOK_AGAIN);
+                    link = from;
+                }
+                Packet parcel = from == null ? null : from.receive(LOOK_AGAIN);
+                return parcel == null ? new Input.Failed(end()) : input(parcel);
+            } catch (SocketTimeoutException _) {
+                boolean isGone = link == null && process != null && !process.isAlive();
+                return isGone ? new Input.Failed(end()) : new Input.Tick();
+            } catch (IOException e) {
+                return new Input.Failed(String.valueOf(e.getMessage()));
+            }
+        }
+
+        private Input input(Packet parcel) throws IOException {
+            return switch (parcel.word()) {
+                case GREETING -> new Input.Greeted(format(parcel), link().process());
+                case SERVES -> new Input.Serves();
+                case HAS_ALL -> new Input.HasAll();
+                case HAS_MEMBER -> new Input.HasMember();
+                case REFUSES -> new Input.Failed("the new process refuses: " + String.join("; ", parcel.lines()));
+                case SOCKETS, VERDICTS, THAT_IS_ALL, SESSIONS, MEMBER, ALONE ->
+                    new Input.Failed("the new process said " + parcel.word() + " (expected: words of a new process)");
+            };
+        }
+
+        private static int format(Packet greeting) {
+            String format = greeting.lines().isEmpty() ? "" : greeting.lines().getFirst();
+            return format.matches("[0-9]{1,9}") ? Integer.parseInt(format) : 0;
+        }
+
+        private String end() {
+            String how = "";
+            try {
+                if (process != null && process.waitFor(END_PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+                    how = " with exit code " + process.exitValue();
+                }
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+            return "the new process has ended" + how
+                    + " before it served (expected: its log, which is in that of this process, says why)";
+        }
+
+        /**
+         * In order. What cannot be done is an input again; what cannot be undone keeps nothing else from being undone.
+         */
+        void carryOut(HandoverStateMachine handover, List<Effect> effects) {
+            for (Effect effect : effects) {
+                try {
+                    carryOut(effect);
+                } catch (IOException | RuntimeException e) {
+                    String why = e.getMessage() == null ? e.toString() : e.getMessage();
+                    switch (handover.state()) {
+                        case OVER -> {
+                            problem = "the new process served, and has ended: " + why;
+                            return;
+                        }
+                        case FAILED -> events.publish(NodeEvent.Kind.PROBLEM, "after a handover that failed: " + why);
+                        case STARTING, PREPARING, PARTING, LENDING -> {
+                            carryOut(handover, handover.step(new Input.Failed(why), System.nanoTime()));
+                            return;
+                        }
+                    }
+                }
+            }
+        }
+
+        private void carryOut(Effect effect) throws IOException {
+            switch (effect) {
+                case Effect.Start() -> start();
+                case Effect.HoldConfiguration() -> hold = node.holdConfiguration();
+                case Effect.GiveSockets() -> {
+                    node.saveState();
+                    List<Integer> sockets = InheritedSockets.ofThisProcess();
+                    say.accept("process " + link().process() + " takes " + sockets.size() + " sockets over");
+                    link().send(MessageType.SOCKETS, List.of(), sockets);
+                    link().send(MessageType.VERDICTS, node.verdicts(), List.of());
+                    link().send(MessageType.THAT_IS_ALL);
+                }
+                case Effect.GiveSessions() -> {
+                    List<UdpSessionHandover> clients = node.pauseDatagrams();
+                    if (!clients.isEmpty()) {
+                        link().send(
+                                        MessageType.SESSIONS,
+                                        clients.stream()
+                                                .map(UdpSessionHandover::line)
+                                                .toList(),
+                                        clients.stream()
+                                                .map(UdpSessionHandover::descriptor)
+                                                .toList());
+                    }
+                    link().send(MessageType.THAT_IS_ALL);
+                }
+                case Effect.GiveMember() -> {
+                    say.accept("the member of the store changes hands");
+                    node.giveMember();
+                    link().send(MessageType.MEMBER);
+                }
+                case Effect.TakeMemberBack() -> node.takeMemberBack();
+                case Effect.Leave(var successor) -> leave(successor);
+                case Effect.TakeSessionsBack() -> node.resumeDatagrams();
+                case Effect.FreeConfiguration() -> free();
+                case Effect.EndNewProcess() -> endNewProcess();
+                case Effect.GiveUp(var why) -> {
+                    problem = why;
+                    events.publish(NodeEvent.Kind.PROBLEM, "no handover, this process goes on: " + why);
+                    manager.ready("serves; a handover failed: " + why);
+                }
+            }
+        }
+
+        private void start() throws IOException {
+            List<String> command = LaunchArguments.command(arguments);
+            Path waiting = Path.of(HandoverSocket.ofThisProcess() + ".next");
+            door = HandoverLink.open(waiting);
+            var builder = new ProcessBuilder(manager.isPresent() ? LaunchArguments.detachable(command) : command)
+                    .redirectInput(new File("/dev/null"))
+                    .redirectOutput(ProcessBuilder.Redirect.INHERIT)
+                    .redirectError(ProcessBuilder.Redirect.INHERIT);
+            HandoverClient.name(builder.environment(), waiting);
+            process = builder.start();
+            say.accept("started " + command.getFirst());
+        }
+
+        private HandoverLink link() throws IOException {
+            if (link == null) {
+                throw new IOException("the new process has not greeted");
+            }
+            return link;
+        }
+
+        private void leave(long successor) throws IOException {
+            String what = "process " + successor + " serves";
+            try {
+                node.leave(successor);
+            } finally {
+                detach();
+                // It does, whatever may still be open here.
+                manager.replacedBy(successor, what);
+                link().send(MessageType.ALONE);
+            }
+            say.accept(what + "; process " + ProcessHandle.current().pid() + " ends what is under way");
+            events.publish(
+                    NodeEvent.Kind.DRAINING,
+                    what + " from now on",
+                    fields(entry("successor", Long.toString(successor))));
+        }
+
+        /**
+         * Kills the shell of {@link LaunchArguments#detachable}. systemd checks the parent only once, when it gets the
+         * PID.
+         */
+        private void detach() {
+            if (manager.isPresent() && process != null) {
+                process.destroyForcibly().onExit().join();
+            }
+        }
+
+        private void free() {
+            if (hold != null) {
+                hold.close();
+                hold = null;
+            }
+        }
+
+        private void endNewProcess() {
+            Process its = process;
+            if (its == null) {
+                return;
+            }
+            // A launcher may be building the program still.
+            its.descendants().forEach(ProcessHandle::destroy);
+            its.destroy();
+            try {
+                if (!its.waitFor(END_PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+                    // The shell of Launch.detachable is spared: its exit shows that the new process has exited.
+                    its.descendants().forEach(ProcessHandle::destroyForcibly);
+                    if (!manager.isPresent()) {
+                        its.destroyForcibly();
+                    }
+                    its.waitFor(END_PATIENCE_SECONDS, TimeUnit.SECONDS);
+                }
+            } catch (InterruptedException _) {
+                its.descendants().forEach(ProcessHandle::destroyForcibly);
+                its.destroyForcibly();
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        @Override
+        public void close() {
+            free();
+            if (link != null) {
+                link.close();
+            }
+            if (door != null) {
+                door.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.headgate.process;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.headgate.pki.PrivateFiles;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import jdk.net.ExtendedSocketOptions;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Where a running node is asked to hand over, by {@code headgate handover}. Whoever asks sends {@link #ASKED}, and gets
+ * lines for people until one says {@link #DONE} or {@link #FAILED}. Threads of its own answer.
+ */
+public final class HandoverServer implements AutoCloseable {
+    public static final String ASKED = "handover";
+    public static final String DONE = "done";
+    public static final String FAILED = "failed: ";
+
+    private static final Logger LOG = LoggerFactory.getLogger(HandoverServer.class);
+
+    /** For a new process that has to be ended. */
+    private static final Duration LAST_ANSWER_PATIENCE = Duration.ofSeconds(6);
+
+    private final Path path;
+    private final ServerSocketChannel socket;
+    private final HandoverCoordinator succession;
+
+    /**
+     * Had by whoever is being answered. There is one handover at a time: who comes meanwhile is refused, and does not
+     * wait.
+     */
+    private final Semaphore turn = new Semaphore(1);
+
+    private HandoverServer(Path path, ServerSocketChannel socket, HandoverCoordinator succession) {
+        this.path = path;
+        this.socket = socket;
+        this.succession = succession;
+    }
+
+    /** Opens the desk of this process; gives null where it cannot have one, which only those miss who ask. */
+    public static @Nullable HandoverServer open(HandoverCoordinator succession) {
+        try {
+            Path path = HandoverSocket.ofThisProcess();
+            Path folder = Objects.requireNonNull(path.getParent());
+            PrivateFiles.createFolders(folder);
+            if (HandoverSocket.user(folder) != HandoverSocket.user(Path.of("/proc/self"))) {
+                throw new IOException(folder + ": it is another user's");
+            }
+            Files.deleteIfExists(path);
+            ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+            socket.bind(UnixDomainSocketAddress.of(path));
+            var desk = new HandoverServer(path, socket, succession);
+            Thread.ofPlatform().daemon().name("headgate-handover").start(desk::run);
+            return desk;
+        } catch (IOException | UnsupportedOperationException e) {
+            LOG.debug("no handover: {}", e.getMessage());
+            return null;
+        }
+    }
+
+    private void run() {
+        while (socket.isOpen()) {
+            try {
+                SocketChannel asker = socket.accept();
+                Thread.ofPlatform().daemon().name("headgate-handover-asked").start(() -> answer(asker));
+            } catch (IOException e) {
+                LOG.debug("handover: nobody can ask any more: {}", e.getMessage());
+                return;
+            }
+        }
+    }
+
+    private void answer(SocketChannel asker) {
+        Consumer<String> say = line -> say(asker, line);
+        try (asker) {
+            UserPrincipal user =
+                    asker.getOption(ExtendedSocketOptions.SO_PEERCRED).user();
+            if (!user.equals(Files.getOwner(Path.of("/proc/self")))
+                    && !user.getName().equals("root")) {
+                say.accept(FAILED + "asked by " + user.getName() + " (expected: the user of this process, or root)");
+                return;
+            }
+            String asked = new BufferedReader(Channels.newReader(asker, UTF_8)).readLine();
+            if (!ASKED.equals(asked)) {
+                say.accept(FAILED + "not understood (expected: " + ASKED + ")");
+            } else if (!turn.tryAcquire()) {
+                say.accept(FAILED + "another handover is under way");
+            } else {
+                try {
+                    String problem = succession.handOver(say);
+                    say.accept(problem == null ? DONE : FAILED + problem.replace('\n', ' '));
+                } finally {
+                    turn.release();
+                }
+            }
+        } catch (IOException e) {
+            LOG.debug("handover: whoever asked has gone: {}", e.getMessage());
+        }
+    }
+
+    /** Whoever has asked and does not wait changes nothing. */
+    private static void say(SocketChannel asker, String line) {
+        try {
+            asker.write(ByteBuffer.wrap((line + "\n").getBytes(UTF_8)));
+        } catch (IOException e) {
+            LOG.debug("handover: not heard: {}: {}", line, e.getMessage());
+        }
+    }
+
+    /** Ends a handover that is under way, and waits until whoever asked has heard of it. */
+    @Override
+    public void close() {
+        try {
+            socket.close();
+            Files.deleteIfExists(path);
+        } catch (IOException e) {
+            LOG.debug("handover: {}", e.getMessage());
+        }
+        succession.stop();
+        try {
+            if (turn.tryAcquire(LAST_ANSWER_PATIENCE.toNanos(), TimeUnit.NANOSECONDS)) {
+                turn.release();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

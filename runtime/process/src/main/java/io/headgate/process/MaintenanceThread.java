@@ -1,0 +1,103 @@
+package io.headgate.process;
+
+import io.headgate.configuration.error.BackgroundSteps;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a serving node does for itself, such as taking edited files over, step by step on a thread of its own. A disk, a
+ * program or a reader that does not answer holds up the next step, and never whoever waits for SIGTERM. Any thread may
+ * add steps.
+ */
+public final class MaintenanceThread implements AutoCloseable {
+    /** How soon a changed file is seen. */
+    private static final Duration INTERVAL = Duration.ofMillis(500);
+
+    /** For the step that is under way at the end; most take milliseconds. */
+    private static final Duration LAST_STEP_PATIENCE = Duration.ofSeconds(1);
+
+    private static final Duration HOLD_PATIENCE = Duration.ofSeconds(20);
+
+    /** Had by whoever may do something: the thread while it does a step, or who {@linkplain #hold holds} it. */
+    private final Semaphore turn = new Semaphore(1);
+
+    private final BlockingQueue<Runnable> steps = new LinkedBlockingQueue<>();
+    private final Runnable whenIdle;
+    private final Thread thread;
+    private volatile boolean isClosed;
+
+    /**
+     * Begins.
+     *
+     * @param whenIdle done whenever there was nothing else for a while
+     */
+    public MaintenanceThread(Runnable whenIdle) {
+        this.whenIdle = whenIdle;
+        thread = Thread.ofPlatform().daemon().name("headgate-upkeep").start(this::run);
+    }
+
+    /** Does not wait. */
+    public void add(Runnable step) {
+        steps.add(step);
+    }
+
+    private void run() {
+        try {
+            while (!isClosed) {
+                @Nullable Runnable next = steps.poll(INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+                Runnable step = next == null ? whenIdle : next;
+                turn.acquire();
+                try {
+                    if (!isClosed) {
+                        BackgroundSteps.run("upkeep", step::run);
+                    }
+                } finally {
+                    turn.release();
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** While it is open, no step begins. */
+    @FunctionalInterface
+    public interface Hold extends AutoCloseable {
+        @Override
+        void close();
+    }
+
+    /**
+     * Waits for the step that is under way, and lets no other begin until the result is closed, once.
+     *
+     * @throws IOException if the step does not end in time
+     */
+    public Hold hold() throws IOException {
+        try {
+            if (turn.tryAcquire(HOLD_PATIENCE.toNanos(), TimeUnit.NANOSECONDS)) {
+                return turn::release;
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        throw new IOException(
+                "a change of the configuration is under way and does not end (expected: ask again later)");
+    }
+
+    /** No step begins after this. One that does not come to its end is left alone. */
+    @Override
+    public void close() {
+        isClosed = true;
+        steps.add(() -> {});
+        try {
+            thread.join(LAST_STEP_PATIENCE);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.headgate.process;
+
+import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The last resort of a process that was told to stop: it ends in time, whatever does not answer, be it a disk, a
+ * program or a thread that hangs. What it keeps for later is written so that it may be killed at any moment.
+ */
+public final class ShutdownWatchdog implements AutoCloseable {
+    /** For the event that says why. */
+    private static final long LAST_WORDS_MILLIS = 500;
+
+    private final CountDownLatch ended = new CountDownLatch(1);
+
+    /**
+     * Begins to count.
+     *
+     * @param patience from now on
+     * @param waiting the thread that is to come to its end
+     * @param end ends the process, whatever its threads do
+     */
+    public ShutdownWatchdog(Duration patience, Thread waiting, EventLog events, Runnable end) {
+        Thread.ofPlatform().daemon().name("headgate-deadline").start(() -> {
+            try {
+                if (ended.await(patience.toNanos(), TimeUnit.NANOSECONDS)) {
+                    return;
+                }
+                events.publish(
+                        NodeEvent.Kind.PROBLEM,
+                        "ended by force, " + patience.toSeconds() + " s after it was told to stop; it waited at "
+                                + place(waiting));
+                var _ = ended.await(LAST_WORDS_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            } finally {
+                if (ended.getCount() > 0) {
+                    end.run();
+                }
+            }
+        });
+    }
+
+    /** The first place in this program. */
+    private static String place(Thread thread) {
+        for (StackTraceElement each : thread.getStackTrace()) {
+            if (each.getClassName().startsWith("io.headgate.")) {
+                return each.toString();
+            }
+        }
+        return "a place that cannot be seen";
+    }
+
+    /** It has ended by itself. */
+    @Override
+    public void close() {
+        ended.countDown();
+    }
+}

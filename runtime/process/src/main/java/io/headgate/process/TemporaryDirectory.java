@@ -1,0 +1,43 @@
+package io.headgate.process;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.stream.Stream;
+
+/** A folder for temporary files that goes with everything in it, unless it is to be kept. Confined to one thread. */
+public final class TemporaryDirectory implements AutoCloseable {
+    private final Path path;
+    private boolean isKept;
+
+    private TemporaryDirectory(Path path) {
+        this.path = path;
+    }
+
+    /** @param prefix of its name */
+    public static TemporaryDirectory create(String prefix) throws IOException {
+        return new TemporaryDirectory(Files.createTempDirectory(prefix));
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    /** Leaves it there for people to look into. */
+    public void keep() {
+        isKept = true;
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (isKept) {
+            return;
+        }
+        try (Stream<Path> files = Files.walk(path)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+}

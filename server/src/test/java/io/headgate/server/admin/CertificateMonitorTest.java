@@ -1,0 +1,66 @@
+package io.headgate.server.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.admin.CertificateExpiry;
+import io.headgate.admin.CertificateMonitor;
+import io.headgate.member.TlsFiles;
+import io.headgate.server.testing.Patience;
+import io.headgate.server.testing.RunningStore;
+import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CertificateMonitorTest {
+    /** A node's certificate for 90 days and the authority's for ten years, 70 days after both were made. */
+    @Test
+    void aCertificateThatNobodyRenewsIsAnEventAndTheAuthoritysIsNone(@TempDir Path folder) throws Exception {
+        assertThat(RunningStore.headgate("certs", "init", folder.toString()).exitCode())
+                .isZero();
+        assertThat(RunningStore.headgate("certs", "issue", folder.toString(), "edge-1", "127.0.0.1", "--days", "90")
+                        .exitCode())
+                .isZero();
+        var files = new TlsFiles(folder.resolve("ca.pem"), folder.resolve("edge-1.pem"), folder.resolve("edge-1.key"));
+        InstantSource later = () -> Instant.now().plus(Duration.ofDays(70));
+        var events = new EventLog(later);
+        try (var watch = new CertificateMonitor(events, later)) {
+            watch.read(() -> TlsFiles.expiries(files, "store"));
+            Patience.until("the certificate is told of", () -> !events.since(0).isEmpty());
+            assertThat(watch.ends())
+                    .extracting(CertificateExpiry::file)
+                    .containsExactly(
+                            folder.resolve("edge-1.pem").toString(),
+                            folder.resolve("ca.pem").toString());
+        }
+        List<NodeEvent> told = events.since(0);
+        assertThat(told).hasSize(1);
+        assertThat(told.getFirst().kind()).isEqualTo(NodeEvent.Kind.CERTIFICATE);
+        assertThat(told.getFirst().message())
+                .matches(".*edge-1[.]pem of store ends at 20[0-9-]+T.*Z")
+                .doesNotContain("ca.pem");
+    }
+
+    @Test
+    void aLookThatFailsIsNotTheLast() throws Exception {
+        var looks = new AtomicInteger();
+        var end = new CertificateExpiry("web.pem", "store", Instant.MAX, Instant.MAX);
+        try (var watch = new CertificateMonitor(new EventLog(InstantSource.system()), InstantSource.system())) {
+            watch.read(() -> {
+                if (looks.incrementAndGet() == 1) {
+                    throw new IllegalStateException("nobody has thought of this file");
+                }
+                return List.of(end);
+            });
+            Patience.until("the first look", () -> looks.get() == 1);
+            watch.serve(List.of());
+            Patience.until("the second one", () -> watch.ends().equals(List.of(end)));
+        }
+    }
+}

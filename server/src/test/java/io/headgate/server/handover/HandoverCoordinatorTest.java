@@ -1,0 +1,145 @@
+package io.headgate.server.handover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.handover.HandoverClient;
+import io.headgate.handover.SystemdNotifier;
+import io.headgate.pki.PrivateFiles;
+import io.headgate.process.HandoverCoordinator;
+import io.headgate.process.HandoverSocket;
+import io.headgate.process.LaunchArguments;
+import io.headgate.process.MaintenanceThread;
+import io.headgate.proxy.l4.UdpSessionHandover;
+import io.headgate.server.testing.PackedClassPath;
+import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the old process does when a handover fails, step by step. */
+class HandoverCoordinatorTest {
+    @TempDir
+    Path folder;
+
+    /** A new process that takes over all but the member of the store, which it cannot open. */
+    static final class WithoutMember {
+        private WithoutMember() {}
+
+        public static void main(String[] none) throws IOException {
+            try (HandoverClient before = Objects.requireNonNull(HandoverClient.of(System.getenv()))) {
+                before.serves((_, _) -> {}, () -> {
+                    throw new IOException("the new process cannot open it");
+                });
+            }
+        }
+    }
+
+    /** Writes down what it is told, and cannot open its member again either. */
+    private static final class Node implements HandoverCoordinator.Node {
+        final List<String> told = new ArrayList<>();
+
+        @Override
+        public @Nullable String obstacle() {
+            return null;
+        }
+
+        @Override
+        public MaintenanceThread.Hold holdConfiguration() {
+            told.add("hold");
+            return () -> told.add("free");
+        }
+
+        @Override
+        public List<String> verdicts() {
+            return List.of();
+        }
+
+        @Override
+        public boolean hasMember() {
+            return true;
+        }
+
+        @Override
+        public void giveMember() {
+            told.add("give member");
+        }
+
+        @Override
+        public void takeMemberBack() throws IOException {
+            told.add("take member back");
+            throw new IOException("the old process cannot open it either");
+        }
+
+        @Override
+        public List<UdpSessionHandover> pauseDatagrams() {
+            told.add("pause");
+            return List.of();
+        }
+
+        @Override
+        public void resumeDatagrams() {
+            told.add("resume");
+        }
+
+        @Override
+        public void leave(long process) {
+            told.add("leave");
+        }
+    }
+
+    @AfterEach
+    void forgetTheLauncher() {
+        System.clearProperty(LaunchArguments.LAUNCHER);
+    }
+
+    @Test
+    void underAServiceManagerTheExitCodeOfTheNewProcessIsReported() throws IOException {
+        System.setProperty(LaunchArguments.LAUNCHER, "/bin/sh");
+        PrivateFiles.createFolders(
+                Objects.requireNonNull(HandoverSocket.ofThisProcess().getParent()));
+        var manager = SystemdNotifier.of(
+                Map.of("NOTIFY_SOCKET", folder.resolve("notify").toString()));
+        var succession = new HandoverCoordinator(
+                new Node(), List.of("-c", "exit 7"), new EventLog(InstantSource.system()), manager);
+
+        assertThat(succession.handOver(_ -> {})).contains("with exit code 7");
+    }
+
+    @Test
+    void whatCannotBeUndoneKeepsNothingElseFromBeingUndone() throws IOException {
+        Path launcher = Files.writeString(folder.resolve("launcher"), """
+            #!/bin/sh
+            exec '%s' --enable-native-access=ALL-UNNAMED -cp '%s' '%s'
+            """.formatted(
+                        Path.of(System.getProperty("java.home"), "bin", "java"),
+                        PackedClassPath.get(),
+                        WithoutMember.class.getName()));
+        Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
+        System.setProperty(LaunchArguments.LAUNCHER, launcher.toString());
+        PrivateFiles.createFolders(
+                Objects.requireNonNull(HandoverSocket.ofThisProcess().getParent()));
+        var node = new Node();
+        var events = new EventLog(InstantSource.system());
+
+        String problem =
+                new HandoverCoordinator(node, List.of(), events, SystemdNotifier.of(Map.of())).handOver(_ -> {});
+
+        assertThat(problem).contains("the new process cannot open it");
+        assertThat(node.told).containsExactly("hold", "pause", "give member", "resume", "take member back", "free");
+        assertThat(events.since(0))
+                .extracting(NodeEvent::message)
+                .anyMatch(message -> message.contains("the old process cannot open it either"))
+                .anyMatch(message -> message.startsWith("no handover, this process goes on: "));
+    }
+}

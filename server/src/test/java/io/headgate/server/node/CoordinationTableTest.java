@@ -1,0 +1,217 @@
+package io.headgate.server.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.cli.coordination.CoordinationCommand;
+import io.headgate.cli.coordination.CoordinationTable;
+import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.configuration.objects.ConfigObjects;
+import io.headgate.configuration.yaml.ProblemCollector;
+import io.headgate.configuration.yaml.YamlNode.Mapping;
+import io.headgate.configuration.yaml.YamlReader;
+import io.headgate.drill.DrillCoordinator;
+import io.headgate.drill.plan.PlanReader;
+import io.headgate.drill.plan.PlanResult;
+import io.headgate.drill.plan.RunKind;
+import io.headgate.fleet.ConfigSync;
+import io.headgate.fleet.config.ConfigEditor;
+import io.headgate.fleet.config.ConfigEditor.Attribution;
+import io.headgate.fleet.config.ConfigEditor.EditRequest;
+import io.headgate.fleet.config.ConfigRepository;
+import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.membership.LocalConfigCopy;
+import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.quota.GlobalLimit;
+import io.headgate.fleet.quota.GlobalLimits;
+import io.headgate.fleet.quota.QuotaSync;
+import io.headgate.fleet.secrets.FleetSecrets;
+import io.headgate.gossip.Gossip;
+import io.headgate.limit.RateShare;
+import io.headgate.limit.TokenClaims;
+import io.headgate.server.testing.LiveCommand;
+import io.headgate.server.testing.RunningNode;
+import io.headgate.store.Bytes;
+import io.headgate.store.EphemeralMember;
+import io.headgate.store.IsolationLevel;
+import io.headgate.store.MemberStore;
+import io.headgate.store.Unavailable;
+import io.headgate.testkit.FreePorts;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Each row of the table, with every other process out of reach. */
+@Tag("system-node")
+class CoordinationTableTest {
+    private static final Bytes KEY = Bytes.of("key");
+
+    @TempDir
+    Path folder;
+
+    @ParameterizedTest
+    @EnumSource
+    void whatNeedsNothingGoesOnAloneAndNothingElseDoes(CoordinationTable row) throws Exception {
+        boolean goesOn;
+        try (var member = new EphemeralMember();
+                var store = new MemberStore(member, Duration.ofMillis(200))) {
+            store.put(KEY, Bytes.of("value"));
+            long revision = member.keyspace().revision();
+            member.cutOff();
+            goesOn = goesOn(row, store);
+            assertThat(member.keyspace().revision()).isEqualTo(revision);
+        }
+        assertThat(goesOn).isEqualTo(row.needs().goesOnAlone());
+    }
+
+    private boolean goesOn(CoordinationTable row, MemberStore store) throws Exception {
+        try {
+            return switch (row) {
+                case ROUTE -> routes();
+                case HEALTH -> judges();
+                case START -> starts();
+                case READ_STALE ->
+                    store.begin(IsolationLevel.SERIALIZABLE).get(KEY).isPresent();
+                case READ -> store.get(KEY).isPresent();
+                case WRITE -> store.put(KEY, Bytes.of("other")) > 0;
+                case CONFIGURE -> configures(store);
+                case ADMIT -> admits();
+                case DIVIDE -> divides(store);
+                case SCALE -> scales(store);
+                case DRILL -> drills(store);
+            };
+        } catch (Unavailable unavailable) {
+            return false;
+        }
+    }
+
+    /** A node that has a configuration needs nothing more. */
+    private static boolean routes() throws Exception {
+        try (var node = new RunningNode()) {
+            node.apply("""
+                listeners: { web: { bind: "127.0.0.1:80" } }
+                hosts: { "*": { routes: [{ respond: { status: 200, body: here } }] } }
+                """, null);
+            return node.request("web", "/").body().equals("here");
+        }
+    }
+
+    /** One that has heard of another and never from it. */
+    private static boolean judges() {
+        var gossip = new Gossip("alone", 0);
+        var random = new Random(1);
+        gossip.step(new Gossip.Input.Nodes(Set.of("alone", "other")), 0, random);
+        gossip.step(new Gossip.Input.Subjects(Set.of("api/127.0.0.1:1")), 0, random);
+        gossip.step(new Gossip.Input.Found("api/127.0.0.1:1", true), 1, random);
+        return Boolean.TRUE.equals(gossip.opinion("api/127.0.0.1:1").isUp());
+    }
+
+    private boolean starts() throws Exception {
+        int port = FreePorts.next();
+        LocalConfigCopy.of(
+                        new ConfigRevision(
+                                7,
+                                "",
+                                "",
+                                "",
+                                "",
+                                new TreeMap<>(Map.of(
+                                        "listeners/web", new ConfigRevision.ObjectRef(7, "7-a"),
+                                        "hosts/*", new ConfigRevision.ObjectRef(7, "7-a")))),
+                        new TreeMap<>(Map.of(
+                                "listeners/web",
+                                "{\"bind\":\"127.0.0.1:" + port + "\"}",
+                                "hosts/*",
+                                "{\"routes\":[{\"respond\":{\"status\":200}}]}")),
+                        FleetSecrets.first("00".repeat(32)))
+                .keepIn(folder);
+        Path file = Files.writeString(folder.resolve("node.yaml"), """
+            node: { name: alone }
+            store: { endpoints: ["127.0.0.1:1"] }
+            """);
+        try (LiveCommand node =
+                LiveCommand.start("run", file.toString(), "--workers", "1", "--data", folder.toString())) {
+            node.await("ready:");
+            return node.said().contains("revision 7 is in force");
+        }
+    }
+
+    private static boolean configures(MemberStore store) {
+        var document = (Mapping) Objects.requireNonNull(YamlReader.read("front.yaml", """
+            listeners: { web: { bind: "127.0.0.1:80" } }
+            hosts: { "*": { routes: [{ respond: { status: 200 } }] } }
+            """, new ProblemCollector()));
+        var wish = new EditRequest(
+                ConfigObjects.split(document), Set.of(), /* isWhole= */ false, null, /* force= */ false);
+        return new ConfigEditor(
+                                new ConfigRepository(store),
+                                ConfigFiles.elsewhere(Path.of("").toAbsolutePath()))
+                        .apply(wish, new Attribution("", "", ""))
+                        .after()
+                        .number()
+                > 0;
+    }
+
+    /** A node that has a part of the limit, a second after it has lost the store. */
+    private static boolean admits() {
+        try (var member = new EphemeralMember();
+                var store = new MemberStore(member, Duration.ofSeconds(5))) {
+            var limit = new GlobalLimit(new RateShare(100, 100), GlobalLimit.Away.HOLD, 1, System.nanoTime());
+            var limits = new GlobalLimits();
+            limits.set(Map.of("api", limit), System.nanoTime());
+            var visit = new QuotaSync(
+                    "alone", store, limits, new QuotaSync.Memory(), System::nanoTime, InstantSource.system());
+            visit.tell();
+            visit.divide();
+            visit.hear();
+            member.cutOff();
+            var claims = new TokenClaims();
+            claims.add(limit.buckets(1), 1, /* tokens= */ 1);
+            return claims.take(System.nanoTime() + Duration.ofSeconds(1).toNanos()) < 0;
+        }
+    }
+
+    private static boolean divides(MemberStore store) {
+        var visit = new QuotaSync(
+                "alone", store, new GlobalLimits(), new QuotaSync.Memory(), System::nanoTime, InstantSource.system());
+        visit.tell();
+        return visit.divide();
+    }
+
+    /** Orders are written in a turn, which a node has under its lease. */
+    private static boolean scales(MemberStore store) {
+        try (var visit = new ConfigSync("alone", store, List.of(), new Random(1))) {
+            return visit.report(NodeReport.starting("alone", null, "alone", null));
+        }
+    }
+
+    private boolean drills(MemberStore store) throws Exception {
+        var plan = (PlanResult.Valid) PlanReader.read("plan.yaml", """
+            from: east
+            to: west
+            steps: { a: { wait: 1s } }
+            """, folder);
+        var around = new DrillCoordinator.Environment(store, folder, "alone", List.of(), (_, _, _) -> {}, _ -> {});
+        return new DrillCoordinator(around)
+                        .run(RunKind.DISASTER, plan, folder.resolve("plan.yaml"), /* isForced= */ true)
+                        .run()
+                        .id()
+                > 0;
+    }
+
+    @Test
+    void theDocumentHasTheTable() throws Exception {
+        assertThat(Files.readString(Path.of("../docs/nodes.md"))).contains(CoordinationCommand.table());
+    }
+}

@@ -1,0 +1,103 @@
+package io.headgate.server.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.headgate.process.SchedulerTimeSlice;
+import io.headgate.process.ThreadPriorities;
+import io.headgate.server.testing.Patience;
+import io.headgate.server.testing.SystemThread;
+import io.headgate.server.torture.StorePrograms;
+import java.io.IOException;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+@EnabledOnOs(OS.LINUX)
+final class ThreadPrioritiesTest {
+    private final CountDownLatch end = new CountDownLatch(1);
+
+    /** A thread that does nothing until the test ends. */
+    private SystemThread idle(String name) throws IOException, InterruptedException {
+        var runs = new CountDownLatch(1);
+        Thread.ofPlatform().daemon().name(name).start(() -> {
+            runs.countDown();
+            try {
+                end.await();
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        });
+        runs.await();
+        return SystemThread.named(name.substring(0, Math.min(15, name.length())))
+                .getFirst();
+    }
+
+    @AfterEach
+    void stop() {
+        end.countDown();
+    }
+
+    /** Runs in a JVM of its own, because tests run without the C2 compiler. */
+    static final class WithBothCompilers {
+        private WithBothCompilers() {}
+
+        static void main() throws IOException {
+            int before = SystemThread.named("VM Thread").getFirst().nice();
+
+            assertThat(ThreadPriorities.lowerCompilers()).isPositive();
+            assertThat(SystemThread.named("C2 CompilerThre"))
+                    .isNotEmpty()
+                    .allMatch(thread -> thread.nice() == ThreadPriorities.NICE);
+            assertThat(SystemThread.named("C1 CompilerThre")).anyMatch(thread -> thread.nice() == before);
+            assertThat(SystemThread.named("VM Thread").getFirst().nice()).isEqualTo(before);
+            System.out.println("checked");
+        }
+    }
+
+    @Test
+    void onlyTheOptimizingCompilerGetsALowerPriority() throws IOException {
+        String output = StorePrograms.run(
+                System.getProperty("java.home") + "/bin/java",
+                "--enable-native-access=ALL-UNNAMED",
+                "-cp",
+                System.getProperty("java.class.path"),
+                WithBothCompilers.class.getName());
+
+        assertThat(output).contains("checked");
+    }
+
+    @Test
+    void loopsRunAsSoonAsThereIsSomethingForThem() throws IOException, InterruptedException {
+        SystemThread loop = idle("headgate-worker-1-1");
+        SystemThread other = idle("another");
+        assumeTrue(SchedulerTimeSlice.of(other.number()) > 0, "Linux tells slices since 6.12");
+        long before = SchedulerTimeSlice.of(other.number());
+
+        assertThat(ThreadPriorities.raiseLoops()).isPositive();
+        assertThat(SchedulerTimeSlice.of(loop.number()))
+                .isEqualTo(SchedulerTimeSlice.SLICE_NANOS)
+                .isLessThan(before);
+        assertThat(SchedulerTimeSlice.of(other.number())).isEqualTo(before);
+        assertThat(SystemThread.named("headgate-worker").getFirst().nice()).isEqualTo(other.nice());
+    }
+
+    @Test
+    void whoComesLastDoesSoAlone() throws Exception {
+        int before = SystemThread.named("VM Thread").getFirst().nice();
+        Thread last = Thread.ofPlatform().name("comes-last").start(() -> {
+            ThreadPriorities.comeLast();
+            try {
+                end.await();
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        });
+        Patience.until("it has said so", () -> last.getState() == Thread.State.WAITING);
+
+        assertThat(SystemThread.named("comes-last").getFirst().nice()).isEqualTo(ThreadPriorities.NICE);
+        assertThat(SystemThread.named("VM Thread").getFirst().nice()).isEqualTo(before);
+    }
+}

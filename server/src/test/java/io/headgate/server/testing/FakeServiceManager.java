@@ -1,0 +1,59 @@
+package io.headgate.server.testing;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.epoll.EpollDomainDatagramChannel;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.unix.DomainDatagramPacket;
+import io.netty.channel.unix.DomainSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+
+/** Stands in for systemd: hears what services say of themselves, and does nothing. Thread-safe. */
+public final class FakeServiceManager implements AutoCloseable {
+    private final Path path;
+    private final List<String> heard = new CopyOnWriteArrayList<>();
+    private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
+    private final Channel channel;
+
+    public FakeServiceManager(Path folder) {
+        path = folder.resolve("notify");
+        channel = new Bootstrap()
+                .group(group)
+                .channel(EpollDomainDatagramChannel.class)
+                .handler(new SimpleChannelInboundHandler<DomainDatagramPacket>() {
+                    @Override
+                    protected void channelRead0(ChannelHandlerContext context, DomainDatagramPacket packet) {
+                        heard.add(packet.content().toString(UTF_8));
+                    }
+                })
+                .bind(new DomainSocketAddress(path.toString()))
+                .syncUninterruptibly()
+                .channel();
+    }
+
+    /** What systemd would set for the service. */
+    public Map<String, String> environment() {
+        return Map.of("NOTIFY_SOCKET", path.toString());
+    }
+
+    /** All messages so far. */
+    public List<String> heard() {
+        return List.copyOf(heard);
+    }
+
+    @Override
+    public void close() {
+        channel.close().syncUninterruptibly();
+        group.shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
+    }
+}

@@ -1,0 +1,107 @@
+package io.headgate.bbolt;
+
+import java.lang.foreign.MemorySegment;
+
+/**
+ * What a file says of itself in either of its first two pages.
+ *
+ * @param offset where it stands in the file
+ * @param pageBytes the size of a page
+ * @param root the page that the outermost bucket begins with
+ * @param freeList the page that the list of free pages begins with; {@link #NO_FREE_LIST} for none
+ * @param pages how many pages there are, free ones included
+ * @param transaction the transaction that wrote this, by its number
+ */
+record BoltMetaPage(long offset, int pageBytes, long root, long freeList, long pages, long transaction) {
+    static final long NO_FREE_LIST = -1;
+
+    static final int MAGIC = 0xED0CDAED;
+    private static final int VERSION = 2;
+
+    // Where they stand.
+    private static final int ROOT = 16;
+    private static final int FREE_LIST = 32;
+
+    /** What the checksum covers; it follows. */
+    private static final int CHECKED_BYTES = 56;
+
+    private static final int BYTES = BoltPage.HEAD_BYTES + CHECKED_BYTES + Long.BYTES;
+
+    /** bbolt looks for pages of 1 KiB up to this. */
+    private static final int MOST_PAGE_BYTES = 16 << 20;
+
+    private static final int LEAST_PAGE_BYTES = 1 << 10;
+
+    /** Where it names the root, in the file. */
+    long rootOffset() {
+        return offset + ROOT;
+    }
+
+    /** Where it names the free list, in the file. */
+    long freeListOffset() {
+        return offset + FREE_LIST;
+    }
+
+    /**
+     * Reads the later of the two. Both are there and whole in any file but one that was damaged or copied while it
+     * changed.
+     */
+    static BoltMetaPage of(MemorySegment file) {
+        BoltMetaPage first = read(file, 0, 0);
+        BoltMetaPage second = read(file, 1, first.pageBytes);
+        BoltMetaPage meta = first.transaction > second.transaction ? first : second;
+        if (meta.pages < 2 || meta.pages > file.byteSize() / meta.pageBytes) {
+            throw new BoltException(
+                    file.byteSize(),
+                    "the file ends here (expected: after " + Long.toUnsignedString(meta.pages) + " pages of "
+                            + meta.pageBytes + " bytes)");
+        }
+        return meta;
+    }
+
+    private static BoltMetaPage read(MemorySegment file, long number, long offset) {
+        if (file.byteSize() < offset + BYTES) {
+            throw new BoltException(file.byteSize(), "the file ends here (expected: two meta pages)");
+        }
+        MemorySegment page = file.asSlice(offset, BYTES);
+        MemorySegment meta = page.asSlice(BoltPage.HEAD_BYTES);
+        long begin = offset + BoltPage.HEAD_BYTES;
+        if (meta.get(BoltPage.INT, 0) != MAGIC) {
+            throw new BoltException(
+                    begin,
+                    "it begins with " + hex(meta.get(BoltPage.INT, 0)) + " (expected: " + hex(MAGIC)
+                            + ", as a file of bbolt does)");
+        }
+        if (meta.get(BoltPage.INT, 4) != VERSION) {
+            throw new BoltException(
+                    begin + 4, "format version " + meta.get(BoltPage.INT, 4) + " (expected: " + VERSION + ")");
+        }
+        if (meta.get(BoltPage.LONG, CHECKED_BYTES) != Fnv.hash(meta.asSlice(0, CHECKED_BYTES))) {
+            throw new BoltException(begin + CHECKED_BYTES, "the checksum of meta page " + number + " does not fit");
+        }
+        if (page.get(BoltPage.LONG, 0) != number || BoltPage.kind(page) != BoltPage.META) {
+            throw new BoltException(
+                    offset,
+                    "page " + page.get(BoltPage.LONG, 0) + " of kind " + BoltPage.kind(page) + " (expected: meta page "
+                            + number + ", of kind " + BoltPage.META + ")");
+        }
+        int pageBytes = meta.get(BoltPage.INT, 8);
+        if (pageBytes < LEAST_PAGE_BYTES || pageBytes > MOST_PAGE_BYTES || Integer.bitCount(pageBytes) != 1) {
+            throw new BoltException(
+                    begin + 8,
+                    "pages of " + pageBytes + " bytes (expected: a power of two, " + LEAST_PAGE_BYTES + ".."
+                            + MOST_PAGE_BYTES + ")");
+        }
+        return new BoltMetaPage(
+                begin,
+                pageBytes,
+                meta.get(BoltPage.LONG, ROOT),
+                meta.get(BoltPage.LONG, FREE_LIST),
+                meta.get(BoltPage.LONG, 40),
+                meta.get(BoltPage.LONG, 48));
+    }
+
+    private static String hex(int number) {
+        return "0x" + Integer.toHexString(number);
+    }
+}

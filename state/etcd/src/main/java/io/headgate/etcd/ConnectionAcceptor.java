@@ -1,0 +1,61 @@
+package io.headgate.etcd;
+
+import io.headgate.grpcjson.GrpcPortHttpService;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelHandler.Sharable;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ReflectiveChannelFactory;
+import io.netty.channel.ServerChannel;
+import io.netty.handler.ssl.SslContext;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stands at the listening socket before gRPC: bounds how many connections there are, speaks TLS, and has the {@link
+ * GrpcProtocolDetector} of each connection looked at. Any event loop.
+ *
+ * <p>gRPC has no place for this, Netty has: a listening channel reads its accepted connections through its pipeline, at
+ * the end of which gRPC sets them up. Whoever stands before that end has the connection first. gRPC is told that it
+ * speaks plain text; it would only check that there is HTTP/2, which the first bytes say.
+ */
+@Sharable
+final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
+    private final @Nullable Supplier<SslContext> tls;
+    private final EtcdClientConnections connections;
+    private final GrpcPortHttpService http;
+
+    /** @param http answers what is not gRPC's */
+    ConnectionAcceptor(
+            @Nullable Supplier<SslContext> tls, EtcdClientConnections connections, GrpcPortHttpService http) {
+        this.tls = tls;
+        this.connections = connections;
+        this.http = http;
+    }
+
+    /** Listening channels with this door. */
+    ChannelFactory<ServerChannel> of(Class<? extends ServerChannel> kind) {
+        var plain = new ReflectiveChannelFactory<ServerChannel>(kind);
+        return () -> {
+            ServerChannel listening = plain.newChannel();
+            listening.pipeline().addLast(this);
+            return listening;
+        };
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object accepted) {
+        var connection = (Channel) accepted;
+        if (!connections.admit(connection)) {
+            // It has no event loop yet that could close it.
+            connection.unsafe().closeForcibly();
+            return;
+        }
+        if (tls != null) {
+            connection.pipeline().addLast(tls.get().newHandler(connection.alloc()));
+        }
+        connection.pipeline().addLast(new GrpcProtocolDetector(http));
+        ctx.fireChannelRead(connection);
+    }
+}

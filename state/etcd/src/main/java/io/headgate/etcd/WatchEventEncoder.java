@@ -1,0 +1,45 @@
+package io.headgate.etcd;
+
+import io.headgate.store.Event;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Events as clients get them. Those who watch one key are told one after the other, so the event encoded last is kept.
+ * May be used by any thread.
+ */
+final class WatchEventEncoder {
+    private record Encoded(Event event, KvProto.Event encoded) {
+        /** The store gives every watch the same versions. */
+        @SuppressWarnings("ReferenceEquality")
+        boolean isOf(Event other) {
+            return event.current() == other.current() && event.previous() == other.previous();
+        }
+    }
+
+    private volatile @Nullable Encoded last;
+
+    KvProto.Event encode(Event event) {
+        Encoded kept = last;
+        if (kept == null || !kept.isOf(event)) {
+            kept = new Encoded(event, encoded(event));
+            last = kept;
+        }
+        return kept.encoded();
+    }
+
+    private static KvProto.Event encoded(Event event) {
+        var encoded = KvProto.Event.newBuilder();
+        switch (event) {
+            case Event.Put put -> encoded.setKv(KvResponses.keyValue(put.current()));
+            case Event.Delete delete ->
+                encoded.setType(KvProto.Event.EventType.DELETE)
+                        .setKv(KvProto.KeyValue.newBuilder()
+                                .setKey(KvResponses.bytes(delete.current().key()))
+                                .setModRevision(delete.current().modRevision()));
+        }
+        if (event.previous() != null) {
+            encoded.setPrevKv(KvResponses.keyValue(event.previous()));
+        }
+        return encoded.build();
+    }
+}

@@ -1,0 +1,73 @@
+package io.headgate.grpcjson;
+
+import com.google.protobuf.Message;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.StatusRuntimeException;
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.util.AsciiString;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+
+/**
+ * A method of a gRPC service as clients call it that speak JSON: the body is the request, or several in a row where the
+ * method takes a stream, and the answer comes as grpc-gateway writes it. It goes through the very handler that gRPC
+ * calls, so nothing is decided here.
+ *
+ * @param method whose messages are protobuf's
+ * @param maxBodyBytes of a request in JSON
+ * @param endsWithBody whether the method is told that the client has nothing more to say; without it a stream goes on
+ *     until the client goes
+ */
+public record GrpcJsonMethod<Q, R>(ServerMethodDefinition<Q, R> method, int maxBodyBytes, boolean endsWithBody) {
+    /**
+     * grpc-gateway passes on as metadata what begins so; of all that exists this one means something to a server of
+     * etcd's.
+     */
+    static final AsciiString HAS_LEADER = AsciiString.cached("grpc-metadata-hasleader");
+
+    private static final Metadata.Key<String> HAS_LEADER_KEY =
+            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** Answers a request for this method. */
+    public void answer(GrpcPortExchange exchange) {
+        if (exchange.head().method().equals(HttpMethod.POST)) {
+            exchange.read(maxBodyBytes, body -> call(exchange, body));
+        } else {
+            exchange.refuseMethod(List.of(HttpMethod.POST));
+        }
+    }
+
+    private void call(GrpcPortExchange exchange, ByteBuf body) {
+        Queue<Q> requests;
+        try {
+            requests = requests(body);
+        } catch (StatusRuntimeException refused) {
+            exchange.refuse(refused.getStatus());
+            return;
+        }
+        var metadata = new Metadata();
+        String hasLeader = exchange.head().headers().get(HAS_LEADER);
+        if (hasLeader != null) {
+            metadata.put(HAS_LEADER_KEY, hasLeader);
+        }
+        new JsonServerCall<>(method.getMethodDescriptor(), exchange, requests, endsWithBody)
+                .start(method.getServerCallHandler(), metadata);
+    }
+
+    /** An empty body is a message without fields, or none where a stream is expected. */
+    @SuppressWarnings("unchecked") // messages are of the prototype's type
+    private Queue<Q> requests(ByteBuf body) {
+        var descriptor = method.getMethodDescriptor();
+        if (!(descriptor.getRequestMarshaller() instanceof PrototypeMarshaller<Q> marshaller)
+                || !(marshaller.getMessagePrototype() instanceof Message prototype)) {
+            return new ArrayDeque<>(); // of a method that refuses whatever it is asked
+        }
+        List<Message> read = ProtobufJsonReader.read(body, prototype);
+        boolean isNone = read.isEmpty() && descriptor.getType().clientSendsOneMessage();
+        return new ArrayDeque<>((List<Q>) (isNone ? List.of(prototype) : read));
+    }
+}

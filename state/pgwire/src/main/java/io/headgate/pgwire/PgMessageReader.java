@@ -1,0 +1,318 @@
+package io.headgate.pgwire;
+
+import io.headgate.pgwire.PgClientMessage.Garbled;
+import io.headgate.pgwire.PgClientMessage.Target;
+import io.headgate.sql.SqlState;
+import java.io.Serial;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes what a client sends, in whatever pieces, and gives its messages. Confined to one connection.
+ *
+ * <p>After PostgreSQL's documentation, "Message Formats": each message is its type in one byte, its length in four, and
+ * a body; the first ones have no type. A body that is wrong or too long costs its sender that message only, as its end
+ * is known.
+ */
+final class PgMessageReader {
+    /** PostgreSQL's own limit on the first message. */
+    static final int MAX_OPENING_BYTES = 10_000;
+
+    /** For clients that have not said who they are: no name or token is longer. */
+    static final int MAX_STRANGERS_BYTES = 4 << 10;
+
+    /** For all others. More than one commit of the store can hold. */
+    static final int MAX_MESSAGE_BYTES = 8 << 20;
+
+    private static final int TLS_WANTED = 1234 << 16 | 5679;
+    private static final int GSS_WANTED = 1234 << 16 | 5680;
+    private static final int CANCEL = 1234 << 16 | 5678;
+
+    private static final int LENGTH_BYTES = 4;
+    private static final String TYPES = "QPBDECHSXdcfp";
+
+    /** More is given back when it is not needed. */
+    private static final int USUAL_BYTES = 1 << 10;
+
+    private static final int MOST_KEPT_BYTES = 32 << 10;
+
+    private byte[] bytes = new byte[USUAL_BYTES];
+    private int from;
+    private int to;
+
+    /** Whether the client has begun, after which messages have a type. */
+    private boolean hasBegun;
+
+    private int maxBytes = MAX_STRANGERS_BYTES;
+
+    /** What is left of a message that is too long, and what is said of it at its end. */
+    private int toSkip;
+
+    private @Nullable Garbled skipped;
+
+    /** The client is known: its messages may be long. */
+    void trust() {
+        maxBytes = MAX_MESSAGE_BYTES;
+    }
+
+    /** Whether all that arrived was given as messages. */
+    boolean isEmpty() {
+        return from == to && toSkip == 0;
+    }
+
+    /** Takes the next piece. Copies it, unless it belongs to a message that is too long. */
+    void feed(byte[] piece, int offset, int length) {
+        int skip = Math.min(toSkip, length);
+        toSkip -= skip;
+        int rest = length - skip;
+        if (rest == 0) {
+            return;
+        }
+        if (to + rest > bytes.length) {
+            int kept = to - from;
+            byte[] room = kept + rest <= bytes.length ? bytes : new byte[Math.max(2 * bytes.length, kept + rest)];
+            System.arraycopy(bytes, from, room, 0, kept);
+            bytes = room;
+            from = 0;
+            to = kept;
+        }
+        System.arraycopy(piece, offset + skip, bytes, to, rest);
+        to += rest;
+    }
+
+    /** The next message; null until more of it has arrived. */
+    @Nullable
+    PgClientMessage next() throws PgProtocolViolation {
+        if (skipped != null) {
+            if (toSkip > 0) {
+                return null;
+            }
+            Garbled end = skipped;
+            skipped = null;
+            return end;
+        }
+        return hasBegun ? message() : opening();
+    }
+
+    private @Nullable PgClientMessage opening() throws PgProtocolViolation {
+        if (to - from < LENGTH_BYTES) {
+            return null;
+        }
+        int length = number(from);
+        if (length < 2 * LENGTH_BYTES || length > MAX_OPENING_BYTES) {
+            throw new PgProtocolViolation("the first message has a length of " + length + " (expected: a client of"
+                    + " PostgreSQL, which sends 8.." + MAX_OPENING_BYTES + " bytes)");
+        }
+        if (to - from < length) {
+            return null;
+        }
+        ByteBuffer body = take(LENGTH_BYTES, length - LENGTH_BYTES);
+        try {
+            int code = body.getInt();
+            PgClientMessage message = switch (code) {
+                case TLS_WANTED -> new PgClientMessage.TlsWanted();
+                case GSS_WANTED -> new PgClientMessage.GssWanted();
+                case CANCEL -> new PgClientMessage.Cancel(new CancelKey(body.getInt(), body.getInt()));
+                default -> {
+                    hasBegun = true;
+                    yield new PgClientMessage.StartUp(code >>> 16, code & 0xffff, settings(body));
+                }
+            };
+            checkEnd(body);
+            return message;
+        } catch (BufferUnderflowException | Wrong e) {
+            throw new PgProtocolViolation("the first message cannot be read: " + why(e));
+        }
+    }
+
+    private @Nullable PgClientMessage message() throws PgProtocolViolation {
+        int head = 1 + LENGTH_BYTES;
+        if (to - from < head) {
+            return null;
+        }
+        char type = (char) (bytes[from] & 0xff);
+        int length = number(from + 1) - LENGTH_BYTES;
+        if (TYPES.indexOf(type) < 0 || length < 0) {
+            throw new PgProtocolViolation("a message of type 0x" + Integer.toHexString(type) + " and length "
+                    + (length + LENGTH_BYTES) + " (expected: PostgreSQL's protocol, version 3)");
+        }
+        if (length > maxBytes) {
+            from += head;
+            int there = Math.min(length, to - from);
+            from += there;
+            toSkip = length - there;
+            skipped = new Garbled(
+                    type,
+                    SqlState.PROGRAM_LIMIT,
+                    "a message of " + length + " bytes (expected: at most " + maxBytes + ")");
+            return next();
+        }
+        if (to - from < head + length) {
+            return null;
+        }
+        ByteBuffer body = take(head, length);
+        try {
+            PgClientMessage message = message(type, body);
+            checkEnd(body);
+            return message;
+        } catch (BufferUnderflowException | Wrong e) {
+            return new Garbled(
+                    type,
+                    e instanceof Wrong wrong ? wrong.state : SqlState.PROTOCOL_VIOLATION,
+                    "a message of type " + type + " cannot be read: " + why(e));
+        }
+    }
+
+    private static PgClientMessage message(char type, ByteBuffer body) throws Wrong {
+        return switch (type) {
+            case 'Q' -> new PgClientMessage.Query(text(body));
+            case 'P' -> new PgClientMessage.Parse(text(body), text(body), numbers(body));
+            case 'B' -> new PgClientMessage.Bind(text(body), text(body), formats(body), values(body), formats(body));
+            case 'D' -> new PgClientMessage.Describe(target(body), text(body));
+            case 'E' -> new PgClientMessage.Execute(text(body), body.getInt());
+            case 'C' -> new PgClientMessage.Close(target(body), text(body));
+            case 'H' -> new PgClientMessage.Flush();
+            case 'S' -> new PgClientMessage.Sync();
+            case 'X' -> new PgClientMessage.Terminate();
+            case 'd' -> new PgClientMessage.CopyData(slice(body, body.remaining()));
+            case 'c' -> new PgClientMessage.CopyDone();
+            case 'f' -> new PgClientMessage.CopyFail(text(body));
+            default -> new PgClientMessage.Password(text(body));
+        };
+    }
+
+    /** The body of the message that begins here, as a copy, and goes on behind it. */
+    private ByteBuffer take(int head, int length) {
+        ByteBuffer body = ByteBuffer.wrap(Arrays.copyOfRange(bytes, from + head, from + head + length));
+        from += head + length;
+        if (from == to) {
+            from = 0;
+            to = 0;
+            if (bytes.length > MOST_KEPT_BYTES) {
+                bytes = new byte[USUAL_BYTES];
+            }
+        }
+        return body;
+    }
+
+    private int number(int at) {
+        return ByteBuffer.wrap(bytes, at, LENGTH_BYTES).getInt();
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Parts of bodies.
+
+    /** A body is not what its type says. */
+    private static final class Wrong extends Exception {
+        @Serial
+        private static final long serialVersionUID = 1;
+
+        private final SqlState state;
+
+        Wrong(SqlState state, String message) {
+            super(message, null, false, false);
+            this.state = state;
+        }
+    }
+
+    private static String why(Exception e) {
+        return e instanceof Wrong ? String.valueOf(e.getMessage()) : "it ends too early";
+    }
+
+    private static void checkEnd(ByteBuffer body) throws Wrong {
+        if (body.hasRemaining()) {
+            throw new Wrong(SqlState.PROTOCOL_VIOLATION, body.remaining() + " bytes too many");
+        }
+    }
+
+    private static Map<String, String> settings(ByteBuffer body) throws Wrong {
+        Map<String, String> settings = new LinkedHashMap<>();
+        while (true) {
+            String name = text(body);
+            if (name.isEmpty()) {
+                return settings;
+            }
+            settings.put(name, text(body));
+        }
+    }
+
+    /** Up to a zero. */
+    private static String text(ByteBuffer body) throws Wrong {
+        int start = body.position();
+        while (body.get() != 0) {}
+        return decoded(body.duplicate().position(start).limit(body.position() - 1));
+    }
+
+    private static String decoded(ByteBuffer bytes) throws Wrong {
+        try {
+            return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
+        } catch (CharacterCodingException _) {
+            throw new Wrong(SqlState.INVALID_TEXT, "a text that is not UTF-8 (expected: client_encoding UTF8)");
+        }
+    }
+
+    private static int count(ByteBuffer body) {
+        return body.getShort() & 0xffff;
+    }
+
+    private static List<Integer> numbers(ByteBuffer body) {
+        List<Integer> numbers = new ArrayList<>();
+        for (int left = count(body); left > 0; left--) {
+            numbers.add(body.getInt());
+        }
+        return numbers;
+    }
+
+    private static List<Boolean> formats(ByteBuffer body) throws Wrong {
+        List<Boolean> areBinary = new ArrayList<>();
+        for (int left = count(body); left > 0; left--) {
+            int format = body.getShort();
+            if (format != 0 && format != 1) {
+                throw new Wrong(SqlState.PROTOCOL_VIOLATION, "format " + format + " (expected: 0 text, 1 binary)");
+            }
+            areBinary.add(format == 1);
+        }
+        return areBinary;
+    }
+
+    private static List<@Nullable ByteBuffer> values(ByteBuffer body) throws Wrong {
+        List<@Nullable ByteBuffer> values = new ArrayList<>();
+        for (int left = count(body); left > 0; left--) {
+            int length = body.getInt();
+            if (length < -1) {
+                throw new Wrong(SqlState.PROTOCOL_VIOLATION, "a value of length " + length);
+            }
+            values.add(length == -1 ? null : slice(body, length));
+        }
+        return values;
+    }
+
+    private static ByteBuffer slice(ByteBuffer body, int length) {
+        if (length > body.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        ByteBuffer slice = body.slice(body.position(), length);
+        body.position(body.position() + length);
+        return slice;
+    }
+
+    private static Target target(ByteBuffer body) throws Wrong {
+        byte target = body.get();
+        return switch (target) {
+            case 'S' -> Target.STATEMENT;
+            case 'P' -> Target.PORTAL;
+            default ->
+                throw new Wrong(
+                        SqlState.PROTOCOL_VIOLATION,
+                        "0x" + Integer.toHexString(target) + " (expected: S for a statement, P for a portal)");
+        };
+    }
+}

@@ -1,0 +1,118 @@
+package io.headgate.pgwire;
+
+import io.headgate.pgwire.PgAuthenticator.AuthResult;
+import io.headgate.pgwire.PgAuthenticator.Login;
+import io.headgate.pgwire.PgClientMessage.StartUp;
+import io.headgate.sql.SqlRefused;
+import io.headgate.sql.SqlState;
+import java.net.InetAddress;
+import java.security.cert.X509Certificate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What becomes of a connection until it is known whose it is: messages in, steps out. It knows no socket. Confined to
+ * the connection's thread.
+ */
+final class PgStartupHandshake {
+    private final PgAuthenticator gatekeeper;
+    private final InetAddress from;
+    private final boolean hasTls;
+
+    private boolean isEncrypted;
+    private @Nullable X509Certificate certificate;
+    private boolean hasAskedForGss;
+    private @Nullable StartUp startUp;
+
+    /** What to do next. */
+    sealed interface Step {
+        /** Say yes, and go on with TLS. */
+        record SpeakTls() implements Step {}
+
+        /** Say no; the client goes on without what it asked for, or goes. */
+        record Decline() implements Step {}
+
+        record AskPassword() implements Step {}
+
+        /** There is nothing to say: whoever may cancel a statement is not told whether there was one. */
+        record Cancel(CancelKey key) implements Step {}
+
+        record Welcome(PgAuthenticator.Opening opening, String user, StartUp startUp) implements Step {}
+
+        record Refuse(SqlRefused why) implements Step {}
+    }
+
+    /** @param hasTls whether the server has a certificate */
+    PgStartupHandshake(PgAuthenticator gatekeeper, InetAddress from, boolean hasTls) {
+        this.gatekeeper = gatekeeper;
+        this.from = from;
+        this.hasTls = hasTls;
+    }
+
+    /** @param shown a certificate that was checked; null: none */
+    void encrypted(@Nullable X509Certificate shown) {
+        isEncrypted = true;
+        certificate = shown;
+    }
+
+    /** @throws PgProtocolViolation if nobody who begins says this */
+    Step step(PgClientMessage message) throws PgProtocolViolation {
+        return switch (message) {
+            case PgClientMessage.TlsWanted _ -> {
+                if (isEncrypted) {
+                    throw new PgProtocolViolation("TLS inside of TLS");
+                }
+                yield hasTls ? new Step.SpeakTls() : new Step.Decline();
+            }
+            case PgClientMessage.GssWanted _ -> {
+                if (hasAskedForGss) {
+                    throw new PgProtocolViolation("GSSAPI, a second time");
+                }
+                hasAskedForGss = true;
+                yield new Step.Decline();
+            }
+            case PgClientMessage.Cancel(var key) -> new Step.Cancel(key);
+            case StartUp its -> begin(its);
+            case PgClientMessage.Password(var password) when startUp != null -> decide(startUp, password);
+            default -> throw new PgProtocolViolation("a message from a client that is not known yet");
+        };
+    }
+
+    private Step begin(StartUp its) {
+        if (its.major() != 3) {
+            return refuse(SqlState.NOT_SUPPORTED, "protocol " + its.major() + "." + its.minor(), "version 3");
+        }
+        if (its.settings().getOrDefault("user", "").isEmpty()) {
+            return refuse(SqlState.INVALID_PASSWORD, "no user", "a name");
+        }
+        if (!its.settings().getOrDefault("replication", "off").matches("(?i)off|false|no|0")) {
+            return refuse(SqlState.NOT_SUPPORTED, "replication", "queries");
+        }
+        if (!isEncrypted && !from.isLoopbackAddress()) {
+            return refuse(SqlState.INVALID_PASSWORD, "a connection without TLS", "sslmode=require or better");
+        }
+        try {
+            PgSessionParameters.checkEncoding(its.settings());
+        } catch (SqlRefused refused) {
+            return new Step.Refuse(refused);
+        }
+        startUp = its;
+        return decide(its, null);
+    }
+
+    private Step decide(StartUp its, @Nullable String password) {
+        String user = its.settings().getOrDefault("user", "");
+        var visitor = new Login(
+                user, its.settings().getOrDefault("database", user), from, isEncrypted, certificate, password);
+        return switch (gatekeeper.admit(visitor)) {
+            case AuthResult.Welcome(var opening) -> new Step.Welcome(opening, user, its);
+            case AuthResult.PasswordWanted _ when password == null -> new Step.AskPassword();
+            case AuthResult.PasswordWanted _ ->
+                refuse(SqlState.INVALID_PASSWORD, "password authentication failed for user \"" + user + "\"", null);
+            case AuthResult.Refused(var why) -> refuse(SqlState.INVALID_PASSWORD, why, null);
+        };
+    }
+
+    private static Step refuse(SqlState state, String what, @Nullable String expected) {
+        return new Step.Refuse(new SqlRefused(state, what, 0, expected));
+    }
+}

@@ -1,0 +1,81 @@
+package io.headgate.replica;
+
+import io.headgate.consensus.LogEntry;
+import io.headgate.consensus.PaxosInput;
+import io.headgate.consensus.PaxosMessage;
+import io.headgate.consensus.Payload;
+import io.headgate.consensus.Vote;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Entries that have been applied stand on the disk only ({@link PaxosInput.Shelved}): in the heap they would double
+ * what each put leaves there until the next checkpoint. Few are needed again, for members that are behind; this puts
+ * their commands back into the messages that bring them. Confined to the replica's thread.
+ */
+final class AppliedEntryReader {
+    private final Function<LogEntry, @Nullable Payload> disk;
+
+    /** @param disk gives the payload of an entry; null if it cannot be read */
+    AppliedEntryReader(Function<LogEntry, @Nullable Payload> disk) {
+        this.disk = disk;
+    }
+
+    /** The message as it can be sent; null if one of its entries cannot be read. */
+    @Nullable
+    PaxosMessage fill(PaxosMessage message) {
+        if (message instanceof PaxosMessage.Accept it && hasShelved(it.entries())) {
+            List<LogEntry> entries = fill(it.entries(), LogEntry.class);
+            return entries == null
+                    ? null
+                    : new PaxosMessage.Accept(
+                            it.ballot(), it.opening(), it.chosenThrough(), it.round(), it.first(), entries);
+        }
+        if (message instanceof PaxosMessage.Learn it && hasShelved(it.entries())) {
+            List<LogEntry> entries = fill(it.entries(), LogEntry.class);
+            return entries == null ? null : new PaxosMessage.Learn(it.ballot(), entries, it.chosenThrough());
+        }
+        if (message instanceof PaxosMessage.Promise it && hasShelved(it.votes())) {
+            List<Vote> votes = fill(it.votes(), Vote.class);
+            return votes == null
+                    ? null
+                    : new PaxosMessage.Promise(
+                            it.ballot(),
+                            it.from(),
+                            it.next(),
+                            it.last(),
+                            it.logBallot(),
+                            it.opening(),
+                            it.chosenThrough(),
+                            votes);
+        }
+        return message;
+    }
+
+    private static boolean hasShelved(List<? extends Vote> votes) {
+        for (Vote vote : votes) {
+            if (vote instanceof LogEntry entry && entry.payload().isShelved()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private <V extends Vote> @Nullable List<V> fill(List<V> votes, Class<V> type) {
+        List<V> filled = new ArrayList<>(votes.size());
+        for (V vote : votes) {
+            if (vote instanceof LogEntry entry && entry.payload().isShelved()) {
+                Payload payload = disk.apply(entry);
+                if (payload == null) {
+                    return null;
+                }
+                filled.add(type.cast(new LogEntry(entry.slot(), entry.ballot(), entry.kind(), payload)));
+            } else {
+                filled.add(vote);
+            }
+        }
+        return filled;
+    }
+}

@@ -1,0 +1,139 @@
+package io.headgate.replica;
+
+import io.headgate.consensus.PaxosMessage;
+import io.headgate.log.DurableLog;
+import io.headgate.replica.CommandBatch.Content;
+import io.headgate.replica.PeerMessage.Answer;
+import io.headgate.replica.PeerMessage.Question;
+import io.headgate.store.Bytes;
+import io.headgate.store.Command;
+import io.headgate.store.KeyRange;
+import io.headgate.store.Keyspace;
+import io.headgate.store.Operation;
+import io.headgate.store.Response;
+
+/**
+ * What the members of a cluster write down and tell one another has a format, a number that they agree on. So they can
+ * be upgraded one by one: until all of them run a release that knows a later format, and an operator lets it rise,
+ * newer members write and send what older ones understand, and any of them can go back to the release before.
+ *
+ * <h2>How it rises</h2>
+ *
+ * Each member says twice a second which format it knows ({@link PeerMessage.Hears}). When the leader hears at one time
+ * that all members know a later one that is of use ({@link #USEFUL}), it puts {@link Content.ForFormat} into the log.
+ * Whoever applies that goes by it: the format is part of the replicated state, the same on every member after the same
+ * slot. {@link #HOLD} keeps it from rising: it is looked at when the entry is applied, so that who was told that the
+ * format is held can rely on it.
+ *
+ * <h2>What stops a release that is too old</h2>
+ *
+ * Format {@code n} is written as version {@code n + 1} where a member looks before it does anything else: in the log's
+ * segments, in checkpoints, and in the greeting of each connection.
+ *
+ * <h2>How to add a command</h2>
+ *
+ * Write the record, its bytes in {@link io.headgate.store.CommandCodec}, and its row below: the format since which it
+ * may be proposed. That is one above the newest format that was released; if it is above {@link #NEWEST}, raise {@link
+ * DurableLog#NEWEST_VERSION}, and {@link #USEFUL} with it. Members refuse the command until the cluster is there.
+ * Messages go by the same rule.
+ */
+final class ClusterFormats {
+    /** The newest format that this release knows. */
+    static final int NEWEST = DurableLog.NEWEST_VERSION - 1;
+
+    /**
+     * How far a cluster rises: to the newest format that brings more than the rise itself. Each rise ends the way back
+     * to older releases, and begins another segment of the log.
+     */
+    static final int USEFUL = 0;
+
+    /**
+     * Whoever has written this key holds the format where it is. It is a key like any other, since the members that it
+     * is for have nothing else that is replicated and that older ones understand.
+     */
+    static final Bytes HOLD = Bytes.of("/headgate/store/format");
+
+    private ClusterFormats() {}
+
+    /** As which version a format is written. */
+    static int version(int format) {
+        return format + 1;
+    }
+
+    static boolean isHeld(Keyspace keyspace) {
+        return keyspace.range(Operation.Range.of(KeyRange.of(HOLD))) instanceof Response.Ranged(var found, var _, var _)
+                && !found.isEmpty();
+    }
+
+    /** Why a member ends that is too old for its cluster. */
+    static String tooOld(int format, int newest) {
+        return "the cluster has format " + format + ", this release knows up to " + newest
+                + " (expected: a newer release of headgate)";
+    }
+
+    // Since which format there is what. A new kind does not compile until it has its row.
+
+    /** Who gives an old command something new to hold, such as another operation, has to look into it here. */
+    static int since(Command command) {
+        return switch (command) {
+            case Command.Execute _,
+                    Command.Commit _,
+                    Command.Compact _,
+                    Command.GrantLease _,
+                    Command.RevokeLease _,
+                    Command.SetAlarm _ -> 0;
+        };
+    }
+
+    static int since(Content content) {
+        return switch (content) {
+            case Content.ForStore(var command) -> since(command);
+            case Content.ForDirectory _ -> 0;
+            case Content.ForFormat _ -> 1;
+        };
+    }
+
+    static int since(PeerMessage message) {
+        return switch (message) {
+            case PeerMessage.Consensus(var inner) -> since(inner);
+            case PeerMessage.Ask(var _, var question) -> since(question);
+            case PeerMessage.Tell(var _, var answer) -> since(answer);
+            case PeerMessage.Detour(var _, var _, var inner) -> since(inner);
+            case PeerMessage.Forward _, PeerMessage.Hears _, PeerMessage.Full _, PeerMessage.Removed _ -> 0;
+        };
+    }
+
+    private static int since(PaxosMessage message) {
+        return switch (message) {
+            case PaxosMessage.PreVote _,
+                    PaxosMessage.PreVoteAnswer _,
+                    PaxosMessage.Prepare _,
+                    PaxosMessage.Promise _,
+                    PaxosMessage.Reject _,
+                    PaxosMessage.Accept _,
+                    PaxosMessage.Voted _,
+                    PaxosMessage.StandNow _,
+                    PaxosMessage.Install _,
+                    PaxosMessage.Stored _,
+                    PaxosMessage.Fetch _,
+                    PaxosMessage.Learn _,
+                    PaxosMessage.Part _ -> 0;
+        };
+    }
+
+    private static int since(Question question) {
+        return switch (question) {
+            case Question.ReadIndex _,
+                    Question.KeepAlive _,
+                    Question.TimeToLive _,
+                    Question.Change _,
+                    Question.Transfer _ -> 0;
+        };
+    }
+
+    private static int since(Answer answer) {
+        return switch (answer) {
+            case Answer.Done _, Answer.Failed _, Answer.Refused _ -> 0;
+        };
+    }
+}

@@ -1,0 +1,64 @@
+package io.headgate.replica;
+
+import io.headgate.consensus.Membership;
+import io.headgate.replica.CommandBatch.Content;
+import java.util.List;
+
+/**
+ * Lets a member write and speak in the format of its cluster, and raises that while it leads: {@link ClusterFormats}
+ * says when. Confined to the replica's thread.
+ */
+final class FormatUpgrader {
+    private final MemberEnvironment environment;
+    private final MemberStorage storage;
+    private final PeerTracker peers;
+    private final PendingBatches batches;
+
+    /** As of the last {@link #look}. */
+    private List<Long> without = List.of();
+
+    FormatUpgrader(MemberEnvironment environment, MemberStorage storage, PeerTracker peers, PendingBatches batches) {
+        this.environment = environment;
+        this.storage = storage;
+        this.peers = peers;
+        this.batches = batches;
+    }
+
+    /**
+     * The cluster has this format: at the start, when the log has raised it, or when a state has come from elsewhere.
+     *
+     * @throws ReleaseTooOldException if this release does not know it
+     */
+    void follow(int format) {
+        if (format > environment.newestFormat()) {
+            throw new ReleaseTooOldException(ClusterFormats.tooOld(format, environment.newestFormat()));
+        }
+        if (format > 0) {
+            environment.log("the cluster has format " + format);
+        }
+        storage.raise(format);
+        environment.greetIn(format);
+    }
+
+    /** To be called about every second by who leads: proposes the newest useful format that all know, unless held. */
+    void raise(AppliedState state, long deadlineNanos) {
+        int next = environment.usefulFormat();
+        while (next > state.format()
+                && !peers.withoutFormat(next, state.membership()).isEmpty()) {
+            next--;
+        }
+        if (next > state.format() && !ClusterFormats.isHeld(state.keyspace())) {
+            batches.closeAsLeader(List.of(new Content.ForFormat(next)), Integer.BYTES, deadlineNanos);
+        }
+    }
+
+    /** To be called at the start and at every repeat. */
+    void look(Membership members) {
+        without = peers.withoutFormat(environment.newestFormat(), members);
+    }
+
+    /** Other members that do not say now that they know the newest format of this one. */
+    List<Long> without() {
+        return without;
+    }
+}

@@ -1,0 +1,44 @@
+package io.headgate.replica;
+
+import io.headgate.consensus.Membership;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Whether anything that is proposed can be chosen: not while so many disks are full that the others are no quorum.
+ * Members write entries in their order, so that who has no room for one has none for any after it.
+ *
+ * <p>Who has no room says so again and again, and counts as full for some time after. Every member goes by that,
+ * whoever leads: what it refuses was sent to nobody, and so is surely not done.
+ *
+ * <p>Sans-I/O; confined to the replica's thread.
+ */
+final class FullDiskTracker {
+    private final long silenceNanos;
+
+    /** When each member has said last that its disk is full. */
+    private final Map<Long, Long> fullNanos = new TreeMap<>();
+
+    /** @param silenceNanos who does not say for so long that it is full has room */
+    FullDiskTracker(long silenceNanos) {
+        this.silenceNanos = silenceNanos;
+    }
+
+    /** A member says that its disk is full. */
+    void isFullAt(long member, long nowNanos) {
+        fullNanos.put(member, nowNanos);
+    }
+
+    /** Whether a quorum of these members can write, as far as is known. */
+    boolean isThere(Membership members, long nowNanos) {
+        fullNanos.values().removeIf(at -> nowNanos - at > silenceNanos);
+        if (fullNanos.isEmpty()) {
+            return true;
+        }
+        Set<Long> writing = new TreeSet<>(members.voters());
+        writing.removeAll(fullNanos.keySet());
+        return members.quorums().decides(writing, members.voters());
+    }
+}

@@ -1,0 +1,49 @@
+package io.headgate.replica;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The heap of this process. What is used of it says little, as garbage counts until it is collected; so this is what
+ * the last collection that looked at old objects has left.
+ *
+ * @param mostBytes how large it may become
+ * @param liveBytes what that collection left; 0 before the first one
+ */
+public record HeapUsage(long mostBytes, long liveBytes) {
+    /** A heap that nothing fills. */
+    static final HeapUsage ENDLESS = new HeapUsage(Long.MAX_VALUE, 0);
+
+    private static final List<MemoryPoolMXBean> POOLS = ManagementFactory.getMemoryPoolMXBeans().stream()
+            .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isValid())
+            .toList();
+
+    /** As it is now. Takes some microseconds. */
+    public static HeapUsage now() {
+        long live = 0;
+        for (MemoryPoolMXBean pool : POOLS) {
+            live += isOld(pool) ? afterCollection(pool) : 0;
+        }
+        return new HeapUsage(Runtime.getRuntime().maxMemory(), live);
+    }
+
+    /**
+     * Where objects live that have outlived some collections: {@code Tenured Gen}, {@code PS Old Gen}, {@code G1 Old
+     * Gen} or {@code ZGC Old Generation}; or everything, where there are no generations. What is younger has no share
+     * in it that lasts.
+     */
+    private static boolean isOld(MemoryPoolMXBean pool) {
+        return POOLS.size() == 1
+                || pool.getName().contains("Old")
+                || pool.getName().contains("Tenured");
+    }
+
+    private static long afterCollection(MemoryPoolMXBean pool) {
+        @Nullable MemoryUsage usage = pool.getCollectionUsage();
+        return usage == null ? 0 : usage.getUsed();
+    }
+}

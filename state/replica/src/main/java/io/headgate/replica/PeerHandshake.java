@@ -1,0 +1,54 @@
+package io.headgate.replica;
+
+/**
+ * The first frame of a connection between members: who speaks to whom.
+ *
+ * @param cluster the cluster's id
+ * @param from the member that opened the connection, and the only one to speak on it
+ * @param disk as in {@link MemberDirectoryEntry}
+ * @param to the member it means to reach
+ * @param format of the cluster, as far as the one who speaks has applied its log; who does not know it cannot listen
+ */
+record PeerHandshake(long cluster, long from, long disk, long to, int format) {
+    /** Of a member that has not read its disk yet, and of any in format 0. */
+    PeerHandshake(long cluster, long from, long disk, long to) {
+        this(cluster, from, disk, to, /* format= */ 0);
+    }
+
+    /** This greeting to someone else. */
+    PeerHandshake to(long member) {
+        return new PeerHandshake(cluster, from, disk, member, format);
+    }
+
+    /** This greeting with the number of the disk. */
+    PeerHandshake with(long number) {
+        return new PeerHandshake(cluster, from, number, to, format);
+    }
+
+    /** This greeting in another format. */
+    PeerHandshake in(int later) {
+        return new PeerHandshake(cluster, from, disk, to, later);
+    }
+
+    /**
+     * Why the member that greets with this does not listen to the other, or an empty string.
+     *
+     * @param knownDisk the number of the other's disk as the directory has it, 0 if it has none
+     */
+    String refuses(PeerHandshake other, long knownDisk) {
+        if (other.cluster != cluster) {
+            return "it is of cluster " + Long.toHexString(other.cluster) + ", this is " + Long.toHexString(cluster);
+        }
+        if (other.to != from) {
+            return "it means member " + Long.toHexString(other.to) + ", this is " + Long.toHexString(from);
+        }
+        if (other.from == from || other.from == 0) {
+            return "it says it is member " + Long.toHexString(other.from);
+        }
+        return knownDisk == 0 || knownDisk == other.disk
+                ? ""
+                : "member " + Long.toHexString(other.from)
+                        + " comes with another disk than it had, and does not know what it promised"
+                        + " (expected: to be removed, and a new member to be added)";
+    }
+}

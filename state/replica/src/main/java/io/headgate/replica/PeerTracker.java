@@ -1,0 +1,162 @@
+package io.headgate.replica;
+
+import io.headgate.consensus.Membership;
+import io.headgate.store.MemberInfo;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/**
+ * The other members as this one talks to them: where they are, by which way messages go, and what each says of itself
+ * at every repeat, whom it hears, which format it knows, and whether its disk is full.
+ *
+ * <p>Confined to the replica's thread.
+ */
+final class PeerTracker {
+    /** Who does not repeat itself for so long may not be reached, and whoever was full may have room. */
+    private static final int SILENT_REPEATS = 3;
+
+    private final MemberIdentity identity;
+    private final MemberEnvironment environment;
+    private final Runnable turn;
+    private final BiConsumer<Long, PeerMessage> reader;
+    private final PeerRoutes routes;
+    private final FullDiskTracker room;
+    private final long silenceNanos;
+
+    /** The newest format that each member has said it knows, and when it did last. */
+    private final Map<Long, Known> known = new TreeMap<>();
+
+    /** As of the last repeat. */
+    private boolean isRoomThere = true;
+
+    private record Known(int format, long atNanos) {}
+
+    /**
+     * Those that this member was told of when it began.
+     *
+     * @param disk the number of this member's disk
+     * @param turn asks for a turn, at the end of which messages leave
+     * @param reader takes who said something, and what, if it is neither about the ways nor for another member
+     */
+    PeerTracker(
+            MemberIdentity identity,
+            ReplicaSettings settings,
+            MemberEnvironment environment,
+            long disk,
+            Runnable turn,
+            BiConsumer<Long, PeerMessage> reader) {
+        this.identity = identity;
+        this.environment = environment;
+        this.turn = turn;
+        this.reader = reader;
+        silenceNanos = SILENT_REPEATS * settings.repeatAfter().toNanos();
+        routes = new PeerRoutes(identity.memberId(), silenceNanos);
+        room = new FullDiskTracker(silenceNanos);
+        environment.greetWith(disk);
+        identity.others().forEach(member -> reach(new MemberDirectoryEntry(member, 0)));
+    }
+
+    /** Goes by this directory from now on. */
+    void follow(Map<Long, MemberDirectoryEntry> directory) {
+        environment.keepOnly(directory.keySet());
+        routes.keepOnly(directory.keySet());
+        known.keySet().retainAll(directory.keySet());
+        directory.values().forEach(this::reach);
+    }
+
+    void reach(MemberDirectoryEntry entry) {
+        if (entry.member().id() != identity.memberId()) {
+            environment.reach(entry.member(), entry.disk());
+        }
+    }
+
+    /** A message came from a peer's own connection. */
+    void receive(long from, PeerMessage message) {
+        long now = environment.nanoTime();
+        routes.heard(from, now);
+        switch (message) {
+            case PeerMessage.Hears(var members, var reached, var format) -> {
+                routes.hears(from, members, reached);
+                known.put(from, new Known(format, now));
+            }
+            case PeerMessage.Full() -> room.isFullAt(from, now);
+            case PeerMessage.Detour(var sender, var to, var inner)
+            when to == identity.memberId() -> {
+                routes.detoured(sender, now);
+                reader.accept(sender, inner);
+            }
+            case PeerMessage.Detour(var sender, var to, var _) -> {
+                if (sender == from) {
+                    environment.send(to, message);
+                    turn.run();
+                }
+            }
+            case PeerMessage.Consensus _,
+                    PeerMessage.Forward _,
+                    PeerMessage.Ask _,
+                    PeerMessage.Tell _,
+                    PeerMessage.Removed _ -> reader.accept(from, message);
+        }
+    }
+
+    /** Sends a message, which may be lost, directly or by another member. */
+    void send(long to, PeerMessage message) {
+        routes.detour(to, environment.nanoTime())
+                .ifPresentOrElse(
+                        by -> environment.send(by, new PeerMessage.Detour(identity.memberId(), to, message)),
+                        () -> environment.send(to, message));
+    }
+
+    /** Says what has to be said again and again. */
+    void repeat(AppliedState state, boolean isFull) {
+        long now = environment.nanoTime();
+        if (isFull) {
+            room.isFullAt(identity.memberId(), now);
+        }
+        isRoomThere = room.isThere(state.membership(), now);
+        PeerMessage hears = new PeerMessage.Hears(routes.heard(now), routes.reached(now), environment.newestFormat());
+        for (long member : others(state)) {
+            environment.send(member, hears);
+            if (isFull) {
+                environment.send(member, new PeerMessage.Full());
+            }
+        }
+    }
+
+    /**
+     * Who joins knows those that it was told of, and has to speak first: it may have been removed before it was given
+     * anything.
+     */
+    private List<Long> others(AppliedState state) {
+        return state.directory().isEmpty()
+                ? identity.others().stream().map(MemberInfo::id).toList()
+                : state.directory().keySet().stream()
+                        .filter(member -> member != identity.memberId())
+                        .toList();
+    }
+
+    /**
+     * Those of the members that do not say, now, that they know this format: of an older release, or not there. Who was
+     * there may come back with the release before.
+     */
+    List<Long> withoutFormat(int format, Membership members) {
+        long now = environment.nanoTime();
+        List<Long> without = new ArrayList<>(members.voters());
+        without.addAll(members.learners());
+        without.removeIf(member -> member == identity.memberId() || knows(member, format, now));
+        return without;
+    }
+
+    private boolean knows(long member, int format, long nowNanos) {
+        Known said = known.get(member);
+        return said != null && said.format >= format && nowNanos - said.atNanos <= silenceNanos;
+    }
+
+    /** Whether, as far as is known, a quorum has room on its disks. */
+    boolean isRoomThere() {
+        return isRoomThere;
+    }
+}

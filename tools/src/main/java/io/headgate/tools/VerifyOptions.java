@@ -1,0 +1,130 @@
+package io.headgate.tools;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/**
+ * The command line of {@code ./verify}.
+ *
+ * @param seed the seed of all searches
+ * @param projects the values of Maven's {@code -pl}; empty without that option
+ * @param mavenArguments all other arguments
+ */
+record VerifyOptions(Level level, long seed, List<String> projects, List<String> mavenArguments) {
+    static final String HELP = """
+            Usage: ./verify [--changed [BASE] | --all] [--seed N|new] [MAVEN ARGUMENT...]
+
+            Checks format, lint and nullness, and runs tests. Without options: every module, with a fifth of each
+            search's cases, and without the tests tagged "exhaustive".
+
+              --changed [BASE]  Only the modules changed since BASE and their dependents, with the system tests that
+                                tools/subjects lists for the changed modules (default: uncommitted work and the last
+                                commit).
+              --all             Every test at full size, against Debian unstable's etcd, with a coverage report.
+              --seed N|new      Seed of all searches (default: 0, and new with --all).
+              -pl MODULE,...    Test only these modules. The modules that they depend on are built too.
+              --threads N       Modules to build at a time (default: 2).
+
+            Other arguments go to Maven, for example: ./verify -pl traffic/http -Dtest=RequestHeadTest
+            To format the code: JAVA_HOME=$(./headgate --jdk-home) ./mvnw spotless:apply
+            Tests whose program cannot be installed are skipped; with CI=true that is a failure.
+            Exit code: 0 if everything passed, 1 if not, 2 for bad usage.
+            """;
+
+    /** How much is tested. */
+    sealed interface Level {
+        /** The tests that the changes since the Git revision {@code base} can affect. */
+        record Changed(String base) implements Level {}
+
+        record Standard() implements Level {}
+
+        record All() implements Level {}
+    }
+
+    VerifyOptions {
+        projects = List.copyOf(projects);
+        mavenArguments = List.copyOf(mavenArguments);
+    }
+
+    /**
+     * Parses a command line.
+     *
+     * @param newSeed generates a seed, if the arguments ask for a new one
+     * @throws UsageException if the arguments are invalid
+     */
+    static VerifyOptions parse(List<String> arguments, LongSupplier newSeed) {
+        Deque<String> rest = new ArrayDeque<>();
+        for (String argument : arguments) {
+            boolean isJoined = argument.matches("(--changed|--seed|--projects|-pl)=.*");
+            rest.addAll(List.of(isJoined ? argument.split("=", 2) : new String[] {argument}));
+        }
+        List<Level> levels = new ArrayList<>();
+        String seed = "";
+        List<String> projects = new ArrayList<>();
+        List<String> maven = new ArrayList<>();
+        while (!rest.isEmpty()) {
+            String argument = rest.remove();
+            switch (argument) {
+                case "--all" -> levels.add(new Level.All());
+                case "--changed" -> {
+                    boolean hasBase = !rest.isEmpty() && !rest.element().startsWith("-");
+                    levels.add(new Level.Changed(hasBase ? rest.remove() : "HEAD~1"));
+                }
+                case "--seed" -> seed = value(argument, rest);
+                case "-pl", "--projects" ->
+                    projects.addAll(List.of(value(argument, rest).split(",", -1)));
+                default -> maven.add(argument);
+            }
+        }
+        if (levels.size() > 1) {
+            throw new UsageException("More than one level is given. Use either --changed or --all.");
+        }
+        Level level = levels.isEmpty() ? new Level.Standard() : levels.getFirst();
+        if (level instanceof Level.Changed && !projects.isEmpty()) {
+            throw new UsageException("--changed and -pl both select modules. Use one of them.");
+        }
+        return new VerifyOptions(level, seed(seed, level, newSeed), projects, maven);
+    }
+
+    private static String value(String option, Deque<String> rest) {
+        if (rest.isEmpty() || rest.element().isEmpty()) {
+            throw new UsageException(option + " needs a value.");
+        }
+        return rest.remove();
+    }
+
+    private static long seed(String given, Level level, LongSupplier newSeed) {
+        if (given.equals("new") || (given.isEmpty() && level instanceof Level.All)) {
+            return newSeed.getAsLong();
+        }
+        try {
+            return given.isEmpty() ? 0 : Long.parseLong(given);
+        } catch (NumberFormatException _) {
+            throw new UsageException("--seed: " + given + " (expected: an integer, or new)");
+        }
+    }
+
+    boolean isAll() {
+        return level instanceof Level.All;
+    }
+
+    /** Returns the classes that {@code -Dtest} names outright; patterns are left out. */
+    List<String> namedTestClasses() {
+        return mavenArguments.stream()
+                .filter(argument -> argument.startsWith("-Dtest="))
+                .flatMap(argument ->
+                        Stream.of(argument.substring("-Dtest=".length()).split(",", -1)))
+                .map(test -> test.strip().replaceFirst("#.*", ""))
+                .filter(name -> name.matches("\\w+"))
+                .toList();
+    }
+
+    /** Returns whether one of these options is among Maven's arguments. */
+    boolean hasMavenOption(String... names) {
+        return List.of(names).stream().anyMatch(mavenArguments::contains);
+    }
+}

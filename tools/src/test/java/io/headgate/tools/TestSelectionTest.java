@@ -1,0 +1,127 @@
+package io.headgate.tools;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.headgate.tools.MavenReactor.Project;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Selects among the modules of this checkout. */
+class TestSelectionTest {
+    private static final Pattern TAG = Pattern.compile("@Tag\\(\"([^\"]+)\"\\)");
+
+    private final MavenReactor reactor = MavenReactor.read(Path.of(".."));
+    private final SystemTestSubjects subjects = SystemTestSubjects.read(Path.of(".."));
+
+    TestSelectionTest() throws IOException {}
+
+    private TestSelection afterChanging(String... paths) throws IOException {
+        return TestSelection.ofChanges(List.of(paths), reactor, subjects);
+    }
+
+    private TestSelection with(String... arguments) {
+        return TestSelection.of(VerifyOptionsTest.parse(arguments), reactor);
+    }
+
+    @Test
+    void aChangeSelectsItsModuleItsDependentsAndOnlyItsOwnSubjects() throws IOException {
+        TestSelection selection = afterChanging("traffic/dns/src/main/java/io/headgate/dns/zone/Zone.java");
+
+        assertThat(selection.directories())
+                .contains("traffic/dns", "traffic/proxy", "operations/fleet", "server", "release")
+                .doesNotContain("traffic/handover", "traffic/http", "state/store");
+        assertThat(selection.tags()).isEqualTo("!exhaustive & (none() | system-dns)");
+    }
+
+    @Test
+    void aFileBelongsToTheInnermostModule() throws IOException {
+        assertThat(afterChanging("server/simulation/pom.xml").directories()).containsExactly("server/simulation");
+    }
+
+    @Test
+    void theLauncherIsTestedWithThePackages() throws IOException {
+        TestSelection selection = afterChanging("headgate");
+
+        assertThat(selection.directories()).containsExactly("release");
+        assertThat(selection.tags()).contains("system-package");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pom.xml", "verify", ".mvn/jvm.config", "tools/counterparts"})
+    void aChangeOfTheBuildSelectsTheStandardLevel(String path) throws IOException {
+        assertThat(afterChanging(path)).isEqualTo(with());
+    }
+
+    @Test
+    void aDocumentSelectsTheModulesWhoseTestsReadDocuments() throws IOException {
+        assertThat(afterChanging("README.md").directories())
+                .contains("operations/configuration", "proof/specs", "server", "release")
+                .doesNotContain("state/consensus");
+        assertThat(afterChanging("LICENSE").directories()).isEmpty();
+    }
+
+    @Test
+    void onlyAllRunsExhaustiveTests() {
+        assertThat(with()).isEqualTo(new TestSelection(Set.copyOf(reactor.projects()), "!exhaustive"));
+        assertThat(with("--all")).isEqualTo(new TestSelection(Set.copyOf(reactor.projects()), ""));
+    }
+
+    @Test
+    void modulesAreNamedAsForMaven() {
+        assertThat(with("-pl", "./traffic/http/,:headgate-log").directories())
+                .containsExactly("state/log", "traffic/http");
+        assertThat(with("-pl", "traffic/http", "-am").directories())
+                .contains("proof/property")
+                .doesNotContain("server");
+        assertThat(with("-pl", "traffic/http", "-amd").directories())
+                .contains("server")
+                .doesNotContain("proof/property");
+        assertThat(with("-pl", "!release").directories())
+                .hasSize(reactor.projects().size() - 1)
+                .doesNotContain("release");
+        assertThatExceptionOfType(UsageException.class)
+                .isThrownBy(() -> with("-pl", "traffic/htp"))
+                .withMessageContaining("traffic/htp");
+    }
+
+    @Test
+    void everyModuleHasARowOfSubjectsAndEveryModuleOfTheProgramHasASubject() {
+        assertThat(subjects.byModule().keySet()).containsExactlyInAnyOrderElementsOf(with().directories());
+        assertThat(reactor.projects())
+                .filteredOn(project -> project.directory().matches("(?!proof/|bench|tools).*"))
+                .isNotEmpty()
+                .allSatisfy(project ->
+                        assertThat(subjects.of(project)).as(project.directory()).isNotEmpty());
+    }
+
+    /** A misspelt tag would hide a test from {@code --changed}. */
+    @Test
+    void everyTagIsKnownAndAChangeOfAModuleRunsAllOfItsOwnSystemTests() throws IOException {
+        Set<String> used = new TreeSet<>();
+        for (Project project : reactor.projects()) {
+            List<String> tags = new ArrayList<>();
+            for (Path source : reactor.testSources(project)) {
+                TAG.matcher(Files.readString(source)).results().forEach(match -> tags.add(match.group(1)));
+            }
+            tags.removeIf("exhaustive"::equals);
+            assertThat(subjects.of(project).stream()
+                            .map(SystemTestSubjects::tag)
+                            .toList())
+                    .as("the tags of the subjects of %s in tools/subjects", project.directory())
+                    .containsAll(tags);
+            used.addAll(tags);
+        }
+        assertThat(subjects.byModule().values().stream().flatMap(List::stream).map(SystemTestSubjects::tag))
+                .allMatch(used::contains, "is the tag of a test");
+    }
+}

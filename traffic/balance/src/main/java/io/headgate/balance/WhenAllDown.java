@@ -1,9 +1,0 @@
-package io.headgate.balance;
-
-/** What to do when no endpoint that takes new work is available, or those that are have failed a request. */
-public enum WhenAllDown {
-    /** Try them all the same, the better ones first: more often the check is wrong than every endpoint dead. */
-    USE_ALL,
-    /** Use none that is not available. With nobody available {@link Balancer#pick} answers {@link Balancer#NONE}. */
-    REFUSE
-}

@@ -1,0 +1,441 @@
+package io.headgate.dns;
+
+import io.headgate.dns.steering.ClientAddress;
+import io.headgate.dns.steering.NetworkKey;
+import io.headgate.dns.steering.PrefixTable;
+import io.headgate.dns.steering.SiteStates;
+import io.headgate.dns.wire.CompressionPointers;
+import io.headgate.dns.wire.DnsName;
+import io.headgate.dns.wire.DnsRecordType;
+import io.headgate.dns.wire.LookupName;
+import io.headgate.dns.wire.QueryParser;
+import io.headgate.dns.zone.AnswerTemplateWriter;
+import io.headgate.dns.zone.Zone;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Puts an answer together from what has been rendered ahead: RFC 1034, section 4.3.2, in one zone. Reusable and without
+ * allocation after construction; confined to one thread.
+ */
+final class AnswerComposer {
+    static final int NO_ERROR = 0;
+    static final int SERVER_FAILURE = 2;
+    static final int NAME_ERROR = 3;
+
+    /** YXDOMAIN: a DNAME's substitution gives a name of more than 255 octets. */
+    private static final int NAME_TOO_LONG = 6;
+
+    /** In place of an offset in the message: the answer is complete. */
+    private static final int END = -1;
+
+    private static final int TYPE_DS = 43;
+    private static final int TYPE_ANY = 255;
+
+    /** Where the CNAMEs of an answer lead, in their order. */
+    private final LookupName[] targets = new LookupName[Zone.MAX_ALIASES];
+
+    // The DNAME records of an answer: their nodes, where they are in the output, and their number.
+    private final int[] dnameNodes = new int[Zone.MAX_ALIASES];
+    private final int[] dnameRecords = new int[Zone.MAX_ALIASES];
+    private int dnames;
+
+    /** The labels that a DNAME's substitution keeps, in the case that the message has them in. */
+    private final byte[] prefix = new byte[DnsName.MAX_OCTETS];
+
+    // What is being answered, from what.
+    private @Nullable DnsSnapshot snapshot;
+    private @Nullable QueryParser query;
+    private @Nullable ClientAddress client;
+    private long random;
+
+    // Where it is written.
+    private byte[] out = new byte[0];
+    private int message;
+    private int at;
+    private int limit;
+    private int apexAt;
+
+    // What has been written.
+    private int answers;
+    private int authorities;
+    private int additionals;
+    private int rcode;
+    private boolean authoritative;
+    private QueryOutcome outcome = QueryOutcome.DROPPED;
+    private int scope;
+
+    /** Where a client is that a resolver asks for; has a meaning while its query is answered. */
+    private final ClientAddress subnet = new ClientAddress();
+
+    private int node;
+
+    AnswerComposer() {
+        Arrays.setAll(targets, _ -> new LookupName());
+    }
+
+    /** Says what will be answered; one call for each message. */
+    void begin(DnsSnapshot snapshot, QueryParser query, ClientAddress client, long random) {
+        this.snapshot = snapshot;
+        this.query = query;
+        this.client = client;
+        this.random = random;
+    }
+
+    /**
+     * Writes the sections behind the question.
+     *
+     * @param slot of the query's zone
+     * @param out whose octets from {@code message} on hold a header's room and the question
+     * @param from behind the question
+     * @param limit where the sections must end; what goes beyond is not written, and the outcome is {@code TRUNCATED}
+     * @return where they end
+     */
+    int compose(int slot, byte[] out, int message, int from, int limit) {
+        this.out = out;
+        this.message = message;
+        this.limit = limit;
+        at = from;
+        answers = 0;
+        authorities = 0;
+        additionals = 0;
+        rcode = NO_ERROR;
+        authoritative = true;
+        outcome = QueryOutcome.ANSWER;
+        scope = 0;
+        dnames = 0;
+        follow(snapshot(), query(), slot);
+        if (outcome == QueryOutcome.TRUNCATED) {
+            at = from;
+            answers = 0;
+            authorities = 0;
+            additionals = 0;
+        }
+        return at;
+    }
+
+    /** Goes from the name asked for along its aliases to what there is to say. */
+    private void follow(DnsSnapshot snapshot, QueryParser query, int slot) {
+        Zone zone = Objects.requireNonNull(snapshot.zones().zone(slot));
+        LookupName name = query.name;
+        apexAt = QueryParser.HEADER_OCTETS + name.length() - zone.apexOctets();
+        int ownerAt = QueryParser.HEADER_OCTETS;
+        node = zone.find(name);
+        int found = node;
+        for (int aliases = 0; ; aliases++) {
+            if (found == Zone.NONE) {
+                rcode = NAME_ERROR;
+                negative(zone, QueryOutcome.NAME_ERROR);
+                return;
+            }
+            int flags = zone.flags(found);
+            // The delegation's DS records, and only these, would be ours (RFC 4035, section 3.1.4.1).
+            boolean ownDs = query.type() == TYPE_DS && zone.nameOctets(found) == name.length();
+            if ((flags & Zone.CUT) != 0 && !ownDs) {
+                referral(zone, found, /* ofQuestion= */ aliases == 0);
+                return;
+            }
+            LookupName target = targets[aliases];
+            int targetAt;
+            if (zone.redirects(found, name)) {
+                targetAt = redirect(zone, found, name, ownerAt, target);
+            } else if ((flags & Zone.HOST) != 0 && answerHost(snapshot, slot, found, ownerAt)) {
+                return;
+            } else if ((flags & Zone.ALIAS) == 0 || asksForAlias()) {
+                data(zone, found, ownerAt);
+                return;
+            } else {
+                targetAt = alias(zone, found, ownerAt, target);
+            }
+            if (targetAt == END
+                    || asksForAlias()
+                    || aliases == Zone.MAX_ALIASES - 1
+                    || !zone.contains(target)
+                    || hasComeRound(query.name, aliases)) {
+                return;
+            }
+            name = target;
+            ownerAt = targetAt;
+            found = zone.find(name);
+            // Of a name in a child zone, this zone knows only the delegation, if it has one.
+            if (snapshot.zones().find(name) != slot && (found == Zone.NONE || (zone.flags(found) & Zone.CUT) == 0)) {
+                return;
+            }
+        }
+    }
+
+    private boolean asksForAlias() {
+        return query().type() == DnsRecordType.CNAME.code() || query().type() == TYPE_ANY;
+    }
+
+    /** Appends a node's CNAME record. Returns where its target is in the message, or {@link #END}. */
+    private int alias(Zone zone, int found, int ownerAt, LookupName target) {
+        int template = zone.firstTemplate(found);
+        int targetAt = at - message + AnswerTemplateWriter.DATA_OFFSET;
+        if (!append(zone, template, ownerAt)) {
+            return END;
+        }
+        answers++;
+        zone.readTarget(template, target);
+        return targetAt;
+    }
+
+    /**
+     * Appends a node's DNAME record, and the CNAME record that it implies for a name below it (RFC 6672, section 3.2).
+     * Returns where the CNAME's target is in the message, or {@link #END}.
+     *
+     * @param nameAt where the name is in the message, possibly compressed
+     */
+    private int redirect(Zone zone, int found, LookupName name, int nameAt, LookupName target) {
+        int prefixOctets = name.length() - zone.nameOctets(found);
+        int suffixAt = CompressionPointers.resolve(out, message, nameAt);
+        for (int copied = 0; copied < prefixOctets; ) {
+            int octets = 1 + out[message + suffixAt];
+            System.arraycopy(out, message + suffixAt, prefix, copied, octets);
+            copied += octets;
+            suffixAt = CompressionPointers.resolve(out, message, suffixAt + octets);
+        }
+        int dname = appendDname(zone, found, suffixAt);
+        if (dname == END) {
+            return END;
+        }
+        if (!zone.substitute(found, name, target)) {
+            rcode = NAME_TOO_LONG;
+            return END;
+        }
+        int data = at + AnswerTemplateWriter.DATA_OFFSET;
+        int dataOctets = prefixOctets + 2;
+        if (dataOctets > limit - data) {
+            outcome = QueryOutcome.TRUNCATED;
+            return END;
+        }
+        // Class and time to live are those of the DNAME record.
+        System.arraycopy(out, dname, out, at, AnswerTemplateWriter.DATA_OFFSET);
+        CompressionPointers.set(out, at, nameAt);
+        out[at + 3] = (byte) DnsRecordType.CNAME.code();
+        out[data - 2] = (byte) (dataOctets >>> 8);
+        out[data - 1] = (byte) dataOctets;
+        System.arraycopy(prefix, 0, out, data, prefixOctets);
+        CompressionPointers.set(out, data + prefixOctets, dname - message + AnswerTemplateWriter.DATA_OFFSET);
+        at = data + dataOctets;
+        answers++;
+        return data - message;
+    }
+
+    /**
+     * Appends a node's DNAME record unless the answer has it already. Returns where the record is in {@link #out}, or
+     * {@link #END}.
+     */
+    private int appendDname(Zone zone, int found, int ownerAt) {
+        for (int i = 0; i < dnames; i++) {
+            if (dnameNodes[i] == found) {
+                return dnameRecords[i];
+            }
+        }
+        int record = at;
+        if (!append(zone, zone.template(found, DnsRecordType.DNAME.code()), ownerAt)) {
+            return END;
+        }
+        answers++;
+        dnameNodes[dnames] = found;
+        dnameRecords[dnames++] = record;
+        return record;
+    }
+
+    /** Whether the last alias leads to a name whose alias is in the answer already. */
+    private boolean hasComeRound(LookupName question, int last) {
+        LookupName target = targets[last];
+        boolean known = target.isSameAs(question);
+        for (int i = 0; i < last && !known; i++) {
+            known = target.isSameAs(targets[i]);
+        }
+        return known;
+    }
+
+    private void data(Zone zone, int found, int ownerAt) {
+        int type = query().type();
+        int template = type == TYPE_ANY ? zone.firstTemplate(found) : zone.template(found, type);
+        if (template == Zone.NONE) {
+            negative(zone, QueryOutcome.NO_DATA);
+        } else if (append(zone, template, ownerAt)) {
+            answers += zone.records(template);
+        }
+    }
+
+    /** Answers for a host if the question is about addresses; any others of the name stand in the zone. */
+    private boolean answerHost(DnsSnapshot snapshot, int slot, int found, int ownerAt) {
+        int type = query().type();
+        if (type != DnsRecordType.A.code() && type != DnsRecordType.AAAA.code() && type != TYPE_ANY) {
+            return false;
+        }
+        Zone zone = Objects.requireNonNull(snapshot.zones().zone(slot));
+        RenderedHost host =
+                snapshot.host(slot, zone.host(found), snapshot.isDivided() ? thousandth(query(), client()) : 0);
+        if (type == TYPE_ANY) {
+            // One set of records is enough (RFC 8482, section 4.1); an address is the likeliest to be of use.
+            type = host.anyType();
+        }
+        SiteAnswers sites = host.answers(type);
+        if (sites == null) {
+            scope = 0; // whoever asks, and whatever is up
+            negative(zone, QueryOutcome.NO_DATA);
+            return true;
+        }
+        if (sites.haveFailed()) {
+            rcode = SERVER_FAILURE;
+            outcome = QueryOutcome.SERVER_FAILURE;
+            return true;
+        }
+        PrefixTable table = sites.table();
+        int cell = table == null ? sites.draw(random) : nearest(table, query(), client());
+        int octets = sites.octets(cell);
+        if (octets > limit - at) {
+            outcome = QueryOutcome.TRUNCATED;
+        } else {
+            int count = sites.records(cell);
+            sites.write(cell, random, out, at);
+            if (ownerAt != QueryParser.HEADER_OCTETS) {
+                CompressionPointers.setOwners(out, at, /* skip= */ 0, count, ownerAt);
+            }
+            at += octets;
+            answers += count;
+        }
+        return true;
+    }
+
+    /**
+     * Which thousandth of the clients asks: by the network that the query tells, or else by the address it came from.
+     */
+    private int thousandth(QueryParser query, ClientAddress client) {
+        if (!isTold(query)) {
+            return SiteStates.thousandthOf(client);
+        }
+        if (query.subnetFamily() == 2) {
+            subnet.setV6(query.subnetHigh(), query.subnetLow());
+        } else {
+            subnet.setV4((int) (query.subnetHigh() >>> 32));
+        }
+        scope = NetworkKey.length(subnet);
+        return SiteStates.thousandthOf(subnet);
+    }
+
+    private static boolean isTold(QueryParser query) {
+        return query.hasSubnet() && query.subnetSource() > 0;
+    }
+
+    /**
+     * The cell for the client's network if the query tells it, else for the address it came from (RFC 7871, section
+     * 7.2.1). A client that asks with an empty prefix wants no answer of its own, and gets the resolver's with scope 0.
+     */
+    private int nearest(PrefixTable table, QueryParser query, ClientAddress client) {
+        boolean told = isTold(query);
+        boolean v6 = told ? query.subnetFamily() == 2 : client.isV6();
+        long high = told ? query.subnetHigh() : client.high();
+        long low = told ? query.subnetLow() : client.low();
+        if (v6) {
+            int interval = table.find6(high, low);
+            scope = told ? Math.max(scope, table.scope6(interval, high, low)) : 0;
+            return table.value6(interval);
+        }
+        int bits = (int) (high >>> 32);
+        int interval = table.find4(bits);
+        scope = told ? Math.max(scope, table.scope4(interval, bits)) : 0;
+        return table.value4(interval);
+    }
+
+    private void negative(Zone zone, QueryOutcome kind) {
+        if (append(zone, zone.negative(), apexAt)) {
+            authorities++;
+            outcome = kind;
+        }
+    }
+
+    /** @param ofQuestion whether the delegation's name is an end of the question; else it has to be written */
+    private void referral(Zone zone, int cut, boolean ofQuestion) {
+        int template = zone.template(cut, Zone.REFERRAL);
+        if (ofQuestion) {
+            authoritative = false;
+            outcome = QueryOutcome.REFERRAL;
+            int cutAt = apexAt + zone.apexOctets() - zone.nameOctets(cut);
+            if (!append(zone, template, cutAt)) {
+                return;
+            }
+        } else {
+            int ownOctets = zone.nameOctets(cut) - zone.apexOctets() + (zone.isRoot() ? 1 : 2);
+            int octets = ownOctets + zone.bodyOctets(template) - 2;
+            if (octets > limit - at) {
+                outcome = QueryOutcome.TRUNCATED;
+                return;
+            }
+            int behind = at + zone.copyNameBeforeApex(cut, out, at);
+            if (zone.isRoot()) {
+                out[behind] = 0;
+            } else {
+                CompressionPointers.set(out, behind, apexAt);
+            }
+            zone.write(template, out, message, at + ownOctets, /* skip= */ 2, at - message, apexAt);
+            at += octets;
+        }
+        authorities += zone.records(template);
+        additionals += zone.glue(template);
+    }
+
+    private boolean append(Zone zone, int template, int ownerAt) {
+        int octets = zone.bodyOctets(template);
+        if (octets > limit - at) {
+            outcome = QueryOutcome.TRUNCATED;
+            return false;
+        }
+        zone.write(template, out, message, at, /* skip= */ 0, ownerAt, apexAt);
+        at += octets;
+        return true;
+    }
+
+    private DnsSnapshot snapshot() {
+        return Objects.requireNonNull(snapshot, "begin comes first");
+    }
+
+    private QueryParser query() {
+        return Objects.requireNonNull(query, "begin comes first");
+    }
+
+    private ClientAddress client() {
+        return Objects.requireNonNull(client, "begin comes first");
+    }
+
+    int answers() {
+        return answers;
+    }
+
+    int authorities() {
+        return authorities;
+    }
+
+    /** Without the OPT record. */
+    int additionals() {
+        return additionals;
+    }
+
+    int rcode() {
+        return rcode;
+    }
+
+    boolean isAuthoritative() {
+        return authoritative;
+    }
+
+    QueryOutcome outcome() {
+        return outcome;
+    }
+
+    /** For how long a prefix of the client's network the answer is the same. */
+    int scope() {
+        return scope;
+    }
+
+    /** The node that the question led to, or {@link Zone#NONE}. */
+    int node() {
+        return node;
+    }
+}

@@ -1,0 +1,317 @@
+package io.headgate.dns;
+
+import io.headgate.dns.steering.ClientAddress;
+import io.headgate.dns.wire.DnsRecordType;
+import io.headgate.dns.wire.ExtendedDnsError;
+import io.headgate.dns.wire.OctetString;
+import io.headgate.dns.wire.QueryParser;
+import io.headgate.dns.zone.ZoneSet;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers queries: octets in, octets out. Confined to one thread, which makes one for itself; allocates nothing after
+ * construction.
+ *
+ * <p>{@link #begin} once for a batch of messages, then {@link #respondUdp} or {@link #respondTcp} for each.
+ */
+public final class DnsResponder {
+    /** Room that a response over TCP needs, without the two octets of its length. */
+    public static final int TCP_OCTETS = QueryParser.MAX_MESSAGE_OCTETS;
+
+    private static final int TYPE_TKEY = 249;
+    private static final int TYPE_TSIG = 250;
+    private static final int TYPE_IXFR = 251;
+    private static final int TYPE_AXFR = 252;
+    private static final int TYPE_MAILB = 253;
+    private static final int TYPE_MAILA = 254;
+    private static final int CLASS_IN = 1;
+    private static final int CLASS_ANY = 255;
+
+    private static final int RCODE_FORMAT_ERROR = 1;
+    private static final int RCODE_NOT_IMPLEMENTED = 4;
+    private static final int RCODE_REFUSED = 5;
+    private static final int RCODE_BAD_VERSION = 16;
+
+    private static final int FLAG_AUTHORITATIVE = 0x0400;
+    private static final int FLAG_TRUNCATED = 0x0200;
+
+    private final int maxUdpOctets;
+    private final byte[] nameServer;
+    private final @Nullable ServerCookies cookies;
+    private final @Nullable ResponseRateLimiter limiter;
+    private final QueryParser query = new QueryParser();
+    private final AnswerComposer composer = new AnswerComposer();
+
+    private @Nullable DnsSnapshot snapshot;
+    private long nowNanos;
+    private long nowEpochSecond;
+
+    private byte[] in = new byte[0];
+    private byte[] out = in;
+    private int message;
+    private int at;
+
+    /** Where the OPT record begins at the latest. */
+    private int limit;
+
+    private int rcode;
+    private int flags;
+    private long subject;
+    private boolean validCookie;
+    private @Nullable ExtendedDnsError error;
+    private QueryOutcome outcome = QueryOutcome.DROPPED;
+
+    /**
+     * Makes a responder.
+     *
+     * @param secret 16 random octets, which the accounts of the rate limit are found by
+     */
+    public DnsResponder(ResponderSettings settings, OctetString secret) {
+        if (secret.length() != SipHash.KEY_OCTETS) {
+            throw new IllegalArgumentException(
+                    "secret: " + secret.length() + " octets (expected: " + SipHash.KEY_OCTETS + ")");
+        }
+        maxUdpOctets = settings.maxUdpOctets();
+        nameServer = settings.nameServer().toByteArray();
+        DnsCookieSecrets secrets = settings.cookies();
+        cookies = secrets == null ? null : new ServerCookies(secrets);
+        ResponseRateLimit limits = settings.rateLimit();
+        limiter = limits == null ? null : new ResponseRateLimiter(limits, secret.toByteArray());
+    }
+
+    /**
+     * Begins a batch.
+     *
+     * @param snapshot what to answer from
+     * @param nowNanos monotonic, not earlier than in the call before; the rate limit counts by it
+     * @param nowEpochSecond the time of day, which cookies carry
+     */
+    public void begin(DnsSnapshot snapshot, long nowNanos, long nowEpochSecond) {
+        this.snapshot = snapshot;
+        this.nowNanos = nowNanos;
+        this.nowEpochSecond = nowEpochSecond;
+    }
+
+    /**
+     * Answers a datagram. Octets outside those given are not looked at; {@code response} must not overlap them.
+     *
+     * @param bytes holds the message from {@code from} (inclusive) to {@code to} (exclusive); any octets are fine
+     * @param random 64 random bits, by which sites are drawn and limited responses slip
+     * @param response has room for {@link ResponderSettings#maxUdpOctets()} octets from {@code start} on
+     * @return octets of the response, 0 if there is none to send
+     */
+    public int respondUdp(
+            byte[] bytes, int from, int to, ClientAddress client, long random, byte[] response, int start) {
+        int length = respond(bytes, from, to, client, random, response, start, /* tcp= */ false);
+        if (length == 0 || limiter == null || validCookie || limiter.tryTake(client, subject, nowNanos)) {
+            return length;
+        }
+        if (!limiter.slips(random)) {
+            outcome = QueryOutcome.LIMITED;
+            return 0;
+        }
+        return truncate(client);
+    }
+
+    /**
+     * Answers a message that came over TCP, without the two octets of its length. As {@link #respondUdp}, but that
+     * responses are whole and no rate limit holds.
+     *
+     * @param response has room for {@link #TCP_OCTETS} octets from {@code start} on
+     * @return octets of the response, 0 if the connection is to be closed instead
+     */
+    public int respondTcp(
+            byte[] bytes, int from, int to, ClientAddress client, long random, byte[] response, int start) {
+        return respond(bytes, from, to, client, random, response, start, /* tcp= */ true);
+    }
+
+    /** What became of the last message. */
+    public QueryOutcome outcome() {
+        return outcome;
+    }
+
+    private int respond(
+            byte[] bytes,
+            int from,
+            int to,
+            ClientAddress client,
+            long random,
+            byte[] response,
+            int start,
+            boolean tcp) {
+        DnsSnapshot served = Objects.requireNonNull(snapshot, "begin comes first");
+        Objects.checkFromToIndex(from, to, bytes.length);
+        Objects.checkFromIndexSize(start, tcp ? TCP_OCTETS : maxUdpOctets, response.length);
+        QueryParser.Verdict verdict = query.read(bytes, from, to);
+        if (verdict == QueryParser.Verdict.DROP) {
+            outcome = QueryOutcome.DROPPED;
+            return 0;
+        }
+        in = bytes;
+        out = response;
+        message = start;
+        flags = query.responseFlags();
+        subject = 0;
+        error = null;
+        int question = query.questionOctets();
+        out[start] = bytes[from];
+        out[start + 1] = bytes[from + 1];
+        System.arraycopy(
+                bytes,
+                from + QueryParser.HEADER_OCTETS,
+                out,
+                start + QueryParser.HEADER_OCTETS,
+                question - QueryParser.HEADER_OCTETS);
+        at = start + question;
+        limit = start + (tcp ? TCP_OCTETS : Math.min(query.udpOctets(), maxUdpOctets)) - optOctets();
+        validCookie = cookies != null
+                && query.hasCookie()
+                && cookies.isValid(in, query.cookieAt(), query.cookieOctets(), client, nowEpochSecond);
+        switch (verdict) {
+            case ASKS -> answer(served, client, random);
+            case ASKS_COOKIE -> empty(AnswerComposer.NO_ERROR, QueryOutcome.COOKIE);
+            case NOT_IMPLEMENTED -> notSupported(RCODE_NOT_IMPLEMENTED, QueryOutcome.NOT_IMPLEMENTED);
+            case BAD_VERSION -> empty(RCODE_BAD_VERSION, QueryOutcome.BAD_VERSION);
+            case FORMAT_ERROR, DROP -> empty(RCODE_FORMAT_ERROR, QueryOutcome.FORMAT_ERROR);
+        }
+        if (query.hasEdns()) {
+            writeOpt(client);
+        }
+        return at - message;
+    }
+
+    private void answer(DnsSnapshot served, ClientAddress client, long random) {
+        int type = query.type();
+        int ofClass = query.questionClass();
+        ZoneSet zones = served.zones();
+        int slot = type == DnsRecordType.DS.code() ? zones.findForDs(query.name) : zones.find(query.name);
+        if (type == QueryParser.TYPE_OPT) {
+            empty(RCODE_FORMAT_ERROR, QueryOutcome.FORMAT_ERROR);
+        } else if (type == TYPE_TKEY || type == TYPE_TSIG || type == TYPE_MAILB || type == TYPE_MAILA) {
+            notSupported(RCODE_NOT_IMPLEMENTED, QueryOutcome.NOT_IMPLEMENTED);
+        } else if (slot == ZoneSet.NONE) {
+            error = ExtendedDnsError.NOT_AUTHORITATIVE;
+            empty(RCODE_REFUSED, QueryOutcome.REFUSED);
+        } else if (type == TYPE_AXFR || type == TYPE_IXFR || (ofClass != CLASS_IN && ofClass != CLASS_ANY)) {
+            notSupported(RCODE_REFUSED, QueryOutcome.REFUSED);
+        } else {
+            composer.begin(served, query, client, random);
+            at = composer.compose(slot, out, message, at, limit);
+            outcome = composer.outcome();
+            rcode = composer.rcode();
+            flags |= composer.isAuthoritative() ? FLAG_AUTHORITATIVE : 0;
+            flags |= outcome == QueryOutcome.TRUNCATED ? FLAG_TRUNCATED : 0;
+            error = outcome == QueryOutcome.SERVER_FAILURE ? ExtendedDnsError.NO_SITE : null;
+            writeHead(composer.answers(), composer.authorities(), composer.additionals());
+            int hash = Objects.requireNonNull(zones.zone(slot)).apexHash();
+            subject = (long) hash << 32 | (composer.node() & 0xFFFF_FFFFL);
+        }
+    }
+
+    private void notSupported(int code, QueryOutcome what) {
+        error = ExtendedDnsError.NOT_SUPPORTED;
+        empty(code, what);
+    }
+
+    /** Nothing behind the question. Responses of this kind share the account 0 of the rate limit. */
+    private void empty(int code, QueryOutcome what) {
+        rcode = code;
+        outcome = what;
+        writeHead(0, 0, 0);
+    }
+
+    private void writeHead(int answers, int authorities, int additionals) {
+        u16(message + 2, flags | (rcode & 0xF));
+        u16(message + 4, query.hasQuestion() ? 1 : 0);
+        u16(message + 6, answers);
+        u16(message + 8, authorities);
+        u16(message + 10, additionals + (query.hasEdns() ? 1 : 0));
+    }
+
+    /** Octets of the OPT record that the response ends with, without an extended error. */
+    private int optOctets() {
+        if (!query.hasEdns()) {
+            return 0;
+        }
+        return QueryParser.OPT_OCTETS
+                + nameServerOctets()
+                + (query.hasSubnet() ? 4 + 4 + subnetOctets() : 0)
+                + (cookies != null && query.hasCookie() ? 4 + ServerCookies.OCTETS : 0);
+    }
+
+    private int nameServerOctets() {
+        return query.asksNameServer() && nameServer.length > 0 ? 4 + nameServer.length : 0;
+    }
+
+    private int subnetOctets() {
+        return (query.subnetSource() + 7) / 8;
+    }
+
+    private void writeOpt(ClientAddress client) {
+        out[at] = 0;
+        u16(at + 1, QueryParser.TYPE_OPT);
+        u16(at + 3, maxUdpOctets);
+        out[at + 5] = (byte) (rcode >>> 4);
+        out[at + 6] = 0;
+        u16(at + 7, query.dnssecOk() ? 0x8000 : 0);
+        int lengthAt = at + 9;
+        at += QueryParser.OPT_OCTETS;
+        if (query.hasSubnet()) {
+            writeSubnet();
+        }
+        if (cookies != null && query.hasCookie()) {
+            u16(at, QueryParser.OPTION_COOKIE);
+            u16(at + 2, ServerCookies.OCTETS);
+            cookies.write(in, query.cookieAt(), client, nowEpochSecond, out, at + 4);
+            at += 4 + ServerCookies.OCTETS;
+        }
+        if (nameServerOctets() > 0) {
+            u16(at, QueryParser.OPTION_NAME_SERVER);
+            u16(at + 2, nameServer.length);
+            System.arraycopy(nameServer, 0, out, at + 4, nameServer.length);
+            at += nameServerOctets();
+        }
+        // Behind records of an alias there may be no room for it.
+        if (error != null && at + error.octets() <= limit + optOctets()) {
+            error.write(out, at);
+            at += error.octets();
+        }
+        u16(lengthAt, at - lengthAt - 2);
+    }
+
+    /**
+     * What was asked, with the scope of the answer; errors and what does not depend on the client hold for everyone.
+     */
+    private void writeSubnet() {
+        int octets = subnetOctets();
+        u16(at, QueryParser.OPTION_CLIENT_SUBNET);
+        u16(at + 2, 4 + octets);
+        u16(at + 4, query.subnetFamily());
+        out[at + 6] = (byte) query.subnetSource();
+        out[at + 7] = (byte) (outcome == QueryOutcome.ANSWER || outcome == QueryOutcome.NO_DATA ? composer.scope() : 0);
+        for (int i = 0; i < octets; i++) {
+            long half = i < 8 ? query.subnetHigh() : query.subnetLow();
+            out[at + 8 + i] = (byte) (half >>> (56 - 8 * (i % 8)));
+        }
+        at += 8 + octets;
+    }
+
+    /** Leaves header, question and EDNS: with the cookie in it the client is not limited next time. */
+    private int truncate(ClientAddress client) {
+        at = message + query.questionOctets();
+        flags |= FLAG_TRUNCATED;
+        outcome = QueryOutcome.SLIPPED;
+        error = null;
+        writeHead(0, 0, 0);
+        if (query.hasEdns()) {
+            writeOpt(client);
+        }
+        return at - message;
+    }
+
+    private void u16(int to, int value) {
+        out[to] = (byte) (value >>> 8);
+        out[to + 1] = (byte) value;
+    }
+}

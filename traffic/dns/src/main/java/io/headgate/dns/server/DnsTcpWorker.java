@@ -1,0 +1,205 @@
+package io.headgate.dns.server;
+
+import io.headgate.dns.DnsResponder;
+import io.headgate.dns.DnsSnapshot;
+import io.headgate.dns.DnsTcpLimits;
+import io.headgate.dns.ResponderSettings;
+import io.headgate.dns.steering.ClientAddress;
+import io.headgate.dns.wire.OctetString;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.SocketChannel;
+import java.net.InetSocketAddress;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Accepts and bounds TCP connections, and answers their messages. Confined to its event loop. There is one for all
+ * addresses: limits on connections are exact, and whoever floods TCP does not keep datagrams waiting. At a limit
+ * another connection gives way to the new one.
+ */
+final class DnsTcpWorker {
+    /** How often connections are looked at whose client takes too long. */
+    private static final long SWEEP_MILLIS = 250;
+
+    private static final int LENGTH_OCTETS = 2;
+
+    /**
+     * Octets of queries that have not come to their end, beyond {@link DnsTcpConnection#OWN_OCTETS} of each connection:
+     * room for hundreds of the longest. Whoever wants more is closed.
+     */
+    static final int SHARED_OCTETS = 32 << 20;
+
+    private final EventLoop loop;
+    private final Supplier<DnsSnapshot> snapshot;
+    private final OctetString secret;
+    private final SplittableRandom random;
+    private final ClientAddress client = new ClientAddress();
+    private final byte[] query = new byte[DnsResponder.TCP_OCTETS];
+    private final byte[] response = new byte[LENGTH_OCTETS + DnsResponder.TCP_OCTETS];
+    private final TcpConnectionTable clients = new TcpConnectionTable();
+    private int shared;
+    private ResponderSettings settings = ResponderSettings.PLAIN;
+    private DnsResponder responder;
+    private DnsTcpLimits limits = DnsTcpLimits.DEFAULT;
+    private boolean draining;
+    private @Nullable Runnable whenDrained;
+
+    DnsTcpWorker(EventLoop loop, Supplier<DnsSnapshot> snapshot, OctetString secret, long seed) {
+        this.loop = loop;
+        this.snapshot = snapshot;
+        this.secret = secret;
+        random = new SplittableRandom(seed);
+        responder = new DnsResponder(settings, secret);
+    }
+
+    /** Begins to look for connections that take too long. */
+    void start() {
+        var _ = loop.scheduleWithFixedDelay(this::closeOverdue, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    EventLoop loop() {
+        return loop;
+    }
+
+    DnsTcpLimits limits() {
+        return limits;
+    }
+
+    TcpConnectionTable clients() {
+        return clients;
+    }
+
+    /**
+     * Takes octets of {@link #SHARED_OCTETS}, or gives some back.
+     *
+     * @return whether there are as many; otherwise nothing has changed
+     */
+    boolean share(int octets) {
+        if (shared + octets > SHARED_OCTETS) {
+            return false;
+        }
+        shared += octets;
+        return true;
+    }
+
+    boolean isDraining() {
+        return draining;
+    }
+
+    void adopt(ResponderSettings next, DnsTcpLimits nextLimits) {
+        limits = nextLimits;
+        if (!next.equals(settings)) {
+            responder = new DnsResponder(next, secret);
+            settings = next;
+        }
+    }
+
+    /** Builds the pipeline of what is accepted on one address. */
+    ChannelInitializer<SocketChannel> initializer(DnsListenerStats stats) {
+        return new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(SocketChannel channel) {
+                accept(channel, stats);
+            }
+        };
+    }
+
+    private void accept(SocketChannel channel, DnsListenerStats stats) {
+        stats.accepted++;
+        // Null if the client has gone already.
+        var remote = channel.remoteAddress();
+        if (remote == null) {
+            channel.close();
+            return;
+        }
+        if (draining) {
+            stats.refused++;
+            channel.close();
+            return;
+        }
+        client.set(remote.getAddress().getAddress());
+        var network = TcpConnectionTable.Network.of(client);
+        while (clients.size(network) >= limits.connectionsPerClient()) {
+            evict(clients.first(network));
+        }
+        while (clients.size() >= limits.connections()) {
+            evict(clients.first());
+        }
+        var connection = new DnsTcpConnection(this, channel, network, stats);
+        clients.add(connection);
+        stats.open++;
+        channel.closeFuture().addListener(_ -> forget(connection));
+        channel.pipeline().addLast(connection);
+    }
+
+    /** Closes a connection, since there has to be room for a new one. */
+    private void evict(DnsTcpConnection connection) {
+        connection.stats().evicted++;
+        forget(connection);
+        connection.channel().close();
+    }
+
+    private void forget(DnsTcpConnection connection) {
+        if (clients.remove(connection)) {
+            connection.stats().open--;
+            tellIfDrained();
+        }
+    }
+
+    private void closeOverdue() {
+        long nowNanos = System.nanoTime();
+        clients.all().forEach(connection -> connection.closeIfOverdue(nowNanos));
+    }
+
+    /** Closes each connection when its last query has been answered, and then runs {@code then}, once. */
+    void drain(Runnable then) {
+        draining = true;
+        whenDrained = then;
+        clients.all().forEach(DnsTcpConnection::drain);
+        tellIfDrained();
+    }
+
+    private void tellIfDrained() {
+        Runnable then = whenDrained;
+        if (then != null && clients.size() == 0) {
+            whenDrained = null;
+            then.run();
+        }
+    }
+
+    /** Closes every connection at once. */
+    void closeConnections() {
+        clients.all().forEach(connection -> connection.channel().close());
+    }
+
+    /**
+     * Answers the message of {@code length} octets that {@code bytes} begins with, and moves behind it.
+     *
+     * @return the response with its length before it, or null if the connection is to be closed instead
+     */
+    @Nullable
+    ByteBuf answer(Channel channel, ByteBuf bytes, int length, DnsListenerStats stats) {
+        bytes.readBytes(query, 0, length);
+        if (channel.remoteAddress() instanceof InetSocketAddress remote) {
+            client.set(remote.getAddress().getAddress());
+        } else {
+            return null;
+        }
+        responder.begin(snapshot.get(), System.nanoTime(), System.currentTimeMillis() / 1_000);
+        int octets = responder.respondTcp(query, 0, length, client, random.nextLong(), response, LENGTH_OCTETS);
+        stats.tcp.add(responder.outcome());
+        if (octets == 0) {
+            return null;
+        }
+        response[0] = (byte) (octets >>> 8);
+        response[1] = (byte) octets;
+        ByteBufAllocator allocator = channel.alloc();
+        return allocator.directBuffer(LENGTH_OCTETS + octets).writeBytes(response, 0, LENGTH_OCTETS + octets);
+    }
+}

@@ -1,0 +1,189 @@
+package io.headgate.dns.server;
+
+import io.headgate.dns.DnsResponder;
+import io.headgate.dns.DnsSnapshot;
+import io.headgate.dns.ResponderSettings;
+import io.headgate.dns.steering.ClientAddress;
+import io.headgate.dns.wire.OctetString;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.socket.DatagramPacket;
+import io.netty.util.concurrent.SingleThreadEventExecutor;
+import java.io.IOException;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers datagrams. Confined to its event loop, which owns one socket for each address; all of them share the {@link
+ * DnsResponder}, so that a client's rate limit does not depend on the address it asks.
+ *
+ * <p>Queries are answered as they are read, responses are sent when nothing more is there to be read: one system call
+ * for many of both.
+ */
+final class DnsUdpWorker {
+    /**
+     * Octets of a query that are read. A name, a cookie, a client's network and 400 octets of padding fit several
+     * times; what is longer is cut off by the kernel, and answered as what it then is: malformed.
+     */
+    static final int MAX_QUERY_OCTETS = 1_232;
+
+    private static final Logger LOG = LoggerFactory.getLogger(DnsUdpWorker.class);
+
+    /** Cookies count in seconds, and forgive many: no need to ask the clock for every query. */
+    private static final long SECONDS_HOLD_NANOS = 100_000_000;
+
+    private final IoEventLoop loop;
+    private final Supplier<DnsSnapshot> snapshot;
+    private final SplittableRandom random;
+    private final byte[] query = new byte[MAX_QUERY_OCTETS];
+    private final ClientAddress client = new ClientAddress();
+    private ResponderSettings settings = ResponderSettings.PLAIN;
+    private DnsResponder responder;
+    private byte[] response = new byte[ResponderSettings.DEFAULT_UDP_OCTETS];
+    private boolean inBatch;
+
+    /** Since 1970, as it was at {@link #secondsReadNanos}. */
+    private long seconds;
+
+    private long secondsReadNanos = System.nanoTime() - SECONDS_HOLD_NANOS;
+
+    /** Sockets that queries are read from, in batches. */
+    private int sockets;
+
+    DnsUdpWorker(IoEventLoop loop, Supplier<DnsSnapshot> snapshot, OctetString secret, long seed) {
+        this.loop = loop;
+        this.snapshot = snapshot;
+        random = new SplittableRandom(seed);
+        responder = new DnsResponder(settings, secret);
+    }
+
+    IoEventLoop loop() {
+        return loop;
+    }
+
+    /** Answers by these settings from the next batch on; accounts of the rate limit are kept if nothing changes. */
+    void adopt(ResponderSettings next, OctetString secret) {
+        if (!next.equals(settings)) {
+            responder = new DnsResponder(next, secret);
+            response = new byte[next.maxUdpOctets()];
+            settings = next;
+            inBatch = false;
+        }
+    }
+
+    /** So many more sockets are read from. */
+    void reads(int more) {
+        sockets += more;
+    }
+
+    /** Whether nobody waits while this worker waits at its socket. */
+    boolean hasOneSocket() {
+        return sockets == 1;
+    }
+
+    /** Whether anything waits for the loop while it answers at one socket. */
+    boolean hasOtherWork() {
+        return !hasOneSocket()
+                || loop.isShuttingDown()
+                || !(loop instanceof SingleThreadEventExecutor own)
+                || own.pendingTasks() > 0;
+    }
+
+    /** Answers a batch that has been received, and leaves the responses in it. */
+    void answer(DatagramBatch batch, int received, long nowNanos, DnsListenerStats stats) {
+        begin(nowNanos);
+        for (int i = 0; i < received; i++) {
+            int octets = batch.read(i, query, client);
+            int length = answer(octets, stats);
+            if (length > 0) {
+                batch.reply(i, response, length);
+            }
+        }
+    }
+
+    private void begin(long nowNanos) {
+        if (nowNanos - secondsReadNanos >= SECONDS_HOLD_NANOS) {
+            seconds = System.currentTimeMillis() / 1_000;
+            secondsReadNanos = nowNanos;
+        }
+        responder.begin(snapshot.get(), nowNanos, seconds);
+    }
+
+    /** Answers the octets in {@code query}, into {@code response}. Returns the length of that, 0 for none. */
+    private int answer(int octets, DnsListenerStats stats) {
+        try {
+            int length = responder.respondUdp(query, 0, octets, client, random.nextLong(), response, 0);
+            stats.udp.add(responder.outcome());
+            stats.receivedBytes += octets;
+            stats.sentBytes += length;
+            return length;
+        } catch (RuntimeException e) {
+            if (stats.failures++ == 0) {
+                LOG.error("a query could not be answered; further ones like this are only counted", e);
+            }
+            return 0;
+        }
+    }
+
+    private void answer(ChannelHandlerContext context, DatagramPacket packet, DnsListenerStats stats) {
+        if (!inBatch) {
+            begin(System.nanoTime());
+            inBatch = true;
+        }
+        ByteBuf content = packet.content();
+        int received = Math.min(content.readableBytes(), query.length);
+        content.getBytes(content.readerIndex(), query, 0, received);
+        client.set(packet.sender().getAddress().getAddress());
+        int length = answer(received, stats);
+        if (length == 0) {
+            return;
+        }
+        if (!context.channel().isWritable()) {
+            // The kernel's queue and ours are full. Whoever asked will ask again; waiting would only make the queue
+            // older.
+            stats.unsent++;
+            return;
+        }
+        ByteBuf datagram = context.alloc().directBuffer(length, length).writeBytes(response, 0, length);
+        context.write(new DatagramPacket(datagram, packet.sender()), context.voidPromise());
+    }
+
+    /** The end of a channel's pipeline: one for each address. */
+    final class Handler extends ChannelInboundHandlerAdapter {
+        private final DnsListenerStats stats;
+
+        Handler(DnsListenerStats stats) {
+            this.stats = stats;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            var packet = (DatagramPacket) message;
+            try {
+                answer(context, packet, stats);
+            } finally {
+                packet.release();
+            }
+        }
+
+        @Override
+        public void channelReadComplete(ChannelHandlerContext context) {
+            inBatch = false;
+            context.flush();
+        }
+
+        /** A client that cannot be reached is its own affair; the socket serves the others. */
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            if (cause instanceof IOException) {
+                stats.unsent++;
+            } else if (stats.failures++ == 0) {
+                LOG.error("a query could not be answered; further ones like this are only counted", cause);
+            }
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.headgate.dns.wire;
+
+/** Why a query is not answered, in the words of RFC 8914, for whoever looks into it. Immutable. */
+public final class ExtendedDnsError {
+    /** None of a host's sites is up. */
+    public static final ExtendedDnsError NO_SITE = new ExtendedDnsError(0, "no site is up");
+
+    /** The name is in no zone of ours. */
+    public static final ExtendedDnsError NOT_AUTHORITATIVE = new ExtendedDnsError(20, "");
+
+    /** A zone transfer, another class, or another operation. */
+    public static final ExtendedDnsError NOT_SUPPORTED = new ExtendedDnsError(21, "");
+
+    private static final int OPTION = 15;
+
+    /** The whole option, as it stands in an OPT record. */
+    private final byte[] option;
+
+    private ExtendedDnsError(int code, String text) {
+        OctetString octets = OctetString.ofText(text);
+        var sink = new WireBuffer(6 + octets.length());
+        sink.u16(OPTION);
+        sink.u16(2 + octets.length());
+        sink.u16(code);
+        octets.appendTo(sink);
+        option = sink.toByteArray();
+    }
+
+    public int octets() {
+        return option.length;
+    }
+
+    public void write(byte[] out, int at) {
+        System.arraycopy(option, 0, out, at, option.length);
+    }
+}

@@ -1,0 +1,15 @@
+package io.headgate.gossip;
+
+/**
+ * How much of what a node has found is known somewhere.
+ *
+ * @param generation grows when the node starts anew, or forgets subjects; then its versions begin again
+ * @param version of the last finding that is known, 0 for none
+ */
+record ObservationVersion(long generation, long version) {
+    static final ObservationVersion NOTHING = new ObservationVersion(0, 0);
+
+    boolean isBehind(ObservationVersion other) {
+        return generation != other.generation ? generation < other.generation : version < other.version;
+    }
+}

@@ -1,0 +1,199 @@
+package io.headgate.handover;
+
+import io.headgate.handover.HandoverLink.MessageType;
+import io.headgate.handover.HandoverLink.Packet;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The running process that this one takes over from, if it was started for that. Blocks; confined to one thread.
+ *
+ * <p>Once this process {@linkplain #serves serves} it does so whatever becomes of the old one. Before that, closing
+ * this leaves everything to the old one.
+ */
+public final class HandoverClient implements AutoCloseable {
+    /** Where the old process waits. */
+    private static final String VARIABLE = "HEADGATE_PREDECESSOR";
+
+    /**
+     * For each answer: the old process may have to end a change of its configuration first, or to close a large store.
+     */
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    private static final int MAX_WORDS = 8_000;
+
+    private final HandoverLink link;
+    private final long process;
+    private final InheritedSockets sockets;
+    private final List<String> verdicts;
+
+    private HandoverClient(HandoverLink link, long process, InheritedSockets sockets, List<String> verdicts) {
+        this.link = link;
+        this.process = process;
+        this.sockets = sockets;
+        this.verdicts = List.copyOf(verdicts);
+    }
+
+    /** Lets a process that is started with this environment find the one that waits at {@code door}. */
+    public static void name(Map<String, String> environment, Path door) {
+        environment.put(VARIABLE, door.toString());
+    }
+
+    /**
+     * Greets the old process, and gets its sockets.
+     *
+     * @param environment of this process
+     * @return null if this process was not started to take over
+     * @throws IOException if the old process does not hand over
+     */
+    public static @Nullable HandoverClient of(Map<String, String> environment) throws IOException {
+        String door = environment.getOrDefault(VARIABLE, "");
+        return door.isEmpty() ? null : at(Path.of(door));
+    }
+
+    static HandoverClient at(Path door) throws IOException {
+        HandoverLink link = HandoverLink.to(door);
+        List<Integer> descriptors = new ArrayList<>();
+        List<String> verdicts = new ArrayList<>();
+        try {
+            link.send(MessageType.GREETING, Integer.toString(HandoverLink.FORMAT));
+            for (Packet next = next(link); next.word() != MessageType.THAT_IS_ALL; next = next(link)) {
+                descriptors.addAll(next.descriptors());
+                if (next.word() == MessageType.VERDICTS) {
+                    verdicts.addAll(next.lines());
+                }
+            }
+            return new HandoverClient(link, link.process(), InheritedSockets.of(descriptors), verdicts);
+        } catch (IOException e) {
+            descriptors.forEach(Linux::close);
+            link.close();
+            throw e;
+        }
+    }
+
+    private static Packet next(HandoverLink link) throws IOException {
+        Packet next = link.receive(PATIENCE);
+        if (next == null) {
+            throw new IOException("the process to take over from does not hand over (expected: its log says why)");
+        }
+        return next;
+    }
+
+    /** The old process. */
+    public long process() {
+        return process;
+    }
+
+    /** Its sockets, for whoever serves their addresses. */
+    public InheritedSockets sockets() {
+        return sockets;
+    }
+
+    /** What its health checks have found, a line each. */
+    public List<String> verdicts() {
+        return verdicts;
+    }
+
+    /** Goes on with the clients of UDP listeners: a line and a socket for each, which are the taker's. */
+    @FunctionalInterface
+    public interface Sessions {
+        void take(List<String> lines, List<Integer> descriptors);
+    }
+
+    /** Opens the member of the store, which the old process has closed. */
+    @FunctionalInterface
+    public interface Member {
+        void open() throws IOException;
+    }
+
+    /** Whether there is one, by the environment of this process. */
+    public static boolean isNamed(Map<String, String> environment) {
+        return !environment.getOrDefault(VARIABLE, "").isEmpty();
+    }
+
+    /**
+     * This process accepts clients. Closes the sockets that it has no use for, and waits until the old process has left
+     * every address.
+     *
+     * @param sessions is told of all there are, once, and reads datagrams from then on
+     * @param member is told if the old process had one, and has closed it; otherwise whoever has one opens it
+     *     afterwards
+     * @return false if the old process goes on, as it has thought better of it or the member cannot be opened; this one
+     *     is to end then
+     */
+    public boolean serves(Sessions sessions, Member member) {
+        sockets.close();
+        try {
+            return takeOver(sessions, member);
+        } finally {
+            link.close();
+        }
+    }
+
+    private boolean takeOver(Sessions sessions, Member member) {
+        List<String> lines = new ArrayList<>();
+        List<Integer> descriptors = new ArrayList<>();
+        boolean hasAll = false;
+        try {
+            link.send(MessageType.SERVES);
+            Packet next = link.receive(PATIENCE);
+            while (next != null && next.word() != MessageType.ALONE) {
+                if (next.word() == MessageType.SESSIONS) {
+                    lines.addAll(next.lines());
+                    descriptors.addAll(next.descriptors());
+                } else if (next.word() == MessageType.THAT_IS_ALL) {
+                    hasAll = true;
+                    sessions.take(lines, descriptors);
+                    link.send(MessageType.HAS_ALL);
+                } else if (next.word() == MessageType.MEMBER && !open(member)) {
+                    return false;
+                }
+                next = link.receive(PATIENCE);
+            }
+            if (next != null) {
+                return true;
+            }
+        } catch (IOException _) {
+            // The old process has ended, or does not answer any more.
+        }
+        if (ProcessHandle.of(process).isPresent()) {
+            return false;
+        }
+        if (!hasAll) {
+            sessions.take(lines, descriptors);
+        }
+        return true;
+    }
+
+    private boolean open(Member member) throws IOException {
+        try {
+            member.open();
+        } catch (IOException e) {
+            refuse("the member of the store: " + e.getMessage());
+            return false;
+        }
+        link.send(MessageType.HAS_MEMBER);
+        return true;
+    }
+
+    /** This process cannot take over. */
+    public void refuse(String why) {
+        try {
+            String words = why.length() > MAX_WORDS ? why.substring(0, MAX_WORDS) : why;
+            link.send(MessageType.REFUSES, words.lines().toList(), List.of());
+        } catch (IOException _) {
+            // The old one sees that this one ends.
+        }
+    }
+
+    @Override
+    public void close() {
+        sockets.close();
+        link.close();
+    }
+}

@@ -1,0 +1,212 @@
+package io.headgate.handover;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sockets that clients come to, taken over from the process that bound them, until somebody {@linkplain #take takes}
+ * them who is to serve their address. What they are the kernel says. Thread-safe.
+ */
+public final class InheritedSockets implements AutoCloseable {
+    /** None: whoever needs an address binds it. */
+    public static final InheritedSockets NONE = new InheritedSockets(List.of());
+
+    private static final int TYPE = 3; // SO_TYPE
+    private static final int LISTENS = 30; // SO_ACCEPTCONN
+    private static final int FAMILY = 39; // SO_DOMAIN
+    private static final int STREAM = 1; // SOCK_STREAM
+    private static final int DATAGRAMS = 2; // SOCK_DGRAM
+    private static final int CLOSE_ON_EXEC = 0x80000; // O_CLOEXEC
+
+    private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
+
+    /** How clients reach a socket. */
+    public enum Kind {
+        /** It listens for connections. */
+        TCP,
+        /** It receives datagrams of anybody. */
+        UDP
+    }
+
+    private record Bound(int descriptor, Kind kind, InetSocketAddress address) {
+        /**
+         * Whether a listener that is configured to this address has this socket: one on the wildcard has its port
+         * everywhere.
+         */
+        boolean serves(Kind wanted, InetSocketAddress configured) {
+            return kind == wanted
+                    && address.getPort() == configured.getPort()
+                    && (configured.getAddress().isAnyLocalAddress()
+                            || address.getAddress().equals(configured.getAddress()));
+        }
+    }
+
+    /** What nobody has taken, in immutable lists. Without a lock: whoever takes a socket holds one of its own. */
+    private final AtomicReference<List<Bound>> free;
+
+    private InheritedSockets(List<Bound> free) {
+        this.free = new AtomicReference<>(List.copyOf(free));
+    }
+
+    /** Owns these from now on; closes at once what clients do not come to. */
+    public static InheritedSockets of(List<Integer> descriptors) {
+        List<Bound> bound = new ArrayList<>();
+        for (int descriptor : descriptors) {
+            Bound socket = look(descriptor);
+            if (socket == null) {
+                Linux.close(descriptor);
+            } else {
+                bound.add(socket);
+            }
+        }
+        bound.sort(Comparator.comparing((Bound socket) -> socket.address.toString())
+                .thenComparingInt(Bound::descriptor));
+        return new InheritedSockets(bound);
+    }
+
+    /** The descriptors of all sockets of this process that clients come to. They stay those of whoever bound them. */
+    public static List<Integer> ofThisProcess() throws IOException {
+        return allOfThisProcess().stream().map(Bound::descriptor).toList();
+    }
+
+    private static List<Bound> allOfThisProcess() throws IOException {
+        List<Bound> bound = new ArrayList<>();
+        try (DirectoryStream<Path> open = Files.newDirectoryStream(DESCRIPTORS)) {
+            for (Path descriptor : open) {
+                Bound socket = look(Integer.parseInt(descriptor.getFileName().toString()));
+                if (socket != null) {
+                    bound.add(socket);
+                }
+            }
+        }
+        return bound;
+    }
+
+    /** What the kernel says; null if it is nothing that clients come to. */
+    private static @Nullable Bound look(int descriptor) {
+        try {
+            int family = Linux.option(descriptor, FAMILY);
+            int type = Linux.option(descriptor, TYPE);
+            boolean isTcp = type == STREAM && Linux.option(descriptor, LISTENS) != 0;
+            boolean isUdp = type == DATAGRAMS && !isConnected(descriptor);
+            if ((family != Linux.INET && family != Linux.INET6) || (!isTcp && !isUdp)) {
+                return null;
+            }
+            InetSocketAddress address = Linux.address(Linux.LOCAL_ADDRESS, descriptor);
+            return address.getPort() == 0 ? null : new Bound(descriptor, isTcp ? Kind.TCP : Kind.UDP, address);
+        } catch (IOException _) {
+            return null; // no socket, or gone
+        }
+    }
+
+    private static boolean isConnected(int descriptor) {
+        try {
+            Linux.address(Linux.REMOTE_ADDRESS, descriptor);
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /** Whether there are any for a listener that is configured to this address. */
+    public boolean has(Kind kind, InetSocketAddress configured) {
+        return free.get().stream().anyMatch(socket -> socket.serves(kind, configured));
+    }
+
+    /** Gives away those of a listener that is configured to this address; the caller owns their descriptors. */
+    public List<Integer> take(Kind kind, InetSocketAddress configured) {
+        List<Bound> before = free.getAndUpdate(all ->
+                all.stream().filter(socket -> !socket.serves(kind, configured)).toList());
+        return before.stream()
+                .filter(socket -> socket.serves(kind, configured))
+                .map(Bound::descriptor)
+                .toList();
+    }
+
+    /** How many nobody has taken. */
+    public int size() {
+        return free.get().size();
+    }
+
+    /**
+     * Divides sockets among workers: each has one more than another at most, so that some have several where there are
+     * fewer workers than before, and some have none where there are more.
+     *
+     * @return as many lists as workers
+     */
+    public static List<List<Integer>> share(List<Integer> sockets, int workers) {
+        List<List<Integer>> shares = new ArrayList<>();
+        for (int worker = 0; worker < workers; worker++) {
+            List<Integer> its = new ArrayList<>();
+            for (int i = worker; i < sockets.size(); i += workers) {
+                its.add(sockets.get(i));
+            }
+            shares.add(List.copyOf(its));
+        }
+        return List.copyOf(shares);
+    }
+
+    /**
+     * A channel of the JDK, which makes none from a descriptor, for a listening socket.
+     *
+     * @param descriptor owned from now on
+     */
+    public static ServerSocketChannel channel(int descriptor) throws IOException {
+        ServerSocketChannel channel = ServerSocketChannel.open();
+        try {
+            channel.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            replace((InetSocketAddress) channel.getLocalAddress(), descriptor);
+            return channel;
+        } catch (IOException | RuntimeException e) {
+            channel.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Puts a listening socket into the place of another one that this process has: whoever holds that goes on with
+     * this.
+     *
+     * @param replaced where the other one listens, which has to be the only one there and to have had no client
+     * @param by owned from now on
+     */
+    public static void replace(InetSocketAddress replaced, int by) throws IOException {
+        try {
+            for (Bound own : allOfThisProcess()) {
+                if (own.serves(Kind.TCP, replaced)) {
+                    Linux.DUPLICATE.call(by, own.descriptor, CLOSE_ON_EXEC);
+                    return;
+                }
+            }
+            throw new IOException(replaced + ": not found among the sockets of this process");
+        } finally {
+            Linux.close(by);
+        }
+    }
+
+    /**
+     * What a socket is called in every process that has it.
+     *
+     * @param descriptor of this process
+     */
+    public static String name(int descriptor) throws IOException {
+        return Files.readSymbolicLink(DESCRIPTORS.resolve(Integer.toString(descriptor)))
+                .toString();
+    }
+
+    /** Closes those that nobody has taken: what waits there would wait for ever. */
+    @Override
+    public void close() {
+        free.getAndSet(List.of()).forEach(socket -> Linux.close(socket.descriptor));
+    }
+}

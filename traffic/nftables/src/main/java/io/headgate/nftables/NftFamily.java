@@ -1,0 +1,20 @@
+package io.headgate.nftables;
+
+/** Where a table of nftables sees packets. */
+enum NftFamily {
+    /** IPv4 and IPv6, where connections are tracked. */
+    INET("inet"),
+    /** What a network interface has just received, before anything else looks at it. */
+    NETDEV("netdev");
+
+    private final String word;
+
+    NftFamily(String word) {
+        this.word = word;
+    }
+
+    /** As nftables writes it. */
+    String word() {
+        return word;
+    }
+}

@@ -1,0 +1,265 @@
+package io.headgate.proxy;
+
+import io.headgate.handover.BindRetry;
+import io.headgate.handover.InheritedSockets;
+import io.headgate.pki.AddressText;
+import io.headgate.proxy.io.IoTransport;
+import io.headgate.proxy.l4.Layer4Listeners;
+import io.headgate.proxy.l4.TcpAcceptor;
+import io.headgate.proxy.l4.UdpSocketGroup;
+import io.headgate.proxy.route.HttpListener;
+import io.headgate.proxy.route.Listener;
+import io.headgate.proxy.route.TcpListener;
+import io.headgate.proxy.route.UdpListener;
+import io.headgate.proxy.worker.ListenSocket;
+import io.headgate.proxy.worker.ProxyWorker;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.uring.IoUringChannelOption;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Gets the sockets of listeners, one or more for each worker: binds them, or takes over those of the process before.
+ * Confined to whoever changes the configuration.
+ */
+final class ListenSocketFactory {
+    private static final int ACCEPT_BACKLOG = 4096;
+
+    private final List<ProxyWorker> workers;
+    /** By worker index. */
+    private final List<Layer4Listeners> layer4;
+
+    private final IoTransport transport;
+    private final EventLoopGroup group;
+
+    /** Used before an address is bound. */
+    private InheritedSockets handedOver = InheritedSockets.NONE;
+
+    /** @param workers all there will be */
+    ListenSocketFactory(
+            List<ProxyWorker> workers, List<Layer4Listeners> layer4, IoTransport transport, EventLoopGroup group) {
+        this.workers = List.copyOf(workers);
+        this.layer4 = List.copyOf(layer4);
+        this.transport = transport;
+        this.group = group;
+    }
+
+    /** Takes these over where a listener is configured to their address. */
+    void succeed(InheritedSockets sockets) {
+        handedOver = sockets;
+    }
+
+    private static InheritedSockets.Kind kind(Listener listener) {
+        return listener instanceof UdpListener ? InheritedSockets.Kind.UDP : InheritedSockets.Kind.TCP;
+    }
+
+    /**
+     * Workers share a port among themselves, and the kernel would let another process of the same user share it, too.
+     */
+    void requireFree(Listener listener) throws IOException {
+        if (handedOver.has(kind(listener), listener.bind())) {
+            return;
+        }
+        try {
+            BindRetry.patiently(() -> probe(listener)).close();
+        } catch (IOException e) {
+            throw cannotBind(listener, listener.bind(), e);
+        }
+    }
+
+    private static Closeable probe(Listener listener) throws IOException {
+        if (listener instanceof UdpListener) {
+            return new DatagramSocket(listener.bind());
+        }
+        ServerSocket probe = new ServerSocket();
+        try {
+            probe.setReuseAddress(true);
+            probe.bind(listener.bind());
+            return probe;
+        } catch (IOException e) {
+            probe.close();
+            throw e;
+        }
+    }
+
+    private static IOException cannotBind(Listener listener, InetSocketAddress address, Throwable cause) {
+        return new IOException(
+                "listeners." + listener.name() + ".bind: "
+                        + AddressText.of(address) + ": " + cause.getMessage()
+                        + " (expected: an address of this machine and a free port)",
+                cause);
+    }
+
+    /** A socket that waits to be opened on its worker's loop. */
+    record Bound(ProxyWorker worker, String listener, ListenSocket entrance) {}
+
+    /** Netty accepts again a second later, but would show each failure as a mistake in the program. */
+    private static final class AcceptFailures extends ChannelInboundHandlerAdapter {
+        private final ProxyWorker worker;
+
+        AcceptFailures(ProxyWorker worker) {
+            this.worker = worker;
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            worker.connectionError(cause);
+            worker.descriptors().tell();
+        }
+    }
+
+    /** A server channel of Netty's, whose connections {@link DownstreamChannelInitializer} takes. */
+    private record HttpListenSocket(Channel channel) implements ListenSocket {
+        @Override
+        public InetSocketAddress localAddress() {
+            return (InetSocketAddress) channel.localAddress();
+        }
+
+        @Override
+        public void open() {
+            channel.config().setAutoRead(true);
+        }
+
+        @Override
+        public void close() {
+            channel.close();
+        }
+    }
+
+    /** Several sockets of one worker: it has to serve those of a process that had more workers. */
+    private record ListenSocketGroup(List<ListenSocket> all) implements ListenSocket {
+        @Override
+        public InetSocketAddress localAddress() {
+            return all.getFirst().localAddress();
+        }
+
+        @Override
+        public void open() {
+            all.forEach(ListenSocket::open);
+        }
+
+        @Override
+        public void close() {
+            all.forEach(ListenSocket::close);
+        }
+    }
+
+    /** Binds but does not accept yet: the workers do not know the listener. */
+    void bind(Listener listener, List<Bound> bound) throws IOException {
+        if (!(listener instanceof HttpListener) && !transport.servesLayer4()) {
+            throw new IOException(
+                    "listeners." + listener.name() + ".protocol: tcp and udp are passed on by epoll only, not by "
+                            + transport + " (expected: Linux, and the transport epoll)");
+        }
+        InetSocketAddress address = listener.bind();
+        List<ProxyWorker> sharing = transport.sharesPorts() ? workers : workers.subList(0, 1);
+        List<List<Integer>> handed =
+                InheritedSockets.share(handedOver.take(kind(listener), listener.bind()), sharing.size());
+        boolean hasClients =
+                listener instanceof UdpListener && !handed.getFirst().isEmpty();
+        for (ProxyWorker worker : sharing) {
+            List<Integer> its = handed.get(worker.index());
+            if (its.isEmpty() && hasClients) {
+                // With one more socket the kernel would send clients elsewhere than to their sessions.
+                continue;
+            }
+            InetSocketAddress shared = address;
+            ListenSocket entrance;
+            try {
+                entrance = its.isEmpty()
+                        ? BindRetry.patiently(() -> bind(worker, listener, shared))
+                        : adopt(worker, listener, its);
+            } catch (IOException e) {
+                throw cannotBind(listener, address, e);
+            }
+            bound.add(new Bound(worker, listener.name(), entrance));
+            // With port 0 every loop has to share the port that the first one got.
+            address = entrance.localAddress();
+        }
+    }
+
+    private ListenSocket bind(ProxyWorker worker, Listener listener, InetSocketAddress address) throws IOException {
+        return switch (listener) {
+            case HttpListener http ->
+                new HttpListenSocket(opened(
+                        worker,
+                        bootstrap(worker, http, transport.serverChannels()).bind(address)));
+            case TcpListener tcp -> TcpAcceptor.bind(layer4(worker), tcp.name(), address, ACCEPT_BACKLOG);
+            case UdpListener udp -> UdpSocketGroup.bind(layer4(worker), udp.name(), address);
+        };
+    }
+
+    /** Makes an entrance of sockets that are bound, and accept already. */
+    private ListenSocket adopt(ProxyWorker worker, Listener listener, List<Integer> descriptors) throws IOException {
+        List<ListenSocket> entrances = new ArrayList<>();
+        switch (listener) {
+            case HttpListener http -> {
+                for (int descriptor : descriptors) {
+                    entrances.add(new HttpListenSocket(opened(
+                            worker,
+                            bootstrap(worker, http, () -> new EpollServerSocketChannel(descriptor))
+                                    .register())));
+                }
+            }
+            case TcpListener tcp ->
+                descriptors.forEach(
+                        descriptor -> entrances.add(TcpAcceptor.adopt(layer4(worker), tcp.name(), descriptor)));
+            case UdpListener udp -> entrances.add(UdpSocketGroup.adopt(layer4(worker), udp.name(), descriptors));
+        }
+        return new ListenSocketGroup(List.copyOf(entrances));
+    }
+
+    private ServerBootstrap bootstrap(
+            ProxyWorker worker, HttpListener listener, ChannelFactory<? extends ServerChannel> channels) {
+        ServerBootstrap bootstrap = new ServerBootstrap()
+                .group(worker.loop(), transport.sharesPorts() ? worker.loop() : group)
+                .channelFactory(channels)
+                .option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .option(ChannelOption.AUTO_READ, false)
+                .childHandler(new DownstreamChannelInitializer(this::workerOf, listener.name()));
+        switch (transport) {
+            case EPOLL -> bootstrap.option(EpollChannelOption.SO_REUSEPORT, true);
+            case IO_URING -> bootstrap.option(IoUringChannelOption.SO_REUSEPORT, true);
+            case NIO, AUTO -> {}
+        }
+        return bootstrap;
+    }
+
+    private static Channel opened(ProxyWorker worker, ChannelFuture future) throws IOException {
+        if (!future.awaitUninterruptibly().isSuccess()) {
+            throw new IOException(future.cause().getMessage(), future.cause());
+        }
+        future.channel().pipeline().addLast(new AcceptFailures(worker));
+        return future.channel();
+    }
+
+    private Layer4Listeners layer4(ProxyWorker worker) {
+        return layer4.get(worker.index());
+    }
+
+    private ProxyWorker workerOf(EventLoop loop) {
+        for (ProxyWorker worker : workers) {
+            if (worker.loop().equals(loop)) {
+                return worker;
+            }
+        }
+        throw new IllegalStateException("not a worker's loop: " + loop);
+    }
+}

@@ -1,0 +1,112 @@
+package io.headgate.proxy;
+
+import io.headgate.preamble.ProxyProtocolHeader;
+import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.stats.DisconnectReason;
+import io.headgate.proxy.worker.HttpWorkerListener;
+import io.headgate.proxy.worker.ProxyWorker;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.net.InetSocketAddress;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the PROXY header that a trusted peer begins with, and lets the rest of the pipeline be built for the client
+ * that it names. Confined to one event loop.
+ */
+final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
+    private final ProxyWorker worker;
+    private final HttpWorkerListener listener;
+    private final Consumer<InetSocketAddress> install;
+    private @Nullable PendingConnection arrival;
+    private @Nullable HeadTimer timer;
+    private @Nullable ByteBuf received;
+
+    private final class HeadTimer extends TimerWheel.Timer {
+        private final ChannelHandlerContext context;
+
+        HeadTimer(ChannelHandlerContext context) {
+            this.context = context;
+        }
+
+        @Override
+        public void expired(long nowNanos) {
+            listener.stats().headTimeouts++;
+            context.close();
+        }
+    }
+
+    /** @param install adds the handlers that come after this one */
+    ProxyProtocolHandler(ProxyWorker worker, HttpWorkerListener listener, Consumer<InetSocketAddress> install) {
+        this.worker = worker;
+        this.listener = listener;
+        this.install = install;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        PendingConnection arriving = new PendingConnection(context.channel());
+        arrival = arriving;
+        worker.opened(arriving);
+        HeadTimer armed = new HeadTimer(context);
+        timer = armed;
+        worker.wheel().arm(armed, System.nanoTime() + listener.headTimeoutNanos());
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        ByteBuf before = received;
+        ByteBuf all = before == null ? (ByteBuf) message : worker.append(before, (ByteBuf) message);
+        received = all;
+        byte[] head = ByteBufUtil.getBytes(
+                all, all.readerIndex(), Math.min(all.readableBytes(), ProxyProtocolHeader.MAX_BYTES), /* copy= */ true);
+        switch (ProxyProtocolHeader.read(head, 0, head.length)) {
+            case ProxyProtocolHeader.Incomplete() -> {}
+            case ProxyProtocolHeader.Malformed() -> {
+                listener.stats().cut(DisconnectReason.PROXY_HEADER);
+                context.close();
+            }
+            case ProxyProtocolHeader.Own(var length) ->
+                pass(context, all, length, (InetSocketAddress) context.channel().remoteAddress());
+            case ProxyProtocolHeader.Proxied(var length, var source, var _) -> pass(context, all, length, source);
+        }
+    }
+
+    private void pass(ChannelHandlerContext context, ByteBuf all, int headerLength, InetSocketAddress client) {
+        install.accept(client);
+        received = null;
+        // First of all, because a handler may have what comes now read again from the beginning of the pipeline.
+        context.pipeline().remove(this);
+        all.skipBytes(headerLength);
+        if (all.isReadable()) {
+            context.fireChannelRead(all);
+        } else {
+            all.release();
+        }
+    }
+
+    /** Also when the connection closes. */
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        if (timer != null) {
+            worker.wheel().remove(timer);
+        }
+        ByteBuf kept = received;
+        if (kept != null) {
+            received = null;
+            kept.release();
+        }
+        if (arrival != null) {
+            worker.closed(arrival);
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        worker.connectionError(cause);
+        context.close();
+    }
+}

@@ -1,0 +1,74 @@
+package io.headgate.proxy.exchange;
+
+import io.headgate.http.HeaderId;
+import io.headgate.http.RequestHead;
+import io.headgate.proxy.accesslog.AccessLogWriter;
+import io.headgate.proxy.message.ByteSink;
+import io.headgate.proxy.route.HttpListener;
+import io.headgate.proxy.route.Route;
+import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.upstream.WorkerPool;
+import io.headgate.proxy.worker.DownstreamConnection;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the access log will say of one {@link Exchange} after the other. What is about the request is rendered while its
+ * head is there. Confined to one event loop.
+ */
+final class AccessLogEntry {
+    private final ByteSink beginning = new ByteSink(512);
+    private long requestBytes;
+    private long responseBytes;
+
+    void begin(
+            AccessLogWriter log,
+            HttpListener listener,
+            DownstreamConnection client,
+            RequestHead request,
+            String protocol) {
+        beginning.clear();
+        requestBytes = 0;
+        responseBytes = 0;
+        log.request(beginning, listener, client.client(), request, protocol);
+    }
+
+    /** The request goes to an endpoint with this id, unless a trusted peer has given it another. */
+    void requestId(AccessLogWriter log, DownstreamConnection client, RequestHead request, long high, long low) {
+        if (!(client.client().isPeerTrusted() && request.find(HeaderId.X_REQUEST_ID) >= 0)) {
+            log.requestId(beginning, high, low);
+        }
+    }
+
+    void addRequestBytes(int more) {
+        requestBytes += more;
+    }
+
+    void addResponseBytes(int more) {
+        responseBytes += more;
+    }
+
+    void end(
+            AccessLogWriter log,
+            int status,
+            @Nullable String reason,
+            @Nullable Route route,
+            EndpointSelector choice,
+            long durationNanos,
+            long firstByteNanos) {
+        WorkerPool pool = choice.pool();
+        Pool.Endpoint last = choice.last();
+        log.end(
+                beginning,
+                new AccessLogWriter.End(
+                        status,
+                        reason,
+                        route,
+                        pool == null ? null : pool.pool().name(),
+                        last == null ? null : last.label(),
+                        choice.tries(),
+                        requestBytes,
+                        responseBytes,
+                        durationNanos,
+                        firstByteNanos));
+    }
+}

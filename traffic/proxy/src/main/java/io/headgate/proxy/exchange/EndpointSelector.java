@@ -1,0 +1,253 @@
+package io.headgate.proxy.exchange;
+
+import io.headgate.balance.Balancer;
+import io.headgate.balance.BalancingPolicy;
+import io.headgate.balance.EndpointOutcome;
+import io.headgate.balance.EndpointState;
+import io.headgate.balance.KeyHash;
+import io.headgate.balance.StickyCookieCodec;
+import io.headgate.balance.StickyCookies;
+import io.headgate.balance.TriedEndpoints;
+import io.headgate.http.RequestHead;
+import io.headgate.http.ResponseHead;
+import io.headgate.proxy.message.ByteSink;
+import io.headgate.proxy.message.RequestHeaderLookup;
+import io.headgate.proxy.route.Route;
+import io.headgate.proxy.stats.EndpointStats;
+import io.headgate.proxy.upstream.ClientBindings;
+import io.headgate.proxy.upstream.ConnectionPool;
+import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.upstream.UpstreamCallback;
+import io.headgate.proxy.upstream.WorkerPool;
+import io.headgate.proxy.worker.DownstreamConnection;
+import io.headgate.proxy.worker.ProxyWorker;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The endpoints that one {@link UpstreamCallback} uses, one for each try. The pool's balancer picks them, or the
+ * client's binding or cookie does; the balancer and the endpoint's counters hear how each try has ended. Confined to
+ * one event loop.
+ *
+ * <p>Each request takes a {@link #clear}, a {@link #begin}, and for each try a {@link #next} that gives an endpoint and
+ * one {@link #end}.
+ */
+public final class EndpointSelector {
+    private final ProxyWorker worker;
+    private final TriedEndpoints tried = new TriedEndpoints();
+    private @Nullable WorkerPool pool;
+    private long keyHash;
+    /**
+     * Tag of the endpoint that persistence asks for, or {@link StickyCookieCodec#INVALID}: its index may change between
+     * two tries.
+     */
+    private long persistedTag = StickyCookieCodec.INVALID;
+
+    /** The endpoint of the last try, for its cookie and the log; kept after that try has ended. */
+    private Pool.@Nullable Endpoint last;
+
+    private boolean setsCookie;
+
+    /** Null unless the client connection has used NTLM or Negotiate. */
+    private ClientBindings.@Nullable Binding binding;
+
+    // The present try; null between two.
+    private @Nullable EndpointState state;
+    private @Nullable ConnectionPool upstream;
+
+    public EndpointSelector(ProxyWorker worker) {
+        this.worker = worker;
+    }
+
+    /** Forgets the last request. */
+    void clear() {
+        pool = null;
+        last = null;
+        setsCookie = false;
+        tried.clear();
+    }
+
+    /** Any endpoint of {@code pool} will do. */
+    public void begin(WorkerPool pool) {
+        this.pool = pool;
+        keyHash = 0;
+        persistedTag = StickyCookieCodec.INVALID;
+        binding = null;
+    }
+
+    /**
+     * The endpoint of {@code pool} is for this request.
+     *
+     * @param isHeld whether the pool may choose in another way by the time of the first try
+     */
+    void begin(WorkerPool pool, Route route, RequestHead request, DownstreamConnection client, boolean isHeld) {
+        begin(pool);
+        Pool described = pool.pool();
+        // Only this policy looks at the key.
+        if (isHeld || described.plan().config().policy() instanceof BalancingPolicy.Maglev) {
+            keyHash = keyHash(described.hashKey(), request, client);
+        }
+        persistedTag = persistedTag(pool, request);
+        binding = client.binding(described, route, request);
+    }
+
+    private static long keyHash(Pool.HashKey key, RequestHead request, DownstreamConnection client) {
+        return switch (key) {
+            case Pool.HashKey.Source source -> client.sourceHash(source);
+            case Pool.HashKey.Path() ->
+                KeyHash.of(
+                        client.path().comparedOctets(),
+                        client.path().comparedFrom(),
+                        client.path().comparedTo());
+            case Pool.HashKey.Header header -> {
+                int i = RequestHeaderLookup.find(request, header.name());
+                yield i < 0
+                        ? client.sourceHash(Pool.HashKey.Source.WHOLE)
+                        : KeyHash.of(request.bytes(), request.valueStart(i), request.valueEnd(i));
+            }
+            case Pool.HashKey.Cookie cookie -> {
+                long range = RequestHeaderLookup.cookie(request, cookie.name());
+                yield range < 0
+                        ? client.sourceHash(Pool.HashKey.Source.WHOLE)
+                        : KeyHash.of(request.bytes(), (int) (range >>> 32), (int) range);
+            }
+        };
+    }
+
+    private long persistedTag(WorkerPool pool, RequestHead request) {
+        if (!(pool.pool().persistence() instanceof Pool.Persistence.SignedCookie signed)) {
+            return StickyCookieCodec.INVALID;
+        }
+        StickyCookies cookies = pool.cookies();
+        long range = RequestHeaderLookup.cookie(request, signed.name());
+        if (cookies == null || range < 0) {
+            return StickyCookieCodec.INVALID;
+        }
+        return cookies.read(request.bytes(), (int) (range >>> 32), (int) range, worker.epochSeconds());
+    }
+
+    /** Goes on with what is the pool of that name by now. False if there is none. */
+    boolean renewPool() {
+        WorkerPool newest = worker.findPool(requirePool().pool().name());
+        if (newest != null) {
+            pool = newest;
+        }
+        return newest != null;
+    }
+
+    /** Null before {@link #begin}. */
+    @Nullable
+    WorkerPool pool() {
+        return pool;
+    }
+
+    WorkerPool requirePool() {
+        WorkerPool begun = pool;
+        if (begun == null) {
+            throw new IllegalStateException("no pool to choose from");
+        }
+        return begun;
+    }
+
+    /**
+     * Picks the endpoint of another try.
+     *
+     * @return an index, and then there is an {@link #upstream}; {@link Balancer#NONE} or {@link Balancer#FULL}
+     */
+    public int next(long nowNanos) {
+        WorkerPool from = requirePool();
+        Balancer balancer = from.balancer();
+        StickyCookies cookies = from.cookies();
+        ConnectionPool own = binding == null ? null : binding.upstream();
+        int index = own == null ? -1 : balancer.indexOf(own.endpoint().id());
+        if (index < 0 && cookies != null) {
+            index = cookies.endpoint(persistedTag);
+        }
+        if (index < 0 || tried.contains(balancer.endpoint(index)) || !balancer.accepts(index, /* persisted= */ true)) {
+            index = balancer.pick(keyHash, worker.random(), tried, nowNanos);
+            if (index < 0) {
+                from.publishEvents();
+                return index;
+            }
+        }
+        setsCookie = cookies != null && !cookies.isNewest(persistedTag, index);
+        EndpointState begun = balancer.begin(index);
+        state = begun;
+        tried.add(begun);
+        ConnectionPool chosen = from.upstream(index);
+        if (binding != null) {
+            chosen = binding.beginTry(chosen);
+        }
+        upstream = chosen;
+        last = chosen.endpoint();
+        chosen.stats().inFlight++;
+        return index;
+    }
+
+    /** Records the final response head of the present try. */
+    void responded(ResponseHead response) {
+        if (binding != null) {
+            binding.responded(response);
+        }
+    }
+
+    /** Where the present try gets its connection. */
+    public ConnectionPool upstream() {
+        ConnectionPool chosen = upstream;
+        if (chosen == null) {
+            throw new IllegalStateException("no endpoint has been chosen");
+        }
+        return chosen;
+    }
+
+    /** The present try, if there is one, has ended like this. */
+    public void end(EndpointOutcome outcome, long headLatencyNanos, long nowNanos) {
+        EndpointState used = state;
+        ConnectionPool at = upstream;
+        if (used == null || at == null) {
+            return;
+        }
+        state = null;
+        upstream = null;
+        EndpointStats stats = at.stats();
+        stats.inFlight--;
+        if (outcome == EndpointOutcome.FAILURE) {
+            stats.failures++;
+        }
+        WorkerPool from = requirePool();
+        from.balancer().end(used, outcome, headLatencyNanos, nowNanos);
+        if (outcome != EndpointOutcome.SUCCESS) {
+            from.publishEvents();
+        }
+        if (binding != null) {
+            binding.endTry(at);
+        }
+    }
+
+    /** Endpoints chosen so far. */
+    int tries() {
+        return tried.count();
+    }
+
+    /** The endpoint that was chosen last; null if none was. */
+    Pool.@Nullable Endpoint last() {
+        return last;
+    }
+
+    /**
+     * The Set-Cookie value that makes the client come back to the last endpoint; null if it needs none.
+     *
+     * @param secure whether the client came over TLS: then its cookie must not travel without
+     */
+    @Nullable
+    ByteSink cookie(boolean secure) {
+        Pool.Endpoint named = last;
+        if (!setsCookie || pool == null || named == null) {
+            return null;
+        }
+        StickyCookies cookies = pool.cookies();
+        if (cookies == null || !(pool.pool().persistence() instanceof Pool.Persistence.SignedCookie signed)) {
+            return null;
+        }
+        return worker.persistenceCookie(cookies, signed, named.id(), secure);
+    }
+}

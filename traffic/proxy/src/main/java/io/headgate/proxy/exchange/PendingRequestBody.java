@@ -1,0 +1,58 @@
+package io.headgate.proxy.exchange;
+
+import io.headgate.proxy.upstream.UpstreamStream;
+import io.headgate.proxy.worker.ProxyWorker;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayDeque;
+
+/**
+ * The content of a request that has come before an endpoint takes it. Bounded by whoever adds to it, who tells the
+ * client to wait. Confined to one event loop, and used for one request after the other.
+ */
+final class PendingRequestBody {
+    private final ProxyWorker worker;
+    private final ArrayDeque<ByteBuf> parts = new ArrayDeque<>(2);
+
+    PendingRequestBody(ProxyWorker worker) {
+        this.worker = worker;
+    }
+
+    /** Adds {@code data}, which is owned from now on. */
+    void add(ByteBuf data) {
+        parts.addLast(data);
+    }
+
+    /**
+     * Adds a copy of {@code data}, for content that waits for long: as it was read it would keep the whole buffer that
+     * it was read into, and clients may send single bytes. Not after {@link #add}.
+     */
+    void copy(ByteBuf data) {
+        if (parts.isEmpty()) {
+            parts.addLast(worker.allocator().directBuffer(data.readableBytes()));
+        }
+        parts.getLast().writeBytes(data);
+    }
+
+    boolean isEmpty() {
+        return parts.isEmpty();
+    }
+
+    /** Returns the number of buffered bytes. */
+    int bytes() {
+        return parts.stream().mapToInt(ByteBuf::readableBytes).sum();
+    }
+
+    /** Sends everything. */
+    void sendTo(UpstreamStream to) {
+        for (ByteBuf data = parts.pollFirst(); data != null; data = parts.pollFirst()) {
+            to.sendData(data);
+        }
+    }
+
+    /** Throws everything away. */
+    void release() {
+        for (ByteBuf data = parts.pollFirst(); data != null; data = parts.pollFirst()) {
+            data.release();
+        }
+    }
+}

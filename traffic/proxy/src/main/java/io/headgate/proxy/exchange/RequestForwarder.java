@@ -1,0 +1,692 @@
+package io.headgate.proxy.exchange;
+
+import io.headgate.balance.Balancer;
+import io.headgate.balance.EndpointOutcome;
+import io.headgate.http.BodyFraming;
+import io.headgate.http.RequestHead;
+import io.headgate.http.RequestMethod;
+import io.headgate.http.ResponseHead;
+import io.headgate.http.Trailers;
+import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.message.ByteSink;
+import io.headgate.proxy.message.LocalResponse;
+import io.headgate.proxy.message.WebSocketHandshake;
+import io.headgate.proxy.route.Route;
+import io.headgate.proxy.upstream.AttemptFailure;
+import io.headgate.proxy.upstream.ConnectionPool;
+import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.upstream.UpstreamCallback;
+import io.headgate.proxy.upstream.UpstreamStream;
+import io.headgate.proxy.worker.DownstreamConnection;
+import io.headgate.proxy.worker.FilterChain;
+import io.headgate.proxy.worker.HeldQueue;
+import io.headgate.proxy.worker.HeldRequests;
+import io.headgate.proxy.worker.ProxyWorker;
+import io.netty.buffer.ByteBuf;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The way of one {@link Exchange} to an endpoint and back: tries one endpoint after another where that is allowed, and
+ * carries bodies both ways with back-pressure. Confined to one event loop, and used for one request after the other.
+ *
+ * <pre>
+ *            depart                    attach               response head              response end
+ *   IDLE ───────────► WAITING ───────────────────► SENT ───────────────────► RESPONDING ───────────► IDLE
+ *     ▲                  │  ▲ retry                  │ │ 101                       │
+ *     │   local response │  └───────────────────────┘ └─────────► TUNNEL          │ failure: the client's connection or
+ *     └──────────────────┴──────────────────────────────────────────┴──────────────┘ stream is cut, never completed
+ * </pre>
+ *
+ * <p>A request that a filter holds or suspends is HELD between IDLE and WAITING, and can end as WAITING can.
+ */
+public final class RequestForwarder extends TimerWheel.Timer implements UpstreamCallback, HeldRequests.Request {
+    /**
+     * A tunnel without traffic in either direction is closed after this: half of what stateful firewalls commonly
+     * allow. A response may be silent for as long as it likes, as streams of events are: whether the endpoint is still
+     * there is for keep-alive probes to find out.
+     */
+    private static final long TUNNEL_IDLE_NANOS = 3_600_000_000_000L;
+
+    /**
+     * How much of a held request's body is buffered before reading pauses: HTTP/2's default flow-control window.
+     * Reading continues until then because that is the only way to notice that the client has left.
+     */
+    private static final int HELD_BYTES = 65_535;
+
+    private enum State {
+        /** No request. */
+        IDLE,
+        /** A filter has held or suspended the request; no endpoint has been picked. */
+        HELD,
+        /** No connection yet. */
+        WAITING,
+        /** The head has gone to the endpoint. */
+        SENT,
+        /** The response head has gone to the client. */
+        RESPONDING,
+        /** After 101: bytes pass both ways. */
+        TUNNEL
+    }
+
+    private final ProxyWorker worker;
+    private final Exchange exchange;
+    private final Downstream front;
+    private final EndpointSelector choice;
+    private final RetryState tries = new RetryState();
+    private final RetainedRequestHead head;
+    private State state = State.IDLE;
+
+    // The request; meaningful unless IDLE.
+    private RequestMethod method = RequestMethod.OTHER;
+    private long perTryTimeoutNanos;
+    /** Whether the endpoint is picked after a wait, when the pool may have changed. */
+    private boolean isDeferred;
+
+    private boolean requestChunked;
+    private boolean rawRequest;
+    private boolean requestHasBody;
+    private boolean requestComplete;
+    private boolean bodySent;
+    private boolean expectsUpgrade;
+    private @Nullable WebSocketHandshake webSocket;
+    /** Null before the first request whose content had to wait. */
+    private @Nullable PendingRequestBody content;
+    /** Fields behind the content, if that is complete before an endpoint takes it. */
+    private @Nullable Trailers trailers;
+    /** Null unless HELD. */
+    private HeldQueue<HeldRequests.Held>.@Nullable Ticket ticket;
+
+    // The present try; meaningful in WAITING and later.
+    /**
+     * A connection failed under the last try: an endpoint that has just closed its idle ones would fail the next in the
+     * same way.
+     */
+    private boolean wantsNewConnection;
+
+    private @Nullable UpstreamStream back;
+    /** A connection being made for this caller. */
+    private @Nullable UpstreamStream connecting;
+    /** Where this caller stands in a queue. */
+    private @Nullable ConnectionPool waitingAt;
+
+    private long tryStartNanos;
+    private long headLatencyNanos;
+
+    // The response.
+    private boolean requestEnded;
+    private boolean responseEnded;
+
+    RequestForwarder(ProxyWorker worker, Exchange exchange, Downstream front) {
+        this.worker = worker;
+        this.exchange = exchange;
+        this.front = front;
+        choice = new EndpointSelector(worker);
+        head = new RetainedRequestHead(worker);
+    }
+
+    boolean active() {
+        return state != State.IDLE;
+    }
+
+    /** Whether the request waits without an endpoint, so that nobody has work with it if its client leaves. */
+    boolean held() {
+        return state == State.HELD;
+    }
+
+    boolean tunnel() {
+        return state == State.TUNNEL;
+    }
+
+    EndpointSelector choice() {
+        return choice;
+    }
+
+    long headLatencyNanos() {
+        return headLatencyNanos;
+    }
+
+    boolean requestComplete() {
+        return requestComplete;
+    }
+
+    @Override
+    public RequestMethod method() {
+        return method;
+    }
+
+    @Override
+    public boolean wantsNewConnection() {
+        return wantsNewConnection;
+    }
+
+    @Override
+    public boolean upgradeRequested() {
+        return expectsUpgrade;
+    }
+
+    @Override
+    public @Nullable WebSocketHandshake webSocket() {
+        return webSocket;
+    }
+
+    @Override
+    public boolean rawRequest() {
+        return rawRequest;
+    }
+
+    @Override
+    public boolean encodeRequestChunks() {
+        return requestChunked && !rawRequest;
+    }
+
+    @Override
+    public boolean rawResponse() {
+        return front.takesRawChunks() && back != null && back.takesRawChunks();
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Begin and end.
+
+    /** Forgets the last request, which has ended. */
+    void clear() {
+        choice.clear();
+        headLatencyNanos = 0;
+    }
+
+    /**
+     * Takes over a request, and buffers its body from now on. {@link #target} follows or, for a suspended request,
+     * {@link #hold}.
+     *
+     * @param isHeld whether the request waits before an endpoint is picked
+     */
+    void begin(Route route, RequestHead request, boolean isHeld, long startNanos) {
+        isDeferred = isHeld;
+        state = State.WAITING;
+        method = request.method();
+        perTryTimeoutNanos = route.perTryTimeoutNanos();
+        requestChunked = request.framing() == BodyFraming.CHUNKED;
+        rawRequest = false;
+        requestHasBody = request.framing() != BodyFraming.NONE
+                && !(request.framing() == BodyFraming.LENGTH && request.contentLength() == 0);
+        requestComplete = !requestHasBody;
+        expectsUpgrade = request.upgradeRequested();
+        webSocket = expectsUpgrade && !requestHasBody && WebSocketHandshake.isRequested(request)
+                ? new WebSocketHandshake(request)
+                : null;
+        bodySent = false;
+        requestEnded = false;
+        responseEnded = false;
+        wantsNewConnection = false;
+        tries.begin(route, method, startNanos);
+    }
+
+    /** Sets the request's pool, and writes the head for its endpoints. {@link #depart} or {@link #hold} follows. */
+    void target(Pool pool, Route route, RequestHead request, DownstreamConnection client, long idHigh, long idLow) {
+        rawRequest = requestChunked && !isDeferred && front.takesRawChunks() && pool.protocol() == Pool.Protocol.HTTP1;
+        ByteSink out = worker.headSink();
+        RequestHeadWriter.write(out, request, client.path(), route, client.client(), idHigh, idLow);
+        head.keep(out);
+        choice.begin(worker.pool(pool), route, request, client, isDeferred);
+    }
+
+    /** Sets out for the first endpoint. */
+    void depart(long nowNanos) {
+        choice.requirePool().retryBudget().requestStarted(nowNanos);
+        dispatch(nowNanos);
+    }
+
+    /** Queues the request. The wait counts only towards the timeout of the whole exchange. */
+    void hold(FilterResult.Hold terms, long nowNanos) {
+        state = State.HELD;
+        ticket = worker.held().hold(this, terms, nowNanos);
+        if (ticket == null) {
+            LocalResponse rejection = terms.rejection();
+            exchange.reply(rejection == null ? queueFull() : rejection);
+        } else if (content != null && !content.isEmpty() && !ticket.addContent(content.bytes())) {
+            // The body that was buffered during a suspension does not fit into this queue.
+            exchange.reply(queueFull());
+        } else {
+            arm();
+        }
+    }
+
+    /** Removes the request from its queue, if it is in one. */
+    void leaveQueue() {
+        if (ticket != null) {
+            ticket.leave();
+            ticket = null;
+        }
+    }
+
+    private static LocalResponse queueFull() {
+        return LocalResponse.error(503, "overloaded").with("retry-after", "1");
+    }
+
+    @Override
+    public @Nullable String poolName() {
+        FilterChain suspended = exchange.suspended();
+        return suspended != null
+                ? suspended.poolName()
+                : choice.requirePool().pool().name();
+    }
+
+    @Override
+    public void goOn(long nowNanos) {
+        ticket = null;
+        if (exchange.suspended() != null) {
+            exchange.resume(_ -> FilterResult.CONTINUE, nowNanos);
+        } else if (choice.renewPool()) {
+            exchange.dequeued();
+            depart(nowNanos);
+        } else {
+            exchange.reply(LocalResponse.error(503, "no-endpoint"));
+        }
+    }
+
+    @Override
+    public void refuse(LocalResponse answer) {
+        ticket = null;
+        exchange.reply(answer);
+    }
+
+    /** The client wants no answer any more. */
+    void cancel(long nowNanos) {
+        abandonTry();
+        choice.end(EndpointOutcome.CANCELLED, headLatencyNanos, nowNanos);
+    }
+
+    /** Frees what is held for the request. */
+    void end() {
+        state = State.IDLE;
+        leaveQueue();
+        head.release();
+        if (content != null) {
+            content.release();
+        }
+        trailers = null;
+        tries.end();
+        worker.wheel().disarm(this);
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Tries.
+
+    private void dispatch(long nowNanos) {
+        state = State.WAITING;
+        tryStartNanos = nowNanos;
+        if (rawRequest && choice.requirePool().pool().protocol() != Pool.Protocol.HTTP1) {
+            // The pool has changed since the request came, and HTTP/2 endpoints would take chunk framing for content.
+            exchange.reply(LocalResponse.error(503, "no-endpoint"));
+            return;
+        }
+        int index = choice.next(nowNanos);
+        if (index < 0) {
+            exchange.reply(LocalResponse.error(503, index == Balancer.FULL ? "overloaded" : "no-endpoint"));
+            return;
+        }
+        armPhase(nowNanos + choice.requirePool().pool().timeouts().connect().toNanos());
+        choice.upstream().acquire(this);
+    }
+
+    @Override
+    public void connecting(UpstreamStream back) {
+        connecting = back;
+        pauseRequest();
+    }
+
+    @Override
+    public void waiting(ConnectionPool upstream) {
+        waitingAt = upstream;
+        pauseRequest();
+    }
+
+    private void pauseRequest() {
+        if (!requestComplete) {
+            front.pauseRequest();
+        }
+    }
+
+    @Override
+    public void attach(UpstreamStream back) {
+        this.back = back;
+        connecting = null;
+        waitingAt = null;
+        state = State.SENT;
+        back.sendHead(head.give(/* isFirst= */ choice.tries() == 1, tries.isLast()), !requestHasBody);
+        if (requestHasBody) {
+            sendContent(back);
+        }
+        back.flush();
+        if (requestComplete) {
+            armResponseTimeout(System.nanoTime());
+        } else {
+            disarmPhase();
+            if (back.writable()) {
+                front.resumeRequest();
+            }
+        }
+    }
+
+    /** Sends what has come of the content. */
+    private void sendContent(UpstreamStream to) {
+        PendingRequestBody waiting = content;
+        if (waiting != null) {
+            bodySent |= !waiting.isEmpty();
+            waiting.sendTo(to);
+        }
+        if (requestComplete) {
+            to.sendEnd(trailers);
+            trailers = null;
+        }
+    }
+
+    @Override
+    public void tryFailed(AttemptFailure failure) {
+        back = null;
+        connecting = null;
+        waitingAt = null;
+        if (state == State.IDLE) {
+            return;
+        }
+        long nowNanos = System.nanoTime();
+        EndpointOutcome outcome = switch (failure) {
+            case CONNECT -> EndpointOutcome.CONNECT_FAILURE;
+            case RESET, BAD_RESPONSE, TIMEOUT -> EndpointOutcome.FAILURE;
+            case OVERLOADED, REFUSED, TRAILERS_TOO_LARGE, WEBSOCKET_NOT_SUPPORTED -> EndpointOutcome.CANCELLED;
+        };
+        choice.end(outcome, headLatencyNanos, nowNanos);
+        if (state == State.RESPONDING || state == State.TUNNEL) {
+            exchange.cut(failure.reason(), nowNanos);
+        } else if (tries.takeAnother(failure, bodySent, choice.requirePool().retryBudget(), nowNanos)
+                && (!failure.mayHaveArrived() || exchange.admitsRetry(nowNanos))) {
+            wantsNewConnection = failure == AttemptFailure.RESET;
+            retry(nowNanos);
+        } else {
+            exchange.reply(LocalResponse.error(failure.status(), failure.reason()));
+        }
+    }
+
+    private void retry(long nowNanos) {
+        exchange.retried();
+        dispatch(nowNanos);
+    }
+
+    private void abandonTry() {
+        UpstreamStream from = back;
+        UpstreamStream making = connecting;
+        ConnectionPool queue = waitingAt;
+        back = null;
+        connecting = null;
+        waitingAt = null;
+        if (from != null) {
+            from.cancel();
+        }
+        if (making != null) {
+            making.cancel();
+        }
+        if (queue != null) {
+            queue.forget(this);
+        }
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // The request's body.
+
+    /** Part of the request body, or of a tunnel's bytes. Owned by the callee. */
+    void requestData(ByteBuf data) {
+        UpstreamStream to = back;
+        if (to != null) {
+            bodySent = true;
+            to.sendData(data);
+            if (!to.writable()) {
+                front.pauseRequest();
+            }
+            if (state == State.TUNNEL) {
+                armTunnelIdle(System.nanoTime());
+            }
+        } else if (state == State.WAITING) {
+            content().add(data);
+            front.pauseRequest();
+        } else {
+            if (ticket != null) {
+                keep(data, ticket);
+            }
+            data.release();
+        }
+    }
+
+    private PendingRequestBody content() {
+        PendingRequestBody waiting = content;
+        if (waiting == null) {
+            waiting = new PendingRequestBody(worker);
+            content = waiting;
+        }
+        return waiting;
+    }
+
+    private void keep(ByteBuf data, HeldQueue<HeldRequests.Held>.Ticket at) {
+        if (!at.addContent(data.readableBytes())) {
+            exchange.reply(queueFull());
+            return;
+        }
+        content().copy(data);
+        if (at.bytes() >= HELD_BYTES) {
+            front.pauseRequest();
+        }
+    }
+
+    /** The request body, or the client's direction of a tunnel, is complete. */
+    void requestEnd(@Nullable Trailers behind) {
+        // A 101 may come before the end of the body; only the end after that is the tunnel's.
+        boolean endsTunnel = state == State.TUNNEL && requestComplete;
+        requestComplete = true;
+        UpstreamStream to = back;
+        if (endsTunnel) {
+            requestEnded = true;
+            if (to != null) {
+                to.sendEnd(null);
+            }
+            endTunnelIfBothEnded();
+        } else if (to != null) {
+            to.sendEnd(behind);
+            if (state == State.SENT) {
+                armResponseTimeout(System.nanoTime());
+            }
+        } else if (state == State.WAITING || state == State.HELD) {
+            trailers = behind;
+        }
+    }
+
+    void flushRequest() {
+        UpstreamStream to = back;
+        if (to != null) {
+            to.flush();
+        }
+    }
+
+    @Override
+    public void backWritable() {
+        if (requestHasBody || state == State.TUNNEL) {
+            front.resumeRequest();
+        }
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // The response.
+
+    @Override
+    public void responseHead(ResponseHead response, ByteBuf in, int bodyFrom, int bodyLength, boolean end) {
+        int code = response.status();
+        if (code < 200 && code != 101) {
+            front.informational(response);
+            return;
+        }
+        long nowNanos = System.nanoTime();
+        headLatencyNanos = nowNanos - tryStartNanos;
+        choice.responded(response);
+        if (code == 429 || code == 503) {
+            exchange.refusedByEndpoint(response);
+        }
+        if (requestComplete
+                && tries.takeAnother(code, bodySent, choice.requirePool().retryBudget(), nowNanos)
+                && exchange.admitsRetry(nowNanos)) {
+            if (end) {
+                back = null;
+            } else {
+                abandonTry();
+            }
+            choice.end(EndpointOutcome.FAILURE, headLatencyNanos, nowNanos);
+            retry(nowNanos);
+            return;
+        }
+        state = code == 101 ? State.TUNNEL : State.RESPONDING;
+        head.release();
+        if (end) {
+            endpointIsDone(code, nowNanos);
+            exchange.responseHead(response, in, bodyFrom, bodyLength, /* end= */ true, nowNanos);
+        } else {
+            exchange.responseHead(response, in, bodyFrom, bodyLength, /* end= */ false, nowNanos);
+            if (state == State.TUNNEL) {
+                armTunnelIdle(nowNanos);
+            } else {
+                disarmPhase();
+            }
+            pauseIfFrontIsFull();
+        }
+    }
+
+    /** The response is complete as far as the endpoint is concerned. */
+    private void endpointIsDone(int status, long nowNanos) {
+        back = null;
+        choice.end(status >= 500 ? EndpointOutcome.FAILURE : EndpointOutcome.SUCCESS, headLatencyNanos, nowNanos);
+    }
+
+    @Override
+    public void responseData(ByteBuf data) {
+        exchange.responseData(data);
+        if (state == State.TUNNEL) {
+            armTunnelIdle(System.nanoTime());
+        }
+        pauseIfFrontIsFull();
+    }
+
+    private void pauseIfFrontIsFull() {
+        UpstreamStream from = back;
+        if (from != null && !front.writable()) {
+            from.pauseResponse();
+            // From here on it is the client that is slow, and the front that watches it.
+            disarmPhase();
+        }
+    }
+
+    void frontWritable() {
+        UpstreamStream from = back;
+        if (from != null) {
+            from.resumeResponse();
+            if (state == State.TUNNEL) {
+                armTunnelIdle(System.nanoTime());
+            }
+        }
+    }
+
+    @Override
+    public void responseEnd(@Nullable Trailers trailers) {
+        if (state == State.TUNNEL) {
+            responseEnded = true;
+            front.end(null);
+            endTunnelIfBothEnded();
+            return;
+        }
+        long nowNanos = System.nanoTime();
+        endpointIsDone(exchange.status(), nowNanos);
+        exchange.responseEnd(trailers, nowNanos);
+    }
+
+    private void endTunnelIfBothEnded() {
+        if (requestEnded && responseEnded) {
+            abandonTry();
+            long nowNanos = System.nanoTime();
+            choice.end(EndpointOutcome.SUCCESS, headLatencyNanos, nowNanos);
+            exchange.cut(/* why= */ null, nowNanos);
+        }
+    }
+
+    @Override
+    public void flushResponse() {
+        front.flush();
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Time.
+
+    private void armResponseTimeout(long nowNanos) {
+        armPhase(nowNanos
+                + (perTryTimeoutNanos > 0
+                        ? perTryTimeoutNanos
+                        : choice.requirePool().pool().timeouts().response().toNanos()));
+    }
+
+    private void armPhase(long deadlineNanos) {
+        tries.limitPhase(deadlineNanos);
+        arm();
+    }
+
+    /** Something has passed through a tunnel. */
+    private void armTunnelIdle(long nowNanos) {
+        armPhase(nowNanos + TUNNEL_IDLE_NANOS);
+    }
+
+    private void disarmPhase() {
+        tries.unlimitPhase();
+        arm();
+    }
+
+    private void arm() {
+        if (tries.isTimed()) {
+            worker.wheel().arm(this, tries.wakeNanos());
+        } else {
+            worker.wheel().disarm(this);
+        }
+    }
+
+    @Override
+    public void expired(long nowNanos) {
+        if (state == State.IDLE) {
+            return;
+        }
+        RetryState.Expired expired = tries.expired(nowNanos);
+        if (state == State.TUNNEL && expired != RetryState.Expired.NOTHING) {
+            // A tunnel's length and its silence are up to both peers, so neither is a failure of the endpoint.
+            cancel(nowNanos);
+        }
+        switch (expired) {
+            case NOTHING -> arm();
+            case PHASE -> phaseExpired();
+            case WHOLE -> wholeExpired(nowNanos);
+        }
+    }
+
+    private void phaseExpired() {
+        ConnectionPool queue = waitingAt;
+        boolean overloaded = queue != null && !queue.connecting();
+        AttemptFailure failure = state == State.WAITING
+                ? (overloaded ? AttemptFailure.OVERLOADED : AttemptFailure.CONNECT)
+                : AttemptFailure.TIMEOUT;
+        abandonTry();
+        tryFailed(failure);
+        front.flush();
+    }
+
+    private void wholeExpired(long nowNanos) {
+        boolean responding = state == State.RESPONDING || state == State.TUNNEL;
+        abandonTry();
+        choice.end(EndpointOutcome.FAILURE, headLatencyNanos, nowNanos);
+        if (responding) {
+            exchange.cut("timeout", nowNanos);
+        } else {
+            exchange.reply(LocalResponse.error(504, "timeout"));
+            front.flush();
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package io.headgate.proxy.exchange;
+
+import io.headgate.http.HeaderId;
+import io.headgate.http.RequestHead;
+import io.headgate.http.RequestMethod;
+import io.headgate.http.RequestPath;
+import io.headgate.http.TargetForm;
+import io.headgate.proxy.message.LocalResponse;
+import io.headgate.proxy.route.HttpListener;
+import io.headgate.proxy.route.Route;
+import io.headgate.proxy.route.RouteAction;
+import io.headgate.proxy.route.VirtualHost;
+import io.headgate.proxy.stats.ListenerStats;
+import io.headgate.proxy.worker.DownstreamConnection;
+import io.headgate.proxy.worker.HttpWorkerListener;
+import io.headgate.proxy.worker.ProxyWorker;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the route of a request by its host and path. Stateless. */
+final class Router {
+    /** To {@code OPTIONS *}, which asks whether there is a server at all (RFC 9110 section 9.3.7). */
+    private static final LocalResponse SERVER_IS_THERE = LocalResponse.fixed(200, "text/plain", new byte[0]);
+
+    private Router() {}
+
+    /**
+     * Returns the request's route, or null after sending a local response on {@code exchange}. Parses the request's
+     * path into {@code client.path()}.
+     */
+    static @Nullable Route findOrReply(
+            ProxyWorker worker,
+            HttpWorkerListener at,
+            RequestHead request,
+            DownstreamConnection client,
+            Exchange exchange) {
+        if (request.targetForm() == TargetForm.AUTHORITY) {
+            return reply(exchange, LocalResponse.error(501, "connect-not-supported", /* close= */ true));
+        }
+        if (request.targetForm() == TargetForm.ASTERISK || isLastHop(request)) {
+            return reply(exchange, SERVER_IS_THERE);
+        }
+        RequestPath path = client.path();
+        int pathLength = request.pathEnd() - request.pathStart();
+        if (!path.parsePlain(request.bytes(), request.pathStart(), request.pathEnd())
+                && !path.parse(worker.pathScratch(RequestPath.scratchBytes(pathLength)))) {
+            return reply(exchange, LocalResponse.error(400, "bad-path"));
+        }
+        HttpListener listener = at.listener();
+        RouteAction.Redirect redirectAll = listener.redirect();
+        if (redirectAll != null && !client.client().isSecure()) {
+            return reply(exchange, Redirects.answer(redirectAll, client, request, /* matchedPrefixLength= */ -1));
+        }
+        VirtualHost host = listener.hosts().find(request.bytes(), request.hostStart(), request.hostEnd());
+        if (host == null || !client.servesHost(request)) {
+            return reply(exchange, LocalResponse.error(421, "no-host"));
+        }
+        Route route = host.routes().find(request, path);
+        if (route == null) {
+            return reply(exchange, withoutRoute(path, at.stats()));
+        }
+        return route.leadsOut(path) ? reply(exchange, LocalResponse.error(400, "ambiguous-path")) : route;
+    }
+
+    private static @Nullable Route reply(Exchange exchange, LocalResponse response) {
+        exchange.reply(response);
+        return null;
+    }
+
+    private static LocalResponse withoutRoute(RequestPath path, ListenerStats stats) {
+        if (path.isUndecided()) {
+            stats.undecided++;
+            return LocalResponse.error(400, "regex-gave-up");
+        }
+        return path.isAmbiguous() ? LocalResponse.error(400, "ambiguous-path") : LocalResponse.error(404, "no-route");
+    }
+
+    /** Whether a client that counts proxies wants this one to answer (RFC 9110 section 7.6.2). */
+    private static boolean isLastHop(RequestHead request) {
+        if (request.method() != RequestMethod.OPTIONS) {
+            return false;
+        }
+        int i = request.find(HeaderId.MAX_FORWARDS);
+        return i >= 0
+                && request.valueEnd(i) - request.valueStart(i) == 1
+                && request.bytes()[request.valueStart(i)] == '0';
+    }
+}

@@ -1,0 +1,426 @@
+package io.headgate.proxy.health;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.headgate.preamble.ProxyProtocolHeader;
+import io.headgate.proxy.io.IoTransport;
+import io.headgate.proxy.upstream.ConnectFailureText;
+import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.upstream.Pool.HealthCheck;
+import io.headgate.proxy.upstream.UpstreamChannelInitializer;
+import io.headgate.proxy.upstream.UpstreamStream;
+import io.headgate.proxy.upstream.UpstreamTls;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.EventLoop;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
+import io.netty.handler.codec.http2.Http2DataFrame;
+import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2HeadersFrame;
+import io.netty.handler.codec.http2.Http2MultiplexHandler;
+import io.netty.handler.codec.http2.Http2ResetFrame;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2StreamChannel;
+import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.NetUtil;
+import io.netty.util.ReferenceCountUtil;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends one health probe over a connection of its own, and reads what a request would be answered with. Confined to the
+ * prober's event loop.
+ */
+final class ConnectionProbe {
+    private static final int MAX_BODY_BYTES = 64 * 1024;
+    /** The last handler of every pipeline. */
+    private static final String LAST = "last";
+
+    private static final String USER_AGENT = "headgate-health";
+
+    private final Consumer<@Nullable String> result;
+    private final Channel channel;
+    private boolean done;
+
+    private ConnectionProbe(Channel channel, Consumer<@Nullable String> result) {
+        this.channel = channel;
+        this.result = result;
+        channel.pipeline().addLast(LAST, new Failures());
+    }
+
+    /**
+     * Called on {@code loop}.
+     *
+     * @param result gets null when the endpoint passed, otherwise why not; once, on {@code loop}
+     */
+    static void send(
+            EventLoop loop,
+            IoTransport transport,
+            Pool pool,
+            InetSocketAddress address,
+            HealthCheck.Probe.Stream kind,
+            ProxyProtocolHeader.@Nullable Version proxyHeader,
+            Duration timeout,
+            Consumer<@Nullable String> result) {
+        UpstreamTls tls = pool.tls();
+        ChannelFuture connected = new Bootstrap()
+                .group(loop)
+                .channel(transport.socketChannel())
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.min(Integer.MAX_VALUE, timeout.toMillis() + 1))
+                .handler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        if (proxyHeader != null) {
+                            channel.pipeline().addLast(new ProxyHeaderSender(proxyHeader));
+                        }
+                        if (tls != null) {
+                            SslHandler ssl =
+                                    tls.newHandler(channel.alloc(), address.getHostString(), address.getPort());
+                            ssl.setHandshakeTimeoutMillis(timeout.toMillis() + 1);
+                            channel.pipeline().addLast(ssl);
+                        }
+                    }
+                })
+                .connect(address);
+        ConnectionProbe probe = new ConnectionProbe(connected.channel(), result);
+        ChannelFuture ready = tls == null ? connected : UpstreamChannelInitializer.afterHandshake(connected);
+        ready.addListener(_ -> {
+            if (!ready.isSuccess()) {
+                probe.finish(ConnectFailureText.of(ready.cause()));
+                return;
+            }
+            switch (kind) {
+                case HealthCheck.Probe.Tcp() -> probe.finish(null);
+                case HealthCheck.Probe.Http http -> {
+                    switch (pool.protocol()) {
+                        case HTTP1 -> probe.http(http, address);
+                        case HTTP2 -> probe.http2(http, address);
+                    }
+                }
+                case HealthCheck.Probe.Grpc grpc -> probe.grpc(grpc, address);
+            }
+        });
+        var guard = loop.schedule(
+                () -> probe.finish("no answer within " + timeout.toMillis() + " ms"),
+                timeout.toNanos(),
+                java.util.concurrent.TimeUnit.NANOSECONDS);
+        connected.channel().closeFuture().addListener(_ -> {
+            guard.cancel(false);
+            // A connection that could not be made closes, too; the cause is told first.
+            loop.execute(() -> probe.finish("connection closed without an answer"));
+        });
+    }
+
+    /** Writes the PROXY header as part of connecting, so that it precedes the probe and any TLS handshake. */
+    private static final class ProxyHeaderSender extends ChannelOutboundHandlerAdapter {
+        private final ProxyProtocolHeader.Version version;
+
+        ProxyHeaderSender(ProxyProtocolHeader.Version version) {
+            this.version = version;
+        }
+
+        @Override
+        public void connect(
+                ChannelHandlerContext context, SocketAddress to, SocketAddress from, ChannelPromise promise) {
+            ChannelPromise connected = context.newPromise();
+            connected.addListener(_ -> {
+                if (connected.isSuccess()) {
+                    var local = (InetSocketAddress) context.channel().localAddress();
+                    byte[] header = ProxyProtocolHeader.writeOwn(version, local, (InetSocketAddress) to);
+                    context.writeAndFlush(Unpooled.wrappedBuffer(header), promise);
+                } else {
+                    promise.tryFailure(connected.cause());
+                }
+            });
+            context.connect(to, from, connected);
+        }
+    }
+
+    private void finish(@Nullable String failure) {
+        if (!done) {
+            done = true;
+            channel.close();
+            result.accept(failure);
+        }
+    }
+
+    /** What nobody else has caught: the end of the pipeline would show it as a mistake in the program. */
+    private final class Failures extends ChannelInboundHandlerAdapter {
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            finish(ConnectFailureText.of(cause));
+        }
+    }
+
+    private void speak(ChannelHandler... handlers) {
+        for (ChannelHandler handler : handlers) {
+            channel.pipeline().addBefore(LAST, null, handler);
+        }
+    }
+
+    private void http(HealthCheck.Probe.Http probe, InetSocketAddress address) {
+        DefaultFullHttpRequest request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, probe.path());
+        request.headers()
+                .set(HttpHeaderNames.HOST, host(probe, address))
+                .set(HttpHeaderNames.USER_AGENT, USER_AGENT)
+                .set(HttpHeaderNames.CONNECTION, "close");
+        HttpDecoderConfig limits = new HttpDecoderConfig()
+                .setMaxInitialLineLength(UpstreamStream.RESPONSE_HEAD_LIMITS.requestLineBytes())
+                .setMaxHeaderSize(UpstreamStream.RESPONSE_HEAD_LIMITS.headBytes());
+        speak(
+                new HttpClientCodec(
+                        limits, /* parseHttpAfterConnectRequest= */ false, /* failOnMissingResponse= */ false),
+                new Http1ResponseHandler(new ResponseCheck(probe)));
+        channel.writeAndFlush(request);
+    }
+
+    private static String host(HealthCheck.Probe.Http probe, InetSocketAddress address) {
+        String host = probe.host();
+        return host == null ? authority(address) : host;
+    }
+
+    /**
+     * As RFC 3986 has it in section 3.2.2: an IPv6 address is in brackets, without the zone that only this machine
+     * knows.
+     */
+    static String authority(InetSocketAddress address) {
+        String host = address.getHostString();
+        return address.getAddress() instanceof Inet6Address ip && NetUtil.isValidIpV6Address(host)
+                ? "[" + NetUtil.toAddressString(ip) + "]:" + address.getPort()
+                : host + ":" + address.getPort();
+    }
+
+    /** Judges a response by its status and, where the probe asks for that, by the beginning of its body. */
+    private final class ResponseCheck {
+        private final HealthCheck.Probe.Http probe;
+        private final ByteArrayOutputStream body = new ByteArrayOutputStream();
+        private boolean interim;
+
+        ResponseCheck(HealthCheck.Probe.Http probe) {
+            this.probe = probe;
+        }
+
+        void head(int status) {
+            interim = status < 200;
+            if (interim) {
+                return;
+            }
+            if (probe.status().stream().noneMatch(range -> range.first() <= status && status <= range.last())) {
+                finish("status " + status + " (expected: " + probe.status() + ")");
+            } else if (probe.body() == null) {
+                finish(null);
+            }
+        }
+
+        void content(ByteBuf data, boolean end) throws IOException {
+            if (interim) {
+                return;
+            }
+            data.readBytes(body, Math.min(data.readableBytes(), MAX_BODY_BYTES - body.size()));
+            if (body.size() == MAX_BODY_BYTES || end) {
+                String wanted = probe.body();
+                boolean there = wanted == null || body.toString(UTF_8).contains(wanted);
+                finish(there ? null : "body without \"" + wanted + "\"");
+            }
+        }
+    }
+
+    private final class Http1ResponseHandler extends SimpleChannelInboundHandler<HttpObject> {
+        private final ResponseCheck verdict;
+
+        Http1ResponseHandler(ResponseCheck verdict) {
+            this.verdict = verdict;
+        }
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, HttpObject part) throws IOException {
+            if (!part.decoderResult().isSuccess()) {
+                finish("malformed response: "
+                        + ConnectFailureText.of(part.decoderResult().cause()));
+                return;
+            }
+            if (part instanceof HttpResponse response) {
+                verdict.head(response.status().code());
+            }
+            if (part instanceof HttpContent content) {
+                verdict.content(content.content(), part instanceof LastHttpContent);
+            }
+        }
+    }
+
+    private void http2(HealthCheck.Probe.Http probe, InetSocketAddress address) {
+        Http2Headers headers = new DefaultHttp2Headers()
+                .method("GET")
+                .scheme(encrypted(channel) ? "https" : "http")
+                .authority(host(probe, address))
+                .path(probe.path())
+                .set("user-agent", USER_AGENT);
+        openStream(
+                new Http2ResponseHandler(new ResponseCheck(probe)),
+                stream -> stream.writeAndFlush(new DefaultHttp2HeadersFrame(headers, /* endStream= */ true)));
+    }
+
+    /** Opens the connection's one stream: with TLS if HTTP/2 was agreed on, without by prior knowledge. */
+    private void openStream(ChannelHandler answer, Consumer<Http2StreamChannel> request) {
+        SslHandler ssl = channel.pipeline().get(SslHandler.class);
+        if (ssl != null && !UpstreamChannelInitializer.agreedOnHttp2(ssl)) {
+            finish(UpstreamChannelInitializer.WITHOUT_HTTP2);
+            return;
+        }
+        speak(
+                Http2FrameCodecBuilder.forClient()
+                        .initialSettings(Http2Settings.defaultSettings()
+                                .maxHeaderListSize(UpstreamStream.RESPONSE_HEAD_LIMITS.headBytes()))
+                        // A probe that is over waits for nothing.
+                        .gracefulShutdownTimeoutMillis(0)
+                        .build(),
+                new Http2MultiplexHandler(new RefuseStreams()));
+        new Http2StreamChannelBootstrap(channel).handler(answer).open().addListener(opened -> {
+            if (opened.isSuccess()) {
+                request.accept((Http2StreamChannel) opened.getNow());
+            } else {
+                finish(ConnectFailureText.of(opened.cause()));
+            }
+        });
+    }
+
+    private void grpc(HealthCheck.Probe.Grpc probe, InetSocketAddress address) {
+        Http2Headers headers = new DefaultHttp2Headers()
+                .method("POST")
+                .scheme(encrypted(channel) ? "https" : "http")
+                .authority(authority(address))
+                .path("/grpc.health.v1.Health/Check")
+                .set("content-type", "application/grpc")
+                .set("te", "trailers")
+                .set("user-agent", USER_AGENT);
+        openStream(new GrpcResponseHandler(), stream -> {
+            stream.write(new DefaultHttp2HeadersFrame(headers));
+            stream.writeAndFlush(
+                    new DefaultHttp2DataFrame(GrpcHealthCodec.request(probe.service()), /* endStream= */ true));
+        });
+    }
+
+    private static boolean encrypted(Channel channel) {
+        return channel.pipeline().get(SslHandler.class) != null;
+    }
+
+    @ChannelHandler.Sharable
+    private static final class RefuseStreams extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelActive(ChannelHandlerContext context) {
+            context.close();
+        }
+    }
+
+    /** What comes on the one stream. */
+    private abstract class StreamAnswer extends ChannelInboundHandlerAdapter {
+        abstract void headers(Http2Headers headers, boolean end) throws IOException;
+
+        abstract void data(ByteBuf data, boolean end) throws IOException;
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object frame) throws IOException {
+            switch (frame) {
+                case Http2HeadersFrame headers -> headers(headers.headers(), headers.isEndStream());
+                case Http2DataFrame data -> {
+                    try {
+                        data(data.content(), data.isEndStream());
+                    } finally {
+                        data.release();
+                    }
+                }
+                case Http2ResetFrame reset -> finish("stream reset: " + reset.errorCode());
+                default -> ReferenceCountUtil.release(frame);
+            }
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof Http2ResetFrame reset) {
+                finish("stream reset: " + reset.errorCode());
+            }
+            context.fireUserEventTriggered(event);
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            finish(ConnectFailureText.of(cause));
+        }
+    }
+
+    private final class Http2ResponseHandler extends StreamAnswer {
+        private final ResponseCheck verdict;
+
+        Http2ResponseHandler(ResponseCheck verdict) {
+            this.verdict = verdict;
+        }
+
+        @Override
+        void headers(Http2Headers headers, boolean end) throws IOException {
+            CharSequence status = headers.status();
+            if (status != null) {
+                verdict.head(HttpResponseStatus.parseLine(status).code());
+            }
+            if (end) {
+                verdict.content(Unpooled.EMPTY_BUFFER, /* end= */ true);
+            }
+        }
+
+        @Override
+        void data(ByteBuf data, boolean end) throws IOException {
+            verdict.content(data, end);
+        }
+    }
+
+    private final class GrpcResponseHandler extends StreamAnswer {
+        private final ByteArrayOutputStream message = new ByteArrayOutputStream();
+
+        @Override
+        void headers(Http2Headers headers, boolean end) {
+            if (end) {
+                CharSequence status = headers.get("grpc-status");
+                finish(
+                        status != null && status.toString().equals("0")
+                                ? GrpcHealthCodec.whyNot(Unpooled.wrappedBuffer(message.toByteArray()))
+                                : "grpc-status " + status);
+            }
+        }
+
+        @Override
+        void data(ByteBuf data, boolean end) throws IOException {
+            data.readBytes(message, Math.min(data.readableBytes(), MAX_BODY_BYTES - message.size()));
+        }
+    }
+}

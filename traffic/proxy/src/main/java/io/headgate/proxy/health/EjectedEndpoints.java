@@ -1,0 +1,45 @@
+package io.headgate.proxy.health;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The endpoints that some worker has ejected, until a check passes that began later: the workers want to hear of that
+ * one, and of no other. Confined to the prober's event loop.
+ */
+final class EjectedEndpoints {
+    private record EjectionPeriod(long sinceNanos, long untilNanos) {}
+
+    private final Map<HealthPeers.Endpoint, EjectionPeriod> suspicions = new HashMap<>();
+
+    /** A worker has ejected an endpoint for {@code length}. */
+    void add(HealthPeers.Endpoint endpoint, Duration length, long nowNanos) {
+        suspicions.put(endpoint, new EjectionPeriod(nowNanos, nowNanos + length.toNanos()));
+    }
+
+    /** Whether an endpoint is still ejected, as far as is known here. */
+    boolean include(HealthPeers.Endpoint endpoint, long nowNanos) {
+        EjectionPeriod suspicion = suspicions.get(endpoint);
+        if (suspicion != null && suspicion.untilNanos - nowNanos <= 0) {
+            suspicions.remove(endpoint);
+            return false;
+        }
+        return suspicion != null;
+    }
+
+    /** A check that began at {@code begunNanos} has passed: whether the endpoint was suspected then, and now is not. */
+    boolean acquit(HealthPeers.Endpoint endpoint, long begunNanos) {
+        EjectionPeriod suspicion = suspicions.get(endpoint);
+        boolean isLater = suspicion != null && begunNanos - suspicion.sinceNanos > 0;
+        if (isLater) {
+            suspicions.remove(endpoint);
+        }
+        return isLater;
+    }
+
+    void retain(Set<HealthPeers.Endpoint> endpoints) {
+        suspicions.keySet().retainAll(endpoints);
+    }
+}

@@ -1,0 +1,116 @@
+package io.headgate.proxy.health;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The two messages of gRPC's health protocol as bytes, each behind gRPC's prefix of five. Stateless.
+ *
+ * <pre>
+ * message HealthCheckRequest { string service = 1; }
+ * message HealthCheckResponse { ServingStatus status = 1; }   // 1 is SERVING
+ * </pre>
+ *
+ * <p>Fields that are not known are skipped, as protobuf asks for: an endpoint may say more than this.
+ */
+final class GrpcHealthCodec {
+    private static final int PREFIX_BYTES = 5;
+    private static final int SERVING = 1;
+
+    /** The key of field 1 as a varint, and as text. */
+    private static final int STATUS = 1 << 3;
+
+    private static final int SERVICE = (1 << 3) | 2;
+
+    private GrpcHealthCodec() {}
+
+    static ByteBuf request(String service) {
+        byte[] name = service.getBytes(UTF_8);
+        ByteBuf fields = Unpooled.buffer();
+        if (name.length > 0) {
+            fields.writeByte(SERVICE);
+            writeVarint(fields, name.length);
+            fields.writeBytes(name);
+        }
+        return Unpooled.buffer(PREFIX_BYTES + fields.readableBytes())
+                .writeByte(0)
+                .writeInt(fields.readableBytes())
+                .writeBytes(fields);
+    }
+
+    private static void writeVarint(ByteBuf out, int value) {
+        int rest = value;
+        for (; rest >= 0x80; rest >>>= 7) {
+            out.writeByte((rest & 0x7f) | 0x80);
+        }
+        out.writeByte(rest);
+    }
+
+    /**
+     * Why an answer says that the service does not serve; null if it does.
+     *
+     * @param answer everything that came; read from its beginning, and left where the message ends
+     */
+    static @Nullable String whyNot(ByteBuf answer) {
+        try {
+            return status(answer) == SERVING ? null : "not serving";
+        } catch (IOException | IndexOutOfBoundsException _) {
+            return "malformed answer (expected: a HealthCheckResponse)";
+        }
+    }
+
+    /** The last one counts, as protobuf has it; none is 0. */
+    private static long status(ByteBuf answer) throws IOException {
+        if (!answer.isReadable()) {
+            return 0;
+        }
+        if (answer.readByte() != 0) {
+            throw new IOException("compressed, though that was not offered");
+        }
+        ByteBuf fields = answer.readSlice(within(answer.readUnsignedInt(), answer));
+        long status = 0;
+        while (fields.isReadable()) {
+            long key = readVarint(fields);
+            if (key == STATUS) {
+                status = readVarint(fields);
+            } else {
+                skip(fields, (int) key & 7);
+            }
+        }
+        return status;
+    }
+
+    private static void skip(ByteBuf fields, int wireType) throws IOException {
+        switch (wireType) {
+            case 0 -> readVarint(fields);
+            case 1 -> fields.skipBytes(Long.BYTES);
+            case 2 -> fields.skipBytes(within(readVarint(fields), fields));
+            case 5 -> fields.skipBytes(Integer.BYTES);
+            default -> throw new IOException("wire type " + wireType + " (expected: 0, 1, 2 or 5)");
+        }
+    }
+
+    /** A length that the answer says, if there is as much of it. */
+    private static int within(long length, ByteBuf answer) throws IOException {
+        if (length < 0 || length > answer.readableBytes()) {
+            throw new IOException("cut short: " + length + " bytes (expected: " + answer.readableBytes() + " at most)");
+        }
+        return (int) length;
+    }
+
+    private static long readVarint(ByteBuf in) throws IOException {
+        long value = 0;
+        for (int shift = 0; shift < Long.SIZE; shift += 7) {
+            byte next = in.readByte();
+            value |= (long) (next & 0x7f) << shift;
+            if (next >= 0) {
+                return value;
+            }
+        }
+        throw new IOException("more than ten bytes of a varint");
+    }
+}

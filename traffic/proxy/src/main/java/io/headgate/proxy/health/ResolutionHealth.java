@@ -1,0 +1,73 @@
+package io.headgate.proxy.health;
+
+import io.headgate.proxy.resolve.EndpointDestination;
+import io.headgate.proxy.resolve.ResolvedHost;
+import io.headgate.proxy.upstream.Pool;
+import io.netty.channel.EventLoop;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Tells the feed which endpoints have an address, of those that have a name. Confined to the prober's event loop. */
+final class ResolutionHealth {
+    private final EventLoop loop;
+    private final HealthFeed feed;
+    private Map<HealthPeers.Endpoint, Followed> followed = new HashMap<>();
+
+    ResolutionHealth(EventLoop loop, HealthFeed feed) {
+        this.loop = loop;
+        this.feed = feed;
+    }
+
+    /** Follows the names of these pools' endpoints, and no others. */
+    void follow(Collection<Pool> pools) {
+        Map<HealthPeers.Endpoint, Followed> before = followed;
+        followed = new HashMap<>();
+        for (Pool pool : pools) {
+            for (Pool.Endpoint endpoint : pool.endpoints()) {
+                if (endpoint.destination() instanceof EndpointDestination.Named(var name, var _)) {
+                    var key = new HealthPeers.Endpoint(pool.name(), endpoint.id());
+                    Followed known = before.get(key);
+                    if (known != null && known.name == name) {
+                        before.remove(key);
+                    } else {
+                        known = new Followed(key, endpoint, name);
+                        // Before it is looked at: no change is missed.
+                        name.follow(known.moved);
+                    }
+                    followed.put(key, known);
+                    known.look();
+                }
+            }
+        }
+        before.values().forEach(gone -> gone.name.leave(gone.moved));
+    }
+
+    private final class Followed {
+        private final HealthPeers.Endpoint key;
+        private final Pool.Endpoint endpoint;
+        private final ResolvedHost name;
+        private final Runnable moved = this::lookOnLoop;
+
+        Followed(HealthPeers.Endpoint key, Pool.Endpoint endpoint, ResolvedHost name) {
+            this.key = key;
+            this.endpoint = endpoint;
+            this.name = name;
+        }
+
+        /** On the name's thread. */
+        private void lookOnLoop() {
+            loop.execute(() -> {
+                if (followed.get(key) == this) {
+                    look();
+                }
+            });
+        }
+
+        void look() {
+            if (name.isLookedFor()) {
+                feed.located(key, !name.addresses().isEmpty(), endpoint.whereabouts());
+            }
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package io.headgate.proxy.http1;
+
+import io.headgate.http.ChunkedScanner;
+import io.headgate.http.Trailers;
+import io.headgate.proxy.message.ByteSink;
+import io.headgate.proxy.worker.ProxyWorker;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Chunked coding (RFC 9112 section 7.1): read from one side, and written where the other has none. */
+final class ChunkedCoding {
+    /** Payloads up to this size are copied between their framing: one buffer instead of three. */
+    private static final int COPY_BYTES = 8192;
+
+    private static final byte[] CRLF = {'\r', '\n'};
+    private static final byte[] LAST = {'0', '\r', '\n'};
+
+    /** Takes content as it is read. */
+    interface Receiver {
+        /**
+         * Part of the content; owned by the callee.
+         *
+         * @return whether the rest is still wanted
+         */
+        boolean content(ByteBuf data);
+    }
+
+    private ChunkedCoding() {}
+
+    /**
+     * Reads what {@code in} holds of a chunked body and passes it on: the payload alone, or as it came, framing
+     * included, but for extensions and trailer fields. After {@code END} the latter are {@link #unwritten}.
+     *
+     * @return {@code MORE} when all of {@code in} was used; {@code END} when the body ended, {@code in} standing behind
+     *     it; {@code DATA} when {@code to} wants no more, {@code in} standing behind what it was told; {@code INVALID},
+     *     all of {@code in} thrown away
+     */
+    static ChunkedScanner.Step read(ByteBuf in, ChunkedScanner scanner, boolean raw, Receiver to) {
+        int readable = in.readableBytes();
+        ByteBuffer bytes = in.internalNioBuffer(in.readerIndex(), readable);
+        int base = bytes.position();
+        int limit = base + readable;
+        int at = base;
+        // Where that begins which is to be passed on as it came; the limit when nothing is.
+        int rawFrom = raw && !scanner.trailersApart() ? base : limit;
+        while (true) {
+            ChunkedScanner.Step step = scanner.step(bytes, at, limit);
+            at = scanner.next();
+            boolean wanted = true;
+            switch (step) {
+                case DATA -> {
+                    if (!raw) {
+                        wanted = pass(in, scanner.dataStart() - base, at - base, to);
+                    }
+                }
+                case EXTENSION -> {
+                    wanted = pass(in, rawFrom - base, scanner.dataStart() - base, to);
+                    rawFrom = raw ? at : limit;
+                }
+                case TRAILERS -> {
+                    wanted = pass(in, rawFrom - base, at - base, to);
+                    rawFrom = limit;
+                }
+                case MORE, END -> {
+                    pass(in, rawFrom - base, at - base, to);
+                    in.skipBytes(at - base);
+                    return step;
+                }
+                case INVALID -> {
+                    in.skipBytes(readable);
+                    return step;
+                }
+            }
+            if (!wanted) {
+                in.skipBytes(at - base);
+                return ChunkedScanner.Step.DATA;
+            }
+        }
+    }
+
+    /** Passes on what lies between two distances from the reader index, if anything does. */
+    private static boolean pass(ByteBuf in, int from, int to, Receiver receiver) {
+        return from >= to || receiver.content(in.retainedSlice(in.readerIndex() + from, to - from));
+    }
+
+    /**
+     * What is still to be written behind a body that {@link #read} passed on; null when it passed {@code raw}, its end
+     * included.
+     */
+    static @Nullable Trailers unwritten(ChunkedScanner scanner, boolean raw) {
+        return raw && !scanner.trailersApart() ? null : scanner.trailers();
+    }
+
+    /** Writes {@code data}, which it owns and which is not empty, as one chunk. */
+    static void write(ChannelHandlerContext context, ProxyWorker worker, ByteBuf data) {
+        int size = data.readableBytes();
+        ByteSink out = worker.headSink();
+        out.putHexDigits(size);
+        out.put(CRLF);
+        if (size <= COPY_BYTES) {
+            ByteBuf chunk = worker.allocator().directBuffer(out.length() + size + 2);
+            chunk.writeBytes(out.bytes(), 0, out.length()).writeBytes(data).writeBytes(CRLF);
+            data.release();
+            context.write(chunk, context.voidPromise());
+        } else {
+            context.write(worker.copyToDirect(out), context.voidPromise());
+            context.write(data, context.voidPromise());
+            out.clear();
+            out.put(CRLF);
+            context.write(worker.copyToDirect(out), context.voidPromise());
+        }
+    }
+
+    /** The last chunk with its trailer fields. */
+    static ByteBuf last(ProxyWorker worker, @Nullable Trailers trailers) {
+        ByteSink out = worker.headSink();
+        out.put(LAST);
+        if (trailers != null) {
+            putFields(out, trailers);
+        }
+        out.put(CRLF);
+        return worker.copyToDirect(out);
+    }
+
+    /** What follows the line of the last chunk. */
+    static ByteBuf trailers(ProxyWorker worker, Trailers trailers) {
+        ByteSink out = worker.headSink();
+        putFields(out, trailers);
+        out.put(CRLF);
+        return worker.copyToDirect(out);
+    }
+
+    private static void putFields(ByteSink out, Trailers trailers) {
+        for (int i = 0; i < trailers.headerCount(); i++) {
+            out.put(trailers.bytes(), trailers.nameStart(i), trailers.nameEnd(i));
+            out.put(':');
+            out.put(' ');
+            out.put(trailers.bytes(), trailers.valueStart(i), trailers.valueEnd(i));
+            out.put(CRLF);
+        }
+    }
+}

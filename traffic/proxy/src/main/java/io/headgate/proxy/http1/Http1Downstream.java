@@ -1,0 +1,976 @@
+package io.headgate.proxy.http1;
+
+import io.headgate.http.BodyFraming;
+import io.headgate.http.ChunkedScanner;
+import io.headgate.http.HeadError;
+import io.headgate.http.RequestHead;
+import io.headgate.http.RequestMethod;
+import io.headgate.http.ResponseHead;
+import io.headgate.http.Trailers;
+import io.headgate.proxy.exchange.Downstream;
+import io.headgate.proxy.exchange.Exchange;
+import io.headgate.proxy.http2.Http2DownstreamConnection;
+import io.headgate.proxy.io.HalfClose;
+import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.message.ByteSink;
+import io.headgate.proxy.message.HeaderEdits;
+import io.headgate.proxy.message.LocalResponse;
+import io.headgate.proxy.message.WebSocketHandshake;
+import io.headgate.proxy.worker.DownstreamConnection;
+import io.headgate.proxy.worker.HttpWorkerListener;
+import io.headgate.proxy.worker.ProxyWorker;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's HTTP/1 connection. Confined to one event loop.
+ *
+ * <pre>
+ *   HEAD ──head──► BODY ──last byte──► WAITING ──response end──► HEAD
+ *     │              │                                            │ no keep-alive, or a body that nobody read
+ *     │ bad head     │ bad chunk            101: TUNNEL           ▼
+ *     └──────────────┴──────────────────────────────────────► LINGERING ──► closed
+ * </pre>
+ *
+ * <p>One request is under way at a time; pipelined ones wait unread, so that answers keep their order and a client
+ * cannot queue work.
+ */
+public final class Http1Downstream extends ChannelInboundHandlerAdapter
+        implements Downstream, ChunkedCoding.Receiver, ProxyWorker.Drainable {
+    /** What is read of a request in one go before its length is known: most heads fit. */
+    private static final int FIRST_LOOK_BYTES = 2048;
+    /** Response bodies up to this size are copied behind the head: one buffer and one write are cheaper than two. */
+    private static final int COPY_BYTES = 8192;
+    /**
+     * After this time without a request a connection keeps nothing that only requests need: at the next tick, when
+     * nobody is at work on the last one any more.
+     */
+    private static final long REST_NANOS = 1_000_000;
+    /** When it is first asked whether the last bytes of a connection are leaving: most have left long before. */
+    private static final long LAST_WRITE_NANOS = 2_000_000_000L;
+
+    private enum State {
+        HEAD,
+        BODY,
+        WAITING,
+        TUNNEL,
+        LINGERING,
+        CLOSED
+    }
+
+    /** How the client finds the end of the response's body. */
+    private enum Ending {
+        /** By what the head says, or it has found it. */
+        KNOWN,
+        /** By chunks as the endpoint made them. */
+        RAW_CHUNKS,
+        /** By chunks that we make. */
+        CHUNKS,
+        /** By the connection's end, as HTTP/1.0 does: only a reset tells it that something is missing. */
+        CLOSE
+    }
+
+    /** The beginning of a head that has not come whole; only then a connection holds a buffer of its own. */
+    private static final class PartialHead {
+        final RequestHead head;
+        byte[] bytes;
+        int length;
+
+        PartialHead(RequestHead head, byte[] bytes, int length) {
+            this.head = head;
+            this.bytes = bytes;
+            this.length = length;
+        }
+    }
+
+    private final class ConnectionTimer extends TimerWheel.Timer {
+        @Override
+        public void expired(long nowNanos) {
+            timedOut(nowNanos);
+        }
+    }
+
+    private final ProxyWorker worker;
+    private final HttpWorkerListener listener;
+    private final DownstreamConnection client;
+    /** Null while the connection is idle: most connections of a front door are. */
+    private @Nullable Exchange exchange;
+
+    private final ConnectionTimer timer = new ConnectionTimer();
+    private @Nullable ChannelHandlerContext context;
+
+    private State state = State.HEAD;
+    private @Nullable PartialHead partial;
+    /**
+     * Bytes that arrived while they could not be used: pipelined requests, or a body that the endpoint cannot take yet.
+     */
+    private @Nullable ByteBuf pending;
+
+    private boolean processing;
+    private boolean requestPaused;
+    /** The client has ended its side, and that is still to be acted upon. */
+    private boolean inputEnded;
+
+    /** No request has been read. */
+    private boolean firstRequest = true;
+
+    /** When a client that asks for nothing more has to leave; meaningful in HEAD. */
+    private long idleUntilNanos;
+
+    // The request under way.
+    private boolean keepAlive;
+    private boolean http11;
+    private boolean headRequest;
+    private long bodyRemaining;
+    private boolean bodyChunked;
+    private @Nullable ChunkedScanner chunks;
+
+    // The response under way.
+    private boolean responseStarted;
+    private Ending ending = Ending.KNOWN;
+    private boolean unflushed;
+    /** The response is a 101. The state becomes TUNNEL once the request's body has been read. */
+    private boolean upgraded;
+    /** Null unless the tunnel is a WebSocket. */
+    private @Nullable WebSocketFrameTracker frames;
+    /** The endpoint's frames stop at the next boundary, or have stopped there, for a Close frame of ours. */
+    private boolean goingAway;
+    /** The endpoint's direction of a tunnel is complete. */
+    private boolean tunnelEnded;
+
+    private long pendingWriteBytes;
+
+    public Http1Downstream(ProxyWorker worker, HttpWorkerListener listener, DownstreamConnection client) {
+        this.worker = worker;
+        this.listener = listener;
+        this.client = client;
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // The channel.
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        this.context = context;
+        worker.opened(this);
+        armIdle(System.nanoTime());
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        ByteBuf in = (ByteBuf) message;
+        ByteBuf before = pending;
+        if (before != null) {
+            pending = null;
+            in = worker.append(before, in);
+        }
+        process(in);
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        flushRequest();
+        flush();
+    }
+
+    private void flushRequest() {
+        Exchange current = exchange;
+        if (current != null) {
+            current.flushRequest();
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        if (context.channel().isWritable()) {
+            if (state == State.BODY) {
+                rearmForBody(System.nanoTime());
+            } else if (state == State.WAITING || state == State.TUNNEL) {
+                worker.wheel().disarm(timer);
+            }
+            Exchange current = exchange;
+            if (current != null) {
+                current.frontWritable();
+            }
+        } else {
+            context.flush();
+            unflushed = false;
+            watchWrites(System.nanoTime());
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            inputEnded = true;
+            actOnInputEnd();
+        }
+        context.fireUserEventTriggered(event);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        if (state != State.CLOSED) {
+            state = State.CLOSED;
+            worker.closed(this);
+            worker.wheel().remove(timer);
+            releasePending();
+            cancel(goingAway ? "drain" : "client-gone", 0);
+            forgetExchange();
+            client.closed();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        worker.connectionError(cause);
+        close();
+    }
+
+    /**
+     * Ends what is over if the client sends no more and everything that it sent was used: it may still read. One whose
+     * request is held is taken to have left, whatever else it sent.
+     */
+    private void actOnInputEnd() {
+        if (!inputEnded || (pending != null && !isHeld())) {
+            return;
+        }
+        switch (state) {
+            case TUNNEL -> {
+                inputEnded = false;
+                exchange().requestEnd(null);
+            }
+            case HEAD, LINGERING -> {
+                inputEnded = false;
+                closeAfterWrites();
+            }
+            case BODY -> close();
+            // The response ends first, if anybody works on it.
+            case WAITING -> {
+                if (isHeld()) {
+                    close();
+                }
+            }
+            case CLOSED -> {}
+        }
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Requests.
+
+    /** Uses what can be used of {@code in}, which it owns, and keeps the rest. */
+    private void process(ByteBuf in) {
+        processing = true;
+        try {
+            while (in.isReadable() && step(in)) {}
+        } catch (RuntimeException | Error e) {
+            in.release();
+            throw e;
+        } finally {
+            processing = false;
+        }
+        if (in.isReadable() && state != State.CLOSED) {
+            pending = in;
+            if (in.readableBytes() >= listener.limits().headBytes()) {
+                pauseRequest();
+            }
+        } else {
+            in.release();
+        }
+        actOnInputEnd();
+    }
+
+    /** Uses some of {@code in}; false when nothing of it can be used now. */
+    private boolean step(ByteBuf in) {
+        return switch (state) {
+            case HEAD -> head(in);
+            case BODY -> bodyChunked ? chunkedBody(in) : plainBody(in);
+            case TUNNEL -> {
+                exchange().requestData(in.readRetainedSlice(in.readableBytes()));
+                yield true;
+            }
+            case LINGERING -> {
+                in.skipBytes(in.readableBytes());
+                yield true;
+            }
+            case WAITING, CLOSED -> false;
+        };
+    }
+
+    private boolean head(ByteBuf in) {
+        PartialHead begun = partial;
+        if (begun != null) {
+            return continueHead(begun, in);
+        }
+        int readable = in.readableBytes();
+        int limit = listener.limits().headBytes() + 4;
+        byte[] bytes = worker.headBytes(Math.min(readable, limit));
+        int looked = Math.min(readable, FIRST_LOOK_BYTES);
+        in.getBytes(in.readerIndex(), bytes, 0, looked);
+        if (bytes[0] == 'P' && firstRequest && isPreface(bytes, looked)) {
+            becomeHttp2(in.readRetainedSlice(readable));
+            return false;
+        }
+        RequestHead head = listener.head();
+        head.reset();
+        int end = head.parse(bytes, 0, looked);
+        if (end == RequestHead.INCOMPLETE && looked < readable) {
+            int all = Math.min(readable, limit);
+            in.getBytes(in.readerIndex() + looked, bytes, looked, all - looked);
+            looked = all;
+            end = head.parse(bytes, 0, looked);
+        }
+        if (end == RequestHead.INCOMPLETE) {
+            in.skipBytes(looked);
+            RequestHead own = new RequestHead(listener.limits());
+            partial = new PartialHead(own, Arrays.copyOf(bytes, looked), looked);
+            worker.wheel().arm(timer, System.nanoTime() + listener.headTimeoutNanos());
+            return true;
+        }
+        if (end == RequestHead.INVALID) {
+            refuse(head.error());
+            return true;
+        }
+        in.skipBytes(end);
+        begin(head);
+        return true;
+    }
+
+    private boolean continueHead(PartialHead begun, ByteBuf in) {
+        int more = Math.min(in.readableBytes(), listener.limits().headBytes() + 4 - begun.length);
+        if (more <= 0) {
+            refuse(HeadError.HEAD_TOO_LARGE);
+            return true;
+        }
+        int before = begun.length;
+        if (before + more > begun.bytes.length) {
+            begun.bytes = Arrays.copyOf(begun.bytes, Math.max(before + more, before * 2));
+        }
+        in.getBytes(in.readerIndex(), begun.bytes, before, more);
+        begun.length = before + more;
+        if (firstRequest && isPreface(begun.bytes, begun.length)) {
+            in.skipBytes(more);
+            ByteBuf all = worker.allocator().directBuffer(begun.length + in.readableBytes());
+            becomeHttp2(all.writeBytes(begun.bytes, 0, begun.length).writeBytes(in));
+            return false;
+        }
+        int end = begun.head.parse(begun.bytes, 0, begun.length);
+        if (end == RequestHead.INCOMPLETE) {
+            in.skipBytes(more);
+            return true;
+        }
+        partial = null;
+        if (end == RequestHead.INVALID) {
+            refuse(begun.head.error());
+            return true;
+        }
+        in.skipBytes(end - before);
+        begin(begun.head);
+        return true;
+    }
+
+    /** Whether this is the beginning of what an HTTP/2 client says first; no method starts like it. */
+    private boolean isPreface(byte[] bytes, int length) {
+        return listener.listener().http2Streams() > 0
+                && length >= 3
+                && bytes[0] == 'P'
+                && bytes[1] == 'R'
+                && bytes[2] == 'I';
+    }
+
+    /**
+     * Hands the connection over to {@link Http2DownstreamConnection}: HTTP/2 by prior knowledge (RFC 9113, section
+     * 3.3). Owns {@code received}.
+     */
+    private void becomeHttp2(ByteBuf received) {
+        ChannelHandlerContext here = requireContext();
+        state = State.CLOSED;
+        partial = null;
+        worker.closed(this);
+        worker.wheel().remove(timer);
+        forgetExchange();
+        Http2DownstreamConnection front = new Http2DownstreamConnection(worker, listener, client);
+        here.pipeline().replace(this, null, front.handler());
+        front.start();
+        here.pipeline().fireChannelRead(received);
+    }
+
+    private void begin(RequestHead head) {
+        firstRequest = false;
+        long nowNanos = System.nanoTime();
+        listener.stats().requests++;
+        http11 = head.minorVersion() >= 1;
+        keepAlive = head.keepAlive() && !worker.draining();
+        headRequest = head.method() == RequestMethod.HEAD;
+        responseStarted = false;
+        bodyChunked = head.framing() == BodyFraming.CHUNKED;
+        bodyRemaining = head.framing() == BodyFraming.LENGTH ? head.contentLength() : 0;
+        boolean body = bodyChunked || bodyRemaining > 0;
+        if (bodyChunked) {
+            if (chunks == null) {
+                chunks = new ChunkedScanner(Trailers.ofRequests(listener.limits()));
+            }
+        }
+        state = body ? State.BODY : State.WAITING;
+        if (body) {
+            worker.wheel().arm(timer, nowNanos + listener.bodyTimeoutNanos());
+        } else {
+            worker.wheel().disarm(timer);
+        }
+        exchange().start(listener, head, client, nowNanos);
+    }
+
+    /** That of the request under way, or for the next one. */
+    private Exchange exchange() {
+        Exchange current = exchange;
+        if (current == null) {
+            current = new Exchange(worker, this);
+            exchange = current;
+        }
+        return current;
+    }
+
+    /** Whether a filter has held or suspended the request in flight. */
+    private boolean isHeld() {
+        Exchange current = exchange;
+        return current != null && current.held();
+    }
+
+    /** @param answered as {@link Exchange#cancel} has it */
+    private void cancel(String why, int answered) {
+        Exchange current = exchange;
+        if (current != null) {
+            current.cancel(why, answered);
+        }
+    }
+
+    /** No request is under way. */
+    private void forgetExchange() {
+        Exchange last = exchange;
+        if (last != null) {
+            exchange = null;
+            last.forget();
+        }
+    }
+
+    private boolean plainBody(ByteBuf in) {
+        if (requestPaused) {
+            return false;
+        }
+        int count = (int) Math.min(bodyRemaining, in.readableBytes());
+        bodyRemaining -= count;
+        rearmForBody(System.nanoTime());
+        exchange().requestData(in.readRetainedSlice(count));
+        if (bodyRemaining == 0 && state == State.BODY) {
+            bodyRead(null);
+        }
+        return true;
+    }
+
+    private boolean chunkedBody(ByteBuf in) {
+        ChunkedScanner scanner = chunks;
+        if (requestPaused || scanner == null) {
+            return false;
+        }
+        rearmForBody(System.nanoTime());
+        boolean raw = exchange().rawRequest();
+        switch (ChunkedCoding.read(in, scanner, raw, this)) {
+            case DATA, EXTENSION, TRAILERS, MORE -> {}
+            case END -> {
+                if (state == State.BODY) {
+                    bodyRead(ChunkedCoding.unwritten(scanner, raw));
+                }
+            }
+            case INVALID -> refuse(scanner.error());
+        }
+        return true;
+    }
+
+    /** The exchange may answer before the body has ended; what follows is then for someone else to read. */
+    @Override
+    public boolean content(ByteBuf data) {
+        exchange().requestData(data);
+        return state == State.BODY;
+    }
+
+    private void bodyRead(@Nullable Trailers trailers) {
+        state = upgraded ? State.TUNNEL : State.WAITING;
+        worker.wheel().disarm(timer);
+        exchange().requestEnd(trailers);
+        if (isHeld()) {
+            // Only a connection that is read tells that its client has left.
+            resumeRequest();
+        }
+    }
+
+    /** The request is malformed: nobody can tell where the next one begins. */
+    private void refuse(HeadError error) {
+        listener.stats().refusedHead(error);
+        partial = null;
+        keepAlive = false;
+        Exchange current = exchange;
+        if (current != null && current.active()) {
+            current.cancel(error.code(), responseStarted ? 0 : error.status());
+        } else {
+            worker.logUnreadable(listener.listener(), client, "HTTP/1.1", error.status(), error.code());
+        }
+        if (responseStarted) {
+            abort();
+        } else {
+            http11 = true;
+            headRequest = false;
+            // A head that was rejected has no route whose edits would apply.
+            HeaderEdits edits =
+                    state == State.HEAD ? HeaderEdits.NONE : exchange().responseEdits();
+            local(LocalResponse.error(error.status(), error.code(), /* close= */ true), edits);
+        }
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Responses.
+
+    @Override
+    public String protocol(RequestHead request) {
+        return http11 ? "HTTP/1.1" : "HTTP/1.0";
+    }
+
+    @Override
+    public boolean takesRawChunks() {
+        return http11;
+    }
+
+    @Override
+    public void informational(ResponseHead head) {
+        if (http11) {
+            ByteSink out = worker.headSink();
+            ResponseHeadWriter.write(out, head, HeaderEdits.NONE, false, null, ResponseHeadWriter.Connection.IMPLIED);
+            write(worker.copyToDirect(out));
+        }
+    }
+
+    @Override
+    public void head(ResponseHead head, ByteBuf in, int bodyFrom, int bodyLength, boolean end) {
+        responseStarted = true;
+        Exchange current = exchange();
+        boolean tunnel = current.tunnel();
+        BodyFraming framing = head.framing();
+        // What an endpoint ends by closing goes out in chunks too, or a client could not tell the end from a cut.
+        boolean unknownLength = framing == BodyFraming.CHUNKED || framing == BodyFraming.UNTIL_CLOSE;
+        if (unknownLength && !http11) {
+            keepAlive = false;
+        }
+        if (state == State.BODY || worker.draining()) {
+            keepAlive = keepAlive && state != State.BODY && !worker.draining();
+        }
+        ending = end || !unknownLength ? Ending.KNOWN : endingOf(framing);
+        ResponseHeadWriter.Connection connection = tunnel ? ResponseHeadWriter.Connection.UPGRADE : connectionHeader();
+        ByteSink out = worker.headSink();
+        ResponseHeadWriter.write(
+                out, head, current.responseEdits(), unknownLength && http11, current.setCookie(), connection);
+        if (tunnel) {
+            upgraded = true;
+            frames = WebSocketHandshake.upgradesToWebSocket(head) ? new WebSocketFrameTracker() : null;
+            if (state != State.BODY) {
+                state = State.TUNNEL;
+                worker.wheel().disarm(timer);
+            }
+        }
+        if (bodyLength == 0) {
+            write(worker.copyToDirect(out));
+        } else if (bodyLength <= COPY_BYTES && ending != Ending.CHUNKS) {
+            ByteBuf whole = worker.allocator().directBuffer(out.length() + bodyLength);
+            whole.writeBytes(out.bytes(), 0, out.length());
+            whole.writeBytes(in, bodyFrom, bodyLength);
+            write(whole);
+        } else {
+            write(worker.copyToDirect(out));
+            data(in.retainedSlice(bodyFrom, bodyLength));
+        }
+        if (end) {
+            responseEnded();
+        } else if (tunnel) {
+            goOn();
+        }
+    }
+
+    private Ending endingOf(BodyFraming framing) {
+        if (!http11) {
+            return Ending.CLOSE;
+        }
+        return framing == BodyFraming.CHUNKED && exchange().rawResponse() ? Ending.RAW_CHUNKS : Ending.CHUNKS;
+    }
+
+    private ResponseHeadWriter.Connection connectionHeader() {
+        if (!keepAlive) {
+            return ResponseHeadWriter.Connection.CLOSE;
+        }
+        return http11 ? ResponseHeadWriter.Connection.IMPLIED : ResponseHeadWriter.Connection.KEEP_ALIVE;
+    }
+
+    @Override
+    public void data(ByteBuf data) {
+        if (ending == Ending.CHUNKS) {
+            writeChunk(data);
+        } else if (frames != null) {
+            writeFrames(frames, data);
+        } else {
+            write(data);
+        }
+    }
+
+    private void writeFrames(WebSocketFrameTracker passed, ByteBuf data) {
+        if (!goingAway) {
+            passed.pass(data);
+            write(data);
+        } else if (passed.isAtBoundary()) {
+            data.release();
+        } else {
+            write(data.slice(data.readerIndex(), passed.passToBoundary(data)));
+            writeCloseAtBoundary(passed);
+        }
+    }
+
+    private void writeCloseAtBoundary(WebSocketFrameTracker passed) {
+        if (passed.isAtBoundary() && !passed.closeSeen()) {
+            write(Unpooled.wrappedBuffer(WebSocketFrameTracker.goingAway()));
+        }
+    }
+
+    private void writeChunk(ByteBuf data) {
+        if (!data.isReadable()) {
+            data.release();
+            return;
+        }
+        ChunkedCoding.write(requireContext(), worker, data);
+        unflushed = true;
+    }
+
+    @Override
+    public void end(@Nullable Trailers trailers) {
+        if (state == State.TUNNEL || (state == State.BODY && upgraded)) {
+            tunnelEnded = true;
+            HalfClose.afterWrites(requireContext());
+            return;
+        }
+        if (trailers != null) {
+            exchange().responseEdits().dropFrom(trailers);
+        }
+        if (ending == Ending.CHUNKS) {
+            write(ChunkedCoding.last(worker, trailers));
+        } else if (ending == Ending.RAW_CHUNKS && trailers != null) {
+            write(ChunkedCoding.trailers(worker, trailers));
+        }
+        responseEnded();
+    }
+
+    @Override
+    public void local(LocalResponse response) {
+        local(response, exchange().responseEdits());
+    }
+
+    private void local(LocalResponse response, HeaderEdits edits) {
+        responseStarted = true;
+        if (response.close() || state == State.BODY || worker.draining()) {
+            keepAlive = false;
+        }
+        ByteSink out = worker.headSink();
+        ResponseHeadWriter.write(out, response, edits, connectionHeader());
+        if (!headRequest) {
+            out.put(response.body());
+        }
+        write(worker.copyToDirect(out));
+        responseEnded();
+        flush();
+    }
+
+    private void responseEnded() {
+        ending = Ending.KNOWN;
+        if (keepAlive && state == State.WAITING) {
+            state = State.HEAD;
+            responseStarted = false;
+            forgetChunks();
+            armIdle(System.nanoTime());
+            goOn();
+        } else if (state != State.CLOSED) {
+            closeGently();
+        }
+    }
+
+    /** The next body begins anew, and an idle connection holds no trailers. */
+    private void forgetChunks() {
+        ChunkedScanner scanner = chunks;
+        if (bodyChunked && scanner != null) {
+            scanner.reset();
+        }
+    }
+
+    /**
+     * Goes on with what came meanwhile, a pipelined request or a tunnel's bytes, unless {@link #process} is running and
+     * does so itself.
+     */
+    private void goOn() {
+        if (processing) {
+            return;
+        }
+        ByteBuf waiting = pending;
+        if (requestPaused) {
+            resumeRequest();
+        } else if (waiting != null) {
+            pending = null;
+            process(waiting);
+            flushRequest();
+        }
+        actOnInputEnd();
+    }
+
+    @Override
+    public void abort() {
+        ChannelHandlerContext here = context;
+        if (here == null || state == State.CLOSED) {
+            return;
+        }
+        if (state == State.TUNNEL && tunnelEnded) {
+            closeAfterWrites();
+        } else {
+            here.flush();
+            close();
+        }
+    }
+
+    /** Closes once the client can have read what was written, though it may still be sending. */
+    private void closeGently() {
+        if (state == State.WAITING && pending == null) {
+            closeAfterWrites();
+            return;
+        }
+        state = State.LINGERING;
+        unflushed = false;
+        worker.wheel().disarm(timer);
+        releasePending();
+        requestPaused = false;
+        LingeringClose.begin(requireContext(), worker, listener.bodyTimeoutNanos());
+    }
+
+    /** Closes once what was written is with the kernel. */
+    private void closeAfterWrites() {
+        state = State.LINGERING;
+        unflushed = false;
+        worker.wheel().arm(timer, System.nanoTime() + LAST_WRITE_NANOS);
+        requireContext().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    }
+
+    /**
+     * Closes at once. What still comes before the channel says so is thrown away. A body that the end of the connection
+     * would complete is cut by a reset, and without TLS's close_notify.
+     */
+    private void close() {
+        if (state != State.CLOSED) {
+            state = State.LINGERING;
+        }
+        ChannelHandlerContext here = requireContext();
+        if (ending == Ending.CLOSE) {
+            reset(here);
+        } else {
+            here.close();
+        }
+    }
+
+    private static void reset(ChannelHandlerContext here) {
+        try {
+            here.channel().config().setOption(ChannelOption.SO_LINGER, 0);
+        } catch (ChannelException _) {
+            // Gone already.
+        }
+        here.channel().unsafe().close(here.newPromise());
+    }
+
+    private void write(ByteBuf data) {
+        ChannelHandlerContext here = requireContext();
+        here.write(data, here.voidPromise());
+        unflushed = true;
+    }
+
+    @Override
+    public void flush() {
+        if (unflushed) {
+            unflushed = false;
+            requireContext().flush();
+        }
+    }
+
+    @Override
+    public boolean writable() {
+        return requireContext().channel().isWritable();
+    }
+
+    @Override
+    public void pauseRequest() {
+        if (!requestPaused && state != State.LINGERING) {
+            requestPaused = true;
+            requireContext().channel().config().setAutoRead(false);
+            if (state == State.BODY) {
+                worker.wheel().disarm(timer);
+            }
+        }
+    }
+
+    @Override
+    public void resumeRequest() {
+        if (!requestPaused) {
+            return;
+        }
+        requestPaused = false;
+        if (state == State.BODY) {
+            rearmForBody(System.nanoTime());
+        }
+        ByteBuf waiting = pending;
+        if (waiting != null && !processing) {
+            pending = null;
+            process(waiting);
+            flushRequest();
+        }
+        if (!requestPaused) {
+            requireContext().channel().config().setAutoRead(true);
+        }
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Time and ends.
+
+    private void armIdle(long nowNanos) {
+        idleUntilNanos = nowNanos + listener.idleTimeoutNanos();
+        worker.wheel().arm(timer, nowNanos + Math.min(REST_NANOS, listener.idleTimeoutNanos()));
+    }
+
+    private void rearmForBody(long nowNanos) {
+        worker.wheel().arm(timer, nowNanos + listener.bodyTimeoutNanos());
+    }
+
+    private void timedOut(long nowNanos) {
+        switch (state) {
+            case HEAD -> {
+                if (partial == null && nowNanos - idleUntilNanos < 0) {
+                    forgetExchange();
+                    worker.wheel().arm(timer, idleUntilNanos);
+                } else if (partial != null || pending != null) {
+                    listener.stats().headTimeouts++;
+                    refuseSlowly();
+                } else if (unwrittenBytes() > 0) {
+                    writesStalled(nowNanos);
+                } else {
+                    close();
+                }
+            }
+            case BODY -> {
+                listener.stats().bodyTimeouts++;
+                cancel("body-timeout", responseStarted ? 0 : 408);
+                if (responseStarted) {
+                    close();
+                } else {
+                    keepAlive = false;
+                    local(LocalResponse.error(408, "body-timeout", /* close= */ true));
+                }
+            }
+            case WAITING, TUNNEL, LINGERING -> writesStalled(nowNanos);
+            case CLOSED -> {}
+        }
+    }
+
+    private void refuseSlowly() {
+        partial = null;
+        keepAlive = false;
+        http11 = true;
+        worker.logUnreadable(listener.listener(), client, "HTTP/1.1", 408, "head-timeout");
+        headRequest = false;
+        local(LocalResponse.error(408, "head-timeout", /* close= */ true), HeaderEdits.NONE);
+    }
+
+    private void watchWrites(long nowNanos) {
+        pendingWriteBytes = unwrittenBytes();
+        worker.wheel().arm(timer, nowNanos + Downstream.WRITE_TIMEOUT_FACTOR * listener.bodyTimeoutNanos());
+    }
+
+    /** A slow reader keeps its connection as long as bytes leave. */
+    private void writesStalled(long nowNanos) {
+        long left = unwrittenBytes();
+        if (left > 0 && left != pendingWriteBytes) {
+            watchWrites(nowNanos);
+            return;
+        }
+        if (state != State.LINGERING) {
+            listener.stats().bodyTimeouts++;
+            cancel("client-stalled", 0);
+        }
+        close();
+    }
+
+    private long unwrittenBytes() {
+        ChannelOutboundBuffer outbound = requireContext().channel().unsafe().outboundBuffer();
+        return outbound == null ? 0 : outbound.totalPendingWriteBytes();
+    }
+
+    /**
+     * The worker drains: the next response is the last one and says so. An idle connection stays for it, as the client
+     * may be sending a request at this moment, which it could not know to be lost.
+     */
+    @Override
+    public void drain() {
+        keepAlive = false;
+    }
+
+    @Override
+    public boolean isBusy() {
+        return state != State.HEAD || partial != null || pending != null;
+    }
+
+    @Override
+    public boolean isTunnel() {
+        return upgraded;
+    }
+
+    /**
+     * A WebSocket's client gets a Close frame. Its reply passes to the endpoint like any other frame, and the endpoint
+     * then closes the connection (RFC 6455, section 7.1.1), so both sides see an orderly close.
+     */
+    @Override
+    public void goAway() {
+        if (frames == null || state != State.TUNNEL || tunnelEnded) {
+            disconnect();
+        } else if (!goingAway) {
+            goingAway = true;
+            writeCloseAtBoundary(frames);
+            flush();
+        }
+    }
+
+    private void releasePending() {
+        ByteBuf waiting = pending;
+        if (waiting != null) {
+            pending = null;
+            waiting.release();
+        }
+    }
+
+    @Override
+    public void disconnect() {
+        cancel("drain", 0);
+        close();
+    }
+
+    private ChannelHandlerContext requireContext() {
+        ChannelHandlerContext here = context;
+        if (here == null) {
+            throw new IllegalStateException("not in a pipeline");
+        }
+        return here;
+    }
+}

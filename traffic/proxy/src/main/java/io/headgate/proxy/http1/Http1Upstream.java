@@ -1,0 +1,644 @@
+package io.headgate.proxy.http1;
+
+import io.headgate.http.BodyFraming;
+import io.headgate.http.ChunkedScanner;
+import io.headgate.http.ResponseHead;
+import io.headgate.http.Trailers;
+import io.headgate.proxy.io.HalfClose;
+import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.upstream.AttemptFailure;
+import io.headgate.proxy.upstream.ConnectionPool;
+import io.headgate.proxy.upstream.ExclusiveConnection;
+import io.headgate.proxy.upstream.UpstreamCallback;
+import io.headgate.proxy.upstream.UpstreamStream;
+import io.headgate.proxy.worker.ProxyWorker;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.ChannelOutputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslHandler;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An HTTP/1 connection to an endpoint, used for one request after another. Confined to one event loop.
+ *
+ * <p>Bytes that come without a request, or after a response, poison a connection: it is closed, not reused, so that no
+ * client ever gets another's response.
+ */
+public final class Http1Upstream extends ChannelInboundHandlerAdapter
+        implements ExclusiveConnection, ChunkedCoding.Receiver {
+    private static final int FIRST_LOOK_BYTES = 2048;
+
+    private enum State {
+        CONNECTING,
+        IDLE,
+        /** A request was sent; its response head has not come whole. */
+        HEAD,
+        BODY,
+        TUNNEL,
+        CLOSED
+    }
+
+    private final class IdleTimer extends TimerWheel.Timer {
+        @Override
+        public void expired(long nowNanos) {
+            if (state == State.IDLE) {
+                close();
+            }
+        }
+    }
+
+    private final ConnectionPool upstream;
+    private final ProxyWorker worker;
+    private final IdleTimer timer = new IdleTimer();
+    private @Nullable ChannelHandlerContext context;
+    private State state = State.CONNECTING;
+    private @Nullable UpstreamCallback caller;
+
+    /** The beginning of a response head that has not come whole, or null. */
+    private byte @Nullable [] partial;
+
+    private int partialLength;
+    private @Nullable ResponseHead partialHead;
+
+    private boolean encodeChunks;
+    private boolean rawChunks;
+    private boolean reusable;
+    private BodyFraming framing = BodyFraming.NONE;
+    private long bodyRemaining;
+    private @Nullable ChunkedScanner chunks;
+    private boolean responsePaused;
+    private @Nullable ByteBuf pending;
+    private boolean requestEnded;
+    private boolean inputEnded;
+    /** The endpoint ended its direction on purpose; meaningful once {@link #inputEnded}. */
+    private boolean endedInOrder;
+    /** The endpoint takes nothing more, or we have ended our direction. */
+    private boolean outputEnded;
+    /** Reading has failed: an end that is told from then on is none. */
+    private boolean broken;
+
+    public Http1Upstream(ProxyWorker worker, ConnectionPool upstream) {
+        this.upstream = upstream;
+        this.worker = worker;
+    }
+
+    @Override
+    public boolean takesRawChunks() {
+        return true;
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Life.
+
+    @Override
+    public void reserve(UpstreamCallback caller) {
+        this.caller = caller;
+    }
+
+    @Override
+    public void connected(Channel channel) {
+        UpstreamCallback waiting = caller;
+        if (!channel.isActive()) {
+            connectFailed();
+        } else if (waiting == null) {
+            state = State.IDLE;
+            upstream.release(this);
+        } else {
+            begin(waiting);
+        }
+    }
+
+    @Override
+    public void connectFailed() {
+        UpstreamCallback waiting = caller;
+        caller = null;
+        closeNow(false);
+        if (waiting != null) {
+            waiting.tryFailed(AttemptFailure.CONNECT);
+            waiting.flushResponse();
+        }
+    }
+
+    @Override
+    public void begin(UpstreamCallback next) {
+        caller = next;
+        state = State.HEAD;
+        requestEnded = false;
+        encodeChunks = next.encodeRequestChunks();
+        rawChunks = next.rawRequest();
+        upstream.stats().requests++;
+        next.attach(this);
+    }
+
+    @Override
+    public void becameIdle() {
+        worker.wheel()
+                .arm(
+                        timer,
+                        System.nanoTime() + upstream.pool().timeouts().idle().toNanos());
+    }
+
+    @Override
+    public void close() {
+        ChannelHandlerContext here = context;
+        if (here != null) {
+            here.close();
+        }
+    }
+
+    private void closeNow(boolean wasIdle) {
+        if (state != State.CLOSED) {
+            state = State.CLOSED;
+            worker.wheel().remove(timer);
+            ByteBuf unread = pending;
+            if (unread != null) {
+                pending = null;
+                unread.release();
+            }
+            upstream.closed(this, wasIdle);
+        }
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // From the caller.
+
+    @Override
+    public void sendHead(ByteBuf head, boolean end) {
+        requestEnded = end;
+        write(head);
+    }
+
+    @Override
+    public void sendData(ByteBuf data) {
+        if (outputEnded) {
+            data.release();
+        } else if (!encodeChunks || requestEnded) {
+            // What follows the end of the request is a tunnel's.
+            write(data);
+        } else if (data.isReadable()) {
+            ChunkedCoding.write(requireContext(), worker, data);
+        } else {
+            data.release();
+        }
+    }
+
+    @Override
+    public void sendEnd(@Nullable Trailers trailers) {
+        // A 101 may come before the end of the body; only the end after that is the tunnel's.
+        boolean endsTunnel = state == State.TUNNEL && requestEnded;
+        requestEnded = true;
+        if (outputEnded) {
+            return;
+        }
+        if (endsTunnel) {
+            HalfClose.afterWrites(requireContext());
+        } else if (encodeChunks) {
+            write(ChunkedCoding.last(worker, trailers));
+        } else if (rawChunks && trailers != null) {
+            write(ChunkedCoding.trailers(worker, trailers));
+        }
+    }
+
+    private void write(ByteBuf data) {
+        ChannelHandlerContext here = requireContext();
+        here.write(data, here.voidPromise());
+    }
+
+    @Override
+    public void flush() {
+        requireContext().flush();
+    }
+
+    @Override
+    public boolean writable() {
+        // What the endpoint does not take is thrown away: many clients write everything before they read the answer.
+        return outputEnded || requireContext().channel().isWritable();
+    }
+
+    @Override
+    public void pauseResponse() {
+        if (!responsePaused) {
+            responsePaused = true;
+            requireContext().channel().config().setAutoRead(false);
+        }
+    }
+
+    @Override
+    public void resumeResponse() {
+        if (!responsePaused) {
+            return;
+        }
+        responsePaused = false;
+        ByteBuf unread = pending;
+        if (unread != null) {
+            pending = null;
+            read(unread);
+        }
+        if (!responsePaused && state != State.CLOSED) {
+            requireContext().channel().config().setAutoRead(true);
+            if (inputEnded) {
+                inputEnded();
+            }
+        }
+    }
+
+    @Override
+    public void cancel() {
+        caller = null;
+        if (state == State.CONNECTING) {
+            // The connect goes on: its result is kept for another one, or counted as a failure.
+            return;
+        }
+        if (state == State.TUNNEL && requestEnded && inputEnded) {
+            closeAfterWrites();
+        } else {
+            close();
+        }
+    }
+
+    /**
+     * Both directions of a tunnel have ended: what was written still leaves, within the time an idle connection has.
+     */
+    private void closeAfterWrites() {
+        ChannelHandlerContext here = requireContext();
+        closeNow(false);
+        here.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        var guard = here.executor()
+                .schedule(() -> here.close(), upstream.pool().timeouts().idle().toNanos(), TimeUnit.NANOSECONDS);
+        here.channel().closeFuture().addListener(_ -> guard.cancel(false));
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // The channel.
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        this.context = context;
+        // An endpoint that refuses an upload may close without reading the rest. Its answer is still to be read then.
+        context.channel().config().setAutoClose(false);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        ByteBuf in = (ByteBuf) message;
+        ByteBuf before = pending;
+        if (before != null) {
+            pending = null;
+            in = worker.append(before, in);
+        }
+        read(in);
+    }
+
+    /** Whether this caller still has the connection. */
+    @SuppressWarnings("ReferenceEquality") // one caller is as good as another, and not the same
+    private boolean serves(UpstreamCallback who) {
+        return caller == who;
+    }
+
+    /** Uses {@code in}, which it owns, and flushes what came of it. */
+    private void read(ByteBuf in) {
+        UpstreamCallback reading = caller;
+        if (reading == null) {
+            in.release();
+            close();
+            return;
+        }
+        try {
+            while (in.isReadable() && serves(reading) && !responsePaused && step(in, reading)) {}
+        } catch (RuntimeException | Error e) {
+            in.release();
+            throw e;
+        }
+        if (in.isReadable() && serves(reading) && responsePaused) {
+            pending = in;
+        } else {
+            in.release();
+        }
+        reading.flushResponse();
+    }
+
+    private boolean step(ByteBuf in, UpstreamCallback to) {
+        return switch (state) {
+            case HEAD -> head(in, to);
+            case BODY ->
+                switch (framing) {
+                    case CHUNKED -> chunkedBody(in, to);
+                    case LENGTH -> plainBody(in, to);
+                    case UNTIL_CLOSE, NONE -> rest(in, to);
+                };
+            case TUNNEL -> rest(in, to);
+            case CONNECTING, IDLE, CLOSED -> false;
+        };
+    }
+
+    private boolean head(ByteBuf in, UpstreamCallback to) {
+        byte[] bytes;
+        ResponseHead head;
+        int from;
+        int end;
+        byte[] begun = partial;
+        ResponseHead begunHead = partialHead;
+        int limit = UpstreamStream.RESPONSE_HEAD_LIMITS.headBytes() + 4;
+        if (begun == null || begunHead == null) {
+            head = worker.responseHead();
+            head.reset();
+            int readable = in.readableBytes();
+            bytes = worker.headBytes(Math.min(readable, limit));
+            int looked = Math.min(readable, FIRST_LOOK_BYTES);
+            in.getBytes(in.readerIndex(), bytes, 0, looked);
+            end = head.parse(bytes, 0, looked, to.method());
+            if (end == ResponseHead.INCOMPLETE && looked < readable) {
+                int all = Math.min(readable, limit);
+                in.getBytes(in.readerIndex() + looked, bytes, looked, all - looked);
+                looked = all;
+                end = head.parse(bytes, 0, looked, to.method());
+            }
+            from = 0;
+            if (end == ResponseHead.INCOMPLETE) {
+                ResponseHead own = new ResponseHead(UpstreamStream.RESPONSE_HEAD_LIMITS);
+                partial = Arrays.copyOf(bytes, looked);
+                partialLength = looked;
+                partialHead = own;
+                in.skipBytes(looked);
+                return true;
+            }
+        } else {
+            head = begunHead;
+            int more = Math.min(in.readableBytes(), limit - partialLength);
+            if (more <= 0) {
+                fail(AttemptFailure.BAD_RESPONSE);
+                return false;
+            }
+            from = partialLength;
+            bytes = begun;
+            if (from + more > bytes.length) {
+                bytes = Arrays.copyOf(bytes, Math.max(from + more, from * 2));
+                partial = bytes;
+            }
+            in.getBytes(in.readerIndex(), bytes, from, more);
+            partialLength = from + more;
+            end = head.parse(bytes, 0, partialLength, to.method());
+            if (end == ResponseHead.INCOMPLETE) {
+                in.skipBytes(more);
+                return true;
+            }
+            partial = null;
+            partialHead = null;
+        }
+        if (end == ResponseHead.INVALID) {
+            fail(AttemptFailure.BAD_RESPONSE);
+            return false;
+        }
+        in.skipBytes(end - from);
+        return respond(head, in, to);
+    }
+
+    private boolean respond(ResponseHead head, ByteBuf in, UpstreamCallback to) {
+        int status = head.status();
+        if (status == 101) {
+            if (!to.upgradeRequested()) {
+                fail(AttemptFailure.BAD_RESPONSE);
+                return false;
+            }
+            state = State.TUNNEL;
+            framing = BodyFraming.UNTIL_CLOSE;
+            to.responseHead(head, in, in.readerIndex(), 0, /* end= */ false);
+            return true;
+        }
+        if (status < 200) {
+            to.responseHead(head, in, in.readerIndex(), 0, /* end= */ false);
+            return true;
+        }
+        framing = head.framing();
+        reusable = head.keepAlive() && framing != BodyFraming.UNTIL_CLOSE;
+        bodyRemaining = framing == BodyFraming.LENGTH ? head.contentLength() : 0;
+        int from = in.readerIndex();
+        if (framing == BodyFraming.NONE || (framing == BodyFraming.LENGTH && bodyRemaining <= in.readableBytes())) {
+            int length = (int) bodyRemaining;
+            in.skipBytes(length);
+            letGo(in.isReadable());
+            to.responseHead(head, in, from, length, /* end= */ true);
+            return false;
+        }
+        state = State.BODY;
+        if (framing == BodyFraming.CHUNKED) {
+            ChunkedScanner scanner = chunks;
+            if (scanner == null) {
+                scanner = new ChunkedScanner();
+                chunks = scanner;
+            }
+            scanner.reset();
+            to.responseHead(head, in, from, 0, /* end= */ false);
+        } else {
+            int length = in.readableBytes();
+            bodyRemaining -= length;
+            in.skipBytes(length);
+            to.responseHead(head, in, from, length, /* end= */ false);
+        }
+        return true;
+    }
+
+    private boolean plainBody(ByteBuf in, UpstreamCallback to) {
+        int count = (int) Math.min(bodyRemaining, in.readableBytes());
+        bodyRemaining -= count;
+        to.responseData(in.readRetainedSlice(count));
+        if (bodyRemaining == 0 && serves(to)) {
+            letGo(in.isReadable());
+            to.responseEnd(null);
+            return false;
+        }
+        return true;
+    }
+
+    private boolean rest(ByteBuf in, UpstreamCallback to) {
+        to.responseData(in.readRetainedSlice(in.readableBytes()));
+        return true;
+    }
+
+    private boolean chunkedBody(ByteBuf in, UpstreamCallback to) {
+        ChunkedScanner scanner = chunks;
+        if (scanner == null) {
+            throw new IllegalStateException("no scanner");
+        }
+        boolean raw = to.rawResponse();
+        switch (ChunkedCoding.read(in, scanner, raw, this)) {
+            case MORE -> {
+                return true;
+            }
+            case DATA, EXTENSION, TRAILERS -> {}
+            case END -> {
+                if (serves(to)) {
+                    letGo(in.isReadable());
+                    to.responseEnd(ChunkedCoding.unwritten(scanner, raw));
+                }
+            }
+            case INVALID -> fail(AttemptFailure.ofTrailers(scanner.error()));
+        }
+        return false;
+    }
+
+    @Override
+    public boolean content(ByteBuf data) {
+        UpstreamCallback to = caller;
+        if (to == null) {
+            data.release();
+            return false;
+        }
+        to.responseData(data);
+        return serves(to);
+    }
+
+    /**
+     * The response is complete: back to the upstream, or closed when the connection cannot be trusted with another.
+     *
+     * @param leftover bytes follow that nobody asked for
+     */
+    private void letGo(boolean leftover) {
+        caller = null;
+        ChannelHandlerContext here = requireContext();
+        if (responsePaused) {
+            responsePaused = false;
+            here.channel().config().setAutoRead(true);
+        }
+        if (reusable
+                && requestEnded
+                && !leftover
+                && !inputEnded
+                && !outputEnded
+                && here.channel().isActive()) {
+            state = State.IDLE;
+            upstream.release(this);
+        } else {
+            closeNow(false);
+            here.close();
+        }
+    }
+
+    /** The connection is useless: closes it and tells the caller. */
+    private void fail(AttemptFailure failure) {
+        UpstreamCallback to = caller;
+        caller = null;
+        closeNow(false);
+        requireContext().close();
+        if (to != null) {
+            to.tryFailed(failure);
+            to.flushResponse();
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        UpstreamCallback to = caller;
+        if (to == null) {
+            return;
+        }
+        if (context.channel().isWritable()) {
+            to.backWritable();
+        } else {
+            context.flush();
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            inputEnded = true;
+            endedInOrder = !broken && !lacksCloseNotify(context);
+            if (pending == null) {
+                inputEnded();
+            }
+        } else if (event instanceof ChannelOutputShutdownEvent) {
+            outputEnded = true;
+            UpstreamCallback to = caller;
+            if (to != null && state != State.TUNNEL) {
+                to.backWritable();
+            }
+        }
+        context.fireUserEventTriggered(event);
+    }
+
+    /**
+     * With TLS anyone on the way can make a FIN: it ends a body without length only behind a close_notify (RFC 9112,
+     * section 9.8).
+     */
+    private static boolean lacksCloseNotify(ChannelHandlerContext context) {
+        SslHandler ssl = context.pipeline().get(SslHandler.class);
+        return ssl != null && !ssl.sslCloseFuture().isSuccess();
+    }
+
+    private void inputEnded() {
+        UpstreamCallback to = caller;
+        if (to != null && state == State.TUNNEL) {
+            to.responseEnd(null);
+            to.flushResponse();
+        } else if (to != null && endedByClose()) {
+            caller = null;
+            closeNow(false);
+            close();
+            to.responseEnd(null);
+            to.flushResponse();
+        } else {
+            close();
+        }
+    }
+
+    private boolean endedByClose() {
+        return state == State.BODY && framing == BodyFraming.UNTIL_CLOSE && inputEnded && endedInOrder;
+    }
+
+    /** What came before the end still counts, though it was held back for a slow client. */
+    private void readHeldBack() {
+        for (ByteBuf unread = pending; unread != null && caller != null; unread = pending) {
+            pending = null;
+            responsePaused = false;
+            read(unread);
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        boolean wasIdle = state == State.IDLE;
+        readHeldBack();
+        UpstreamCallback to = caller;
+        boolean complete = endedByClose();
+        caller = null;
+        closeNow(wasIdle);
+        if (to != null) {
+            if (complete) {
+                to.responseEnd(null);
+            } else {
+                to.tryFailed(AttemptFailure.RESET);
+            }
+            to.flushResponse();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        worker.connectionError(cause);
+        boolean writing =
+                !outputEnded && context.channel() instanceof DuplexChannel duplex && duplex.isOutputShutdown();
+        if (writing && caller != null && !inputEnded) {
+            // What the endpoint said before it stopped reading is still there, and its end behind it.
+            return;
+        }
+        broken = true;
+        context.close();
+    }
+
+    private ChannelHandlerContext requireContext() {
+        ChannelHandlerContext here = context;
+        if (here == null) {
+            throw new IllegalStateException("not in a pipeline");
+        }
+        return here;
+    }
+}

@@ -1,0 +1,342 @@
+package io.headgate.proxy.http2;
+
+import io.headgate.http.BodyFraming;
+import io.headgate.http.HeadError;
+import io.headgate.http.Http2HeadTranslator;
+import io.headgate.http.RequestHead;
+import io.headgate.http.Trailers;
+import io.headgate.proxy.exchange.Downstream;
+import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.message.LocalResponse;
+import io.headgate.proxy.worker.DownstreamConnection;
+import io.headgate.proxy.worker.HttpWorkerListener;
+import io.headgate.proxy.worker.ProxyWorker;
+import io.netty.channel.ChannelHandler;
+import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's HTTP/2 connection. Confined to one event loop.
+ *
+ * <p>A request's fields are written as an HTTP/1 head and read by the same strict parser as those of HTTP/1 clients
+ * ({@link Http2HeadTranslator}), so that routing and forwarding know one kind of request only.
+ *
+ * <p>Drains as RFC 9113, section 6.8 says: a GOAWAY that still takes every stream, with a PING; when that is answered
+ * the client knows, and a second GOAWAY names the last stream; the connection closes with it.
+ */
+public final class Http2DownstreamConnection implements Http2Connection.Role, ProxyWorker.Drainable {
+    /** A client that does not answer the PING of a drain is taken to have seen it after this time. */
+    private static final long DRAIN_PATIENCE_NANOS = 1_000_000_000L;
+
+    /** What one client may make us hold of request bodies that endpoints do not take: sixteen streams' windows. */
+    private static final int CONNECTION_WINDOW_BYTES = 16 * Http2Constants.DEFAULT_WINDOW_BYTES;
+
+    private enum Ending {
+        NO,
+        /** GOAWAY and PING are out; streams are still taken. */
+        ANNOUNCED,
+        /** The last stream has been named. */
+        LAST_NAMED
+    }
+
+    private final class ConnectionTimer extends TimerWheel.Timer {
+        @Override
+        public void expired(long nowNanos) {
+            timedOut();
+        }
+    }
+
+    private final ProxyWorker worker;
+    private final HttpWorkerListener listener;
+    private final DownstreamConnection client;
+    private final Http2Connection connection;
+    private final Http2ConcurrencyLimiter allowance = new Http2ConcurrencyLimiter();
+    private final ConnectionTimer timer = new ConnectionTimer();
+    /** Streams that got content in this turn. */
+    private final ArrayList<Http2DownstreamStream> touched = new ArrayList<>();
+
+    private Ending ending = Ending.NO;
+    private boolean blockOpen;
+    private boolean stalled;
+    private boolean disconnected;
+    private long unwrittenWhenStalled;
+
+    public Http2DownstreamConnection(ProxyWorker worker, HttpWorkerListener listener, DownstreamConnection client) {
+        this.worker = worker;
+        this.listener = listener;
+        this.client = client;
+        connection = new Http2Connection(
+                worker,
+                this,
+                /* server= */ true,
+                listener.limits().headBytes(),
+                Http2Constants.DEFAULT_WINDOW_BYTES,
+                CONNECTION_WINDOW_BYTES);
+    }
+
+    public ChannelHandler handler() {
+        return connection;
+    }
+
+    /** Says hello; the handler stands in the pipeline of an open connection. */
+    public void start() {
+        worker.opened(this);
+        // Until the first request a client has as long as for a head: its preface is one.
+        worker.wheel().arm(timer, System.nanoTime() + listener.headTimeoutNanos());
+        connection.start(
+                Http2Constants.MAX_CONCURRENT_STREAMS,
+                listener.listener().http2Streams(),
+                Http2Constants.MAX_HEADER_LIST_SIZE,
+                listener.limits().headBytes());
+        if (worker.draining()) {
+            drain();
+        }
+    }
+
+    ProxyWorker worker() {
+        return worker;
+    }
+
+    HttpWorkerListener listener() {
+        return listener;
+    }
+
+    Http2Connection connection() {
+        return connection;
+    }
+
+    Http2ConcurrencyLimiter allowance() {
+        return allowance;
+    }
+
+    /** Whether the end of a drain has closed the connection. */
+    boolean disconnected() {
+        return disconnected;
+    }
+
+    /** Whether the client has been told to go. */
+    boolean ending() {
+        return ending != Ending.NO;
+    }
+
+    void touched(Http2DownstreamStream stream) {
+        touched.add(stream);
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Requests.
+
+    @Override
+    public void headers(int streamId, @Nullable Http2Stream stream, byte[] block, int from, int to, boolean end) {
+        blockOpen = false;
+        Http2HeadTranslator fields = worker.http2Fields();
+        boolean trailers = stream != null;
+        if (trailers) {
+            fields.startTrailers(listener.limits().headBytes());
+        } else {
+            fields.startRequest(listener.limits().headBytes());
+        }
+        if (!connection.decoder().decode(block, from, to, fields)) {
+            connection.fail(Http2Constants.COMPRESSION_ERROR);
+        } else if (stream instanceof Http2DownstreamStream open) {
+            trailers(open, fields, end);
+        } else if (streamId > connection.lastPeerStream()) {
+            request(streamId, fields, end);
+        }
+        // Otherwise: trailers of a stream that this side has reset.
+    }
+
+    private void trailers(Http2DownstreamStream stream, Http2HeadTranslator fields, boolean end) {
+        Trailers trailers = Trailers.ofRequests(listener.limits());
+        if (end
+                && fields.finishTrailers() == Http2HeadTranslator.Outcome.GOOD
+                && trailers.parse(fields.bytes(), fields.length())) {
+            stream.receivedEnd(trailers);
+        } else {
+            connection.reset(stream, Http2Constants.PROTOCOL_ERROR, Http2AbortReason.MALFORMED);
+        }
+    }
+
+    private void request(int streamId, Http2HeadTranslator fields, boolean end) {
+        if (ending == Ending.LAST_NAMED) {
+            connection.skip(streamId);
+            return;
+        }
+        // Places may be kept for less than a tick; where none is, nobody looks at the time.
+        long nowNanos = allowance.keepsPlaces() ? System.nanoTime() : worker.recentNanos();
+        if (!allowance.admits(connection.streamCount(), listener.listener().http2Streams(), nowNanos)) {
+            connection.skip(streamId);
+            if (connection.goodwill().take(Http2FloodLimiter.ABANDONED)) {
+                connection.refuse(streamId, Http2Constants.REFUSED_STREAM);
+            } else {
+                connection.fail(Http2Constants.ENHANCE_YOUR_CALM);
+            }
+            return;
+        }
+        Http2HeadTranslator.Outcome outcome = fields.finishRequest(end);
+        if (outcome == Http2HeadTranslator.Outcome.MALFORMED) {
+            connection.skip(streamId);
+            listener.stats().malformedStreams++;
+            if (connection.goodwill().take(Http2FloodLimiter.ABANDONED)) {
+                connection.refuse(streamId, Http2Constants.PROTOCOL_ERROR);
+            } else {
+                connection.fail(Http2Constants.ENHANCE_YOUR_CALM);
+            }
+            return;
+        }
+        connection.goodwill().add(Http2FloodLimiter.REQUEST);
+        Http2DownstreamStream stream = new Http2DownstreamStream(this, streamId);
+        connection.open(stream);
+        stream.remoteEnded = end;
+        disarmUnlessAnnounced();
+        if (outcome == Http2HeadTranslator.Outcome.TOO_LARGE) {
+            refuse(stream, HeadError.HEAD_TOO_LARGE);
+            return;
+        }
+        RequestHead head = listener.head();
+        head.reset();
+        int past = head.parse(fields.bytes(), 0, fields.length());
+        if (past == RequestHead.INVALID) {
+            refuse(stream, head.error());
+            return;
+        }
+        if (past != fields.length()) {
+            throw new IllegalStateException("a rendered head ends at " + past + ", not at " + fields.length());
+        }
+        if (end && head.framing() == BodyFraming.LENGTH && head.contentLength() > 0) {
+            connection.reset(stream, Http2Constants.PROTOCOL_ERROR, Http2AbortReason.MALFORMED);
+            return;
+        }
+        listener.stats().requests++;
+        stream.start(head, client);
+    }
+
+    private void refuse(Http2DownstreamStream stream, HeadError error) {
+        listener.stats().refusedHead(error);
+        worker.logUnreadable(listener.listener(), client, "HTTP/2", error.status(), error.code());
+        stream.local(LocalResponse.error(error.status(), error.code()));
+    }
+
+    @Override
+    public void headersBegun() {
+        blockOpen = true;
+        worker.wheel().arm(timer, System.nanoTime() + listener.headTimeoutNanos());
+    }
+
+    @Override
+    public void readComplete() {
+        for (int i = 0; i < touched.size(); i++) {
+            touched.get(i).flushRequest();
+        }
+        touched.clear();
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // The connection.
+
+    @Override
+    public void settings() {}
+
+    @Override
+    public void goAway(int lastStreamId, int errorCode) {
+        // The client opens no more; it closes when it has its answers.
+    }
+
+    @Override
+    public void streamClosed() {
+        if (connection.streamCount() > 0 || connection.gone()) {
+            return;
+        }
+        if (ending == Ending.LAST_NAMED) {
+            connection.close();
+        } else if (ending == Ending.NO && !blockOpen) {
+            worker.wheel().arm(timer, System.nanoTime() + listener.idleTimeoutNanos());
+        }
+    }
+
+    @Override
+    public void writabilityChanged(boolean writable) {
+        stalled = !writable;
+        if (stalled) {
+            unwrittenWhenStalled = unwritten();
+            worker.wheel()
+                    .arm(timer, System.nanoTime() + Downstream.WRITE_TIMEOUT_FACTOR * listener.bodyTimeoutNanos());
+        } else if (connection.streamCount() > 0 && !blockOpen) {
+            disarmUnlessAnnounced();
+        }
+    }
+
+    /** A drain goes on in time, whatever the client does meanwhile. */
+    private void disarmUnlessAnnounced() {
+        if (ending != Ending.ANNOUNCED) {
+            worker.wheel().disarm(timer);
+        }
+    }
+
+    private long unwritten() {
+        var outbound = connection.channel().unsafe().outboundBuffer();
+        return outbound == null ? 0 : outbound.totalPendingWriteBytes();
+    }
+
+    private void timedOut() {
+        if (blockOpen) {
+            listener.stats().headTimeouts++;
+            connection.fail(Http2Constants.ENHANCE_YOUR_CALM);
+        } else if (ending == Ending.ANNOUNCED) {
+            nameLast();
+        } else if (stalled) {
+            if (unwritten() == unwrittenWhenStalled) {
+                listener.stats().bodyTimeouts++;
+                connection.close();
+            } else {
+                writabilityChanged(false);
+            }
+        } else if (connection.streamCount() == 0) {
+            connection.goAway(connection.lastPeerStream(), Http2Constants.NO_ERROR);
+            connection.close();
+        }
+    }
+
+    @Override
+    public void drain() {
+        if (ending == Ending.NO) {
+            ending = Ending.ANNOUNCED;
+            connection.goAway(Integer.MAX_VALUE, Http2Constants.NO_ERROR);
+            connection.ping();
+            worker.wheel().arm(timer, System.nanoTime() + DRAIN_PATIENCE_NANOS);
+        }
+    }
+
+    @Override
+    public void pingAcknowledged() {
+        if (ending == Ending.ANNOUNCED) {
+            nameLast();
+        }
+    }
+
+    private void nameLast() {
+        ending = Ending.LAST_NAMED;
+        worker.wheel().disarm(timer);
+        connection.goAway(connection.lastPeerStream(), Http2Constants.NO_ERROR);
+        connection.resetAnswered();
+        streamClosed();
+    }
+
+    @Override
+    public void failing(int errorCode) {
+        listener.stats().http2Failures++;
+    }
+
+    @Override
+    public void closed() {
+        worker.wheel().remove(timer);
+        worker.closed(this);
+        client.closed();
+    }
+
+    @Override
+    public void disconnect() {
+        disconnected = true;
+        connection.channel().close();
+    }
+}

@@ -1,0 +1,345 @@
+package io.headgate.proxy.http2;
+
+import io.headgate.http.Http2HeadTranslator;
+import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.upstream.AttemptFailure;
+import io.headgate.proxy.upstream.ConnectionPool;
+import io.headgate.proxy.upstream.MultiplexedConnection;
+import io.headgate.proxy.upstream.UpstreamCallback;
+import io.headgate.proxy.upstream.UpstreamStream;
+import io.headgate.proxy.worker.ProxyWorker;
+import io.netty.channel.ChannelHandler;
+import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
+
+/** An HTTP/2 connection to an endpoint, shared by many requests. Confined to one event loop. */
+public final class Http2UpstreamConnection implements MultiplexedConnection, Http2Connection.Role {
+    /** More streams than this share one connection no better than two connections would. */
+    private static final int MAX_STREAMS = 1000;
+    /** What a slow client can make us hold of a response, beside what its own connection holds. */
+    private static final int STREAM_WINDOW_BYTES = 256 * 1024;
+
+    private static final int CONNECTION_WINDOW_BYTES = 16 * 1024 * 1024;
+    /** No stream has an id beyond 2^31 - 1; a connection ends a little before. */
+    private static final int LAST_STREAM_ID = Integer.MAX_VALUE - 2;
+
+    /**
+     * After as many streams reset within the window a connection is left for a new one: endpoints close connections
+     * that reset too many (Netty's servers after 200 in 30 s), and one client's cancellations must not end other
+     * clients' streams.
+     */
+    private static final int RESETS_BEARABLE = 100;
+
+    private static final long RESET_WINDOW_NANOS = 30_000_000_000L;
+
+    private final class IdleTimer extends TimerWheel.Timer {
+        @Override
+        public void expired(long nowNanos) {
+            if (connection.streamCount() == 0) {
+                connection.goAway(0, Http2Constants.NO_ERROR);
+                connection.close();
+            }
+        }
+    }
+
+    private final class SilenceTimer extends TimerWheel.Timer {
+        @Override
+        public void expired(long nowNanos) {
+            boolean waited = connection.streamCount() > 0;
+            checkLife(nowNanos);
+            if (waited || keepalive.asking()) {
+                watchSilence(nowNanos);
+            }
+        }
+    }
+
+    private final ConnectionPool upstream;
+    private final ProxyWorker worker;
+    private final Http2Connection connection;
+    private final Http2Keepalive keepalive;
+    private final IdleTimer timer = new IdleTimer();
+    /** Armed while streams wait or a PING is out, and looked at then: a request does not move it. */
+    private final SilenceTimer silenceTimer = new SilenceTimer();
+    /** Streams that got content in this turn. */
+    private final ArrayList<Http2UpstreamStream> touched = new ArrayList<>();
+
+    private int nextStreamId = 1;
+    private long streamsAllowed;
+    /** No new streams: the endpoint or the configuration wants this connection to end. */
+    private boolean goingAway;
+    /** Streams reset since {@link #resetsSinceNanos}. */
+    private int resets;
+
+    private long resetsSinceNanos;
+    /** The connection has been made. */
+    private boolean standing;
+    /** Counted among the idle connections. */
+    private boolean idle;
+
+    public Http2UpstreamConnection(ProxyWorker worker, ConnectionPool upstream) {
+        this.upstream = upstream;
+        this.worker = worker;
+        streamsAllowed = upstream.streamsAllowed();
+        connection = new Http2Connection(
+                worker,
+                this,
+                /* server= */ false,
+                UpstreamStream.RESPONSE_HEAD_LIMITS.headBytes(),
+                STREAM_WINDOW_BYTES,
+                CONNECTION_WINDOW_BYTES);
+        keepalive = new Http2Keepalive(upstream.pool().timeouts().response().toNanos(), worker.recentNanos());
+    }
+
+    @Override
+    public ChannelHandler handler() {
+        return connection;
+    }
+
+    ProxyWorker worker() {
+        return worker;
+    }
+
+    Http2Connection connection() {
+        return connection;
+    }
+
+    boolean https() {
+        return upstream.pool().tls() != null;
+    }
+
+    @Override
+    public void connected() {
+        standing = true;
+        keepalive.read(worker.recentNanos());
+        connection.start(
+                Http2Constants.ENABLE_PUSH,
+                0,
+                Http2Constants.INITIAL_WINDOW_SIZE,
+                STREAM_WINDOW_BYTES,
+                Http2Constants.MAX_HEADER_LIST_SIZE,
+                UpstreamStream.RESPONSE_HEAD_LIMITS.headBytes());
+        becomeIdle();
+    }
+
+    @Override
+    public boolean hasRoom() {
+        return !goingAway && !connection.gone() && connection.streamCount() < streamsAllowed && !avoided();
+    }
+
+    @Override
+    public boolean isIdle() {
+        return idle;
+    }
+
+    /** Whether this connection may be lost, and there is or will be another. */
+    private boolean avoided() {
+        return keepalive.doubtful(worker.recentNanos()) && (upstream.hasRoom() || upstream.connecting());
+    }
+
+    @Override
+    public boolean isReadyFor(UpstreamCallback caller) {
+        return connection.settingsSeen() || caller.webSocket() == null;
+    }
+
+    @Override
+    public void begin(UpstreamCallback caller) {
+        if (caller.webSocket() != null && !connection.peerAllowsExtendedConnect()) {
+            caller.tryFailed(AttemptFailure.WEBSOCKET_NOT_SUPPORTED);
+            return;
+        }
+        if (idle) {
+            idle = false;
+            upstream.stats().idleConnections--;
+            worker.wheel().disarm(timer);
+        }
+        Http2UpstreamStream stream = new Http2UpstreamStream(this, nextStreamId, caller);
+        nextStreamId += 2;
+        if (nextStreamId > LAST_STREAM_ID) {
+            goingAway = true;
+        }
+        connection.open(stream);
+        upstream.stats().requests++;
+        caller.attach(stream);
+        long nowNanos = worker.recentNanos();
+        // After a silence the endpoint is asked together with the request, so that this one need not wait first.
+        checkLife(nowNanos);
+        if (!silenceTimer.armed()) {
+            watchSilence(nowNanos);
+        }
+    }
+
+    @Override
+    public void retire() {
+        goingAway = true;
+        if (connection.streamCount() == 0) {
+            connection.goAway(0, Http2Constants.NO_ERROR);
+            connection.close();
+        }
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Whether anybody is there.
+
+    private void watchSilence(long nowNanos) {
+        if (!connection.gone()) {
+            worker.wheel().arm(silenceTimer, nowNanos + keepalive.waitNanos(nowNanos));
+        }
+    }
+
+    private void checkLife(long nowNanos) {
+        if (connection.gone()) {
+            return;
+        }
+        switch (keepalive.step(connection.streamCount() > 0, nowNanos)) {
+            case NOTHING -> {}
+            case PING -> connection.ping();
+            case UNANSWERED -> {
+                if (!connection.reachesPeer(Http2Keepalive.ANSWER_NANOS)) {
+                    giveUp();
+                }
+            }
+            case LOST -> giveUp();
+        }
+    }
+
+    /**
+     * Nobody is at the other end: the streams fail as if the connection had been reset, and may be tried on another.
+     */
+    private void giveUp() {
+        goingAway = true;
+        upstream.leaving(this);
+        connection.abandon();
+    }
+
+    /** The caller of {@code stream} has lost interest before there was a response. */
+    void givenUp(Http2UpstreamStream stream) {
+        keepalive.givenUp(stream.begunNanos(), worker.recentNanos());
+    }
+
+    /** A stream is about to be reset. */
+    void resets() {
+        long nowNanos = System.nanoTime();
+        if (resets == 0 || nowNanos - resetsSinceNanos > RESET_WINDOW_NANOS) {
+            resets = 0;
+            resetsSinceNanos = nowNanos;
+        }
+        resets++;
+        if (resets >= RESETS_BEARABLE && !goingAway) {
+            // Ends with its last stream.
+            goingAway = true;
+            upstream.leaving(this);
+        }
+    }
+
+    void touched(Http2UpstreamStream stream) {
+        keepalive.content();
+        touched.add(stream);
+    }
+
+    private void becomeIdle() {
+        idle = true;
+        upstream.stats().idleConnections++;
+        worker.wheel()
+                .arm(
+                        timer,
+                        System.nanoTime() + upstream.pool().timeouts().idle().toNanos());
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // From the endpoint.
+
+    @Override
+    public void headers(int streamId, @Nullable Http2Stream stream, byte[] block, int from, int to, boolean end) {
+        keepalive.content();
+        Http2HeadTranslator fields = worker.http2Fields();
+        Http2UpstreamStream open = stream instanceof Http2UpstreamStream back ? back : null;
+        if (open != null && open.responded()) {
+            fields.startTrailers(UpstreamStream.RESPONSE_HEAD_LIMITS.headBytes());
+        } else {
+            fields.startResponse(UpstreamStream.RESPONSE_HEAD_LIMITS.headBytes());
+        }
+        if (!connection.decoder().decode(block, from, to, fields)) {
+            connection.fail(Http2Constants.COMPRESSION_ERROR);
+        } else if (open != null) {
+            open.headers(fields, end);
+        }
+        // Otherwise: an answer to a stream that was reset.
+    }
+
+    @Override
+    public void headersBegun() {
+        // The caller watches the time.
+    }
+
+    @Override
+    public void readComplete() {
+        boolean doubted = keepalive.read(worker.recentNanos());
+        for (int i = 0; i < touched.size(); i++) {
+            touched.get(i).flushResponse();
+        }
+        touched.clear();
+        if (doubted) {
+            upstream.roomAgain();
+        }
+    }
+
+    @Override
+    public void settings() {
+        streamsAllowed = Math.min(connection.peerMaxStreams(), MAX_STREAMS);
+        upstream.streamsAllowed(streamsAllowed);
+        upstream.roomAgain();
+    }
+
+    @Override
+    public void goAway(int lastStreamId, int errorCode) {
+        goingAway = true;
+        upstream.leaving(this);
+        if (connection.streamCount() == 0) {
+            connection.close();
+        }
+    }
+
+    @Override
+    public void pingAcknowledged() {
+        keepalive.acknowledged(worker.recentNanos());
+    }
+
+    @Override
+    public void streamClosed() {
+        if (connection.gone()) {
+            return;
+        }
+        if (connection.streamCount() == 0) {
+            if (!goingAway && keepalive.doubtful(worker.recentNanos())) {
+                goingAway = true;
+                upstream.leaving(this);
+            }
+            if (goingAway) {
+                connection.close();
+                return;
+            }
+            becomeIdle();
+        }
+        upstream.roomAgain();
+    }
+
+    @Override
+    public void writabilityChanged(boolean writable) {}
+
+    @Override
+    public void failing(int errorCode) {
+        // Every stream's caller counts a failure of the endpoint.
+    }
+
+    @Override
+    public void closed() {
+        worker.wheel().remove(timer);
+        worker.wheel().remove(silenceTimer);
+        if (idle) {
+            upstream.stats().idleConnections--;
+        }
+        if (standing) {
+            upstream.closed(this);
+        }
+    }
+}

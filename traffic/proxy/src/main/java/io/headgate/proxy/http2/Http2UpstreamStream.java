@@ -1,0 +1,313 @@
+package io.headgate.proxy.http2;
+
+import io.headgate.http.BodyFraming;
+import io.headgate.http.Http2HeadTranslator;
+import io.headgate.http.RequestMethod;
+import io.headgate.http.ResponseHead;
+import io.headgate.http.Trailers;
+import io.headgate.proxy.message.ByteSink;
+import io.headgate.proxy.message.WebSocketHandshake;
+import io.headgate.proxy.upstream.AttemptFailure;
+import io.headgate.proxy.upstream.UpstreamCallback;
+import io.headgate.proxy.upstream.UpstreamStream;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** One try of a caller on an {@link Http2UpstreamConnection}. Confined to one event loop. */
+public final class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
+    private static final long UNKNOWN = -1;
+
+    private final Http2UpstreamConnection back;
+    private final RequestMethod method;
+    private final long begunNanos;
+    /** Null unless the stream is an extended CONNECT. */
+    private final @Nullable WebSocketHandshake webSocket;
+    /** Null once the response is complete or the caller has lost interest. */
+    private @Nullable UpstreamCallback caller;
+
+    private boolean responded;
+    /** The endpoint has accepted the WebSocket: each direction ends by itself, and the caller stays until both have. */
+    private boolean tunnel;
+    /** Content still to come by Content-Length, or {@link #UNKNOWN}. */
+    private long expected = UNKNOWN;
+
+    private boolean touched;
+    /** Whoever waits for the flush at the end of this turn, even if its response is complete by then. */
+    private @Nullable UpstreamCallback toFlush;
+
+    Http2UpstreamStream(Http2UpstreamConnection back, int id, UpstreamCallback caller) {
+        super(back.connection(), id);
+        this.back = back;
+        this.caller = caller;
+        method = caller.method();
+        webSocket = caller.webSocket();
+        begunNanos = back.worker().recentNanos();
+    }
+
+    long begunNanos() {
+        return begunNanos;
+    }
+
+    boolean responded() {
+        return responded;
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // From the caller.
+
+    @Override
+    public boolean takesRawChunks() {
+        return false;
+    }
+
+    @Override
+    public void sendHead(ByteBuf head, boolean end) {
+        int length = head.readableBytes();
+        byte[] bytes = back.worker().headBytes(length);
+        head.readBytes(bytes, 0, length);
+        head.release();
+        ByteSink out = back.worker().headSink();
+        connection.beginBlock(out);
+        if (webSocket == null) {
+            Http2HeadWriter.request(out, bytes, length, back.https());
+        } else {
+            Http2HeadWriter.webSocketRequest(out, bytes, back.https());
+        }
+        connection.sendHeaders(this, out.bytes(), out.length(), end && webSocket == null);
+    }
+
+    @Override
+    public void sendData(ByteBuf data) {
+        connection.sendData(this, data, /* end= */ false);
+    }
+
+    @Override
+    public void sendEnd(@Nullable Trailers trailers) {
+        byte[] block = null;
+        if (trailers != null && trailers.headerCount() > 0) {
+            ByteSink out = back.worker().headSink();
+            connection.beginBlock(out);
+            Http2HeadWriter.trailers(out, trailers);
+            block = Arrays.copyOf(out.bytes(), out.length());
+        }
+        connection.sendEnd(this, block);
+    }
+
+    @Override
+    public void flush() {
+        connection.flushSoon();
+    }
+
+    @Override
+    public boolean writable() {
+        return closed || takesMore();
+    }
+
+    @Override
+    public void pauseResponse() {
+        hold();
+    }
+
+    @Override
+    public void resumeResponse() {
+        if (!closed) {
+            release();
+        }
+    }
+
+    @Override
+    public void cancel() {
+        caller = null;
+        if (localEnded && remoteEnded) {
+            // A tunnel that has ended in both directions needs no reset.
+            return;
+        }
+        if (!closed) {
+            back.resets();
+            back.givenUp(this);
+        }
+        connection.reset(this, Http2Constants.CANCEL);
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // From the endpoint.
+
+    void headers(Http2HeadTranslator fields, boolean end) {
+        UpstreamCallback to = caller;
+        if (to == null) {
+            return;
+        }
+        touch(to);
+        if (responded) {
+            trailers(to, fields, end);
+            return;
+        }
+        ResponseHead head = back.worker().responseHead();
+        head.reset();
+        boolean good = fields.finishResponse(end, method == RequestMethod.HEAD) == Http2HeadTranslator.Outcome.GOOD
+                && head.parse(fields.bytes(), 0, fields.length(), method) == fields.length()
+                && head.status() != 101
+                && !(end && head.status() < 200)
+                && !(end && head.framing() == BodyFraming.LENGTH && head.contentLength() > 0);
+        if (!good) {
+            connection.reset(this, Http2Constants.PROTOCOL_ERROR, Http2AbortReason.MALFORMED);
+            return;
+        }
+        if (webSocket != null && head.status() / 100 == 2) {
+            openTunnel(to, webSocket.switchingProtocols(head), end);
+            return;
+        }
+        if (head.status() >= 200) {
+            responded = true;
+            expected = switch (head.framing()) {
+                case LENGTH -> head.contentLength();
+                case NONE -> 0;
+                case CHUNKED, UNTIL_CLOSE -> UNKNOWN;
+            };
+        }
+        if (end) {
+            letGo();
+        }
+        to.responseHead(head, Unpooled.EMPTY_BUFFER, 0, 0, end);
+    }
+
+    private void openTunnel(UpstreamCallback to, byte[] switchingProtocols, boolean end) {
+        ResponseHead head = back.worker().responseHead();
+        head.reset();
+        if (head.parse(switchingProtocols, 0, switchingProtocols.length, method) != switchingProtocols.length) {
+            // The added headers have taken it beyond the limits.
+            connection.reset(this, Http2Constants.CANCEL, Http2AbortReason.MALFORMED);
+            return;
+        }
+        responded = true;
+        tunnel = true;
+        to.responseHead(head, Unpooled.EMPTY_BUFFER, 0, 0, /* end= */ false);
+        if (end) {
+            receivedEnd();
+        }
+    }
+
+    private void trailers(UpstreamCallback to, Http2HeadTranslator fields, boolean end) {
+        Trailers trailers = back.worker().trailers();
+        Http2HeadTranslator.Outcome outcome =
+                end && expected <= 0 ? fields.finishTrailers() : Http2HeadTranslator.Outcome.MALFORMED;
+        if (outcome == Http2HeadTranslator.Outcome.GOOD && trailers.parse(fields.bytes(), fields.length())) {
+            letGo();
+            to.responseEnd(trailers);
+            return;
+        }
+        boolean isTooLarge = outcome == Http2HeadTranslator.Outcome.TOO_LARGE
+                || (outcome == Http2HeadTranslator.Outcome.GOOD
+                        && AttemptFailure.ofTrailers(trailers.error()) == AttemptFailure.TRAILERS_TOO_LARGE);
+        connection.reset(
+                this,
+                Http2Constants.PROTOCOL_ERROR,
+                isTooLarge ? Http2AbortReason.TRAILERS_TOO_LARGE : Http2AbortReason.MALFORMED);
+    }
+
+    @Override
+    void received(ByteBuf data) {
+        UpstreamCallback to = caller;
+        if (to == null || !responded) {
+            data.release();
+            if (to != null) {
+                connection.reset(this, Http2Constants.PROTOCOL_ERROR, Http2AbortReason.MALFORMED);
+            }
+            return;
+        }
+        if (expected != UNKNOWN) {
+            expected -= data.readableBytes();
+            if (expected < 0) {
+                data.release();
+                connection.reset(this, Http2Constants.PROTOCOL_ERROR, Http2AbortReason.MALFORMED);
+                return;
+            }
+        }
+        touch(to);
+        to.responseData(data);
+    }
+
+    @Override
+    void receivedEnd() {
+        UpstreamCallback to = caller;
+        if (to == null) {
+            return;
+        }
+        if (!responded || expected > 0) {
+            connection.reset(this, Http2Constants.PROTOCOL_ERROR, Http2AbortReason.MALFORMED);
+            return;
+        }
+        touch(to);
+        letGo();
+        to.responseEnd(null);
+    }
+
+    /** The response is complete. What the endpoint did not want of the request is not sent, except in a tunnel. */
+    private void letGo() {
+        if (tunnel) {
+            return;
+        }
+        caller = null;
+        if (!localEnded) {
+            back.resets();
+            connection.reset(this, Http2Constants.CANCEL);
+        }
+    }
+
+    private void touch(UpstreamCallback by) {
+        toFlush = by;
+        if (!touched) {
+            touched = true;
+            back.touched(this);
+        }
+    }
+
+    void flushResponse() {
+        touched = false;
+        UpstreamCallback waiting = toFlush;
+        toFlush = null;
+        if (waiting != null) {
+            waiting.flushResponse();
+        }
+    }
+
+    @Override
+    void lost(Http2AbortReason loss) {
+        UpstreamCallback to = caller;
+        caller = null;
+        if (to != null && tunnel && remoteEnded) {
+            // Servers reset a stream that they have ended (RFC 9113, section 8.1). The client's rest is discarded.
+            to.backWritable();
+        } else if (to != null) {
+            to.tryFailed(
+                    switch (loss) {
+                        case REFUSED -> AttemptFailure.REFUSED;
+                        case RESET, CONNECTION -> AttemptFailure.RESET;
+                        case MALFORMED -> AttemptFailure.BAD_RESPONSE;
+                        case TRAILERS_TOO_LARGE -> AttemptFailure.TRAILERS_TOO_LARGE;
+                    });
+            to.flushResponse();
+        }
+    }
+
+    @Override
+    void writableAgain() {
+        UpstreamCallback to = caller;
+        if (to != null) {
+            to.backWritable();
+        }
+    }
+
+    @Override
+    void sentEnd() {}
+
+    @Override
+    void progressed() {}
+
+    @Override
+    public void expired(long nowNanos) {
+        // The caller watches the time of its tries.
+    }
+}

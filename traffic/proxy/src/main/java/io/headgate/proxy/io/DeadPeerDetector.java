@@ -1,0 +1,49 @@
+package io.headgate.proxy.io;
+
+import io.netty.channel.Channel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.epoll.EpollTcpInfo;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Closes connections to endpoints whose host confirms nothing any more: {@link TcpKeepAlive} says why the kernel alone
+ * does not. One system call for each connection every ten seconds, with epoll; the other transports do not tell.
+ * Confined to one event loop.
+ */
+public final class DeadPeerDetector extends TimerWheel.Timer {
+    private final TimerWheel wheel;
+    private final Set<EpollSocketChannel> watched = new LinkedHashSet<>();
+    private final EpollTcpInfo info = new EpollTcpInfo();
+
+    public DeadPeerDetector(TimerWheel wheel) {
+        this.wheel = wheel;
+    }
+
+    /** From now on, until it closes. */
+    public void watch(Channel connection) {
+        if (connection instanceof EpollSocketChannel channel) {
+            if (watched.isEmpty()) {
+                wheel.arm(this, System.nanoTime() + TcpKeepAlive.LOOK_NANOS);
+            }
+            watched.add(channel);
+            channel.closeFuture().addListener(_ -> watched.remove(channel));
+        }
+    }
+
+    @Override
+    public void expired(long nowNanos) {
+        for (EpollSocketChannel channel : List.copyOf(watched)) {
+            if (channel.isOpen()) {
+                channel.tcpInfo(info);
+                if (TcpKeepAlive.isLost(info.unacked(), info.lastAckRecv())) {
+                    channel.close();
+                }
+            }
+        }
+        if (!watched.isEmpty()) {
+            wheel.arm(this, nowNanos + TcpKeepAlive.LOOK_NANOS);
+        }
+    }
+}

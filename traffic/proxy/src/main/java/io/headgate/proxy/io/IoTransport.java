@@ -1,0 +1,122 @@
+package io.headgate.proxy.io;
+
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.epoll.EpollDatagramChannel;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.DatagramChannel;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioDatagramChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.uring.IoUring;
+import io.netty.channel.uring.IoUringChannelOption;
+import io.netty.channel.uring.IoUringDatagramChannel;
+import io.netty.channel.uring.IoUringIoHandler;
+import io.netty.channel.uring.IoUringServerSocketChannel;
+import io.netty.channel.uring.IoUringSocketChannel;
+import java.util.Map;
+
+/** How the kernel is asked for readiness or completion. */
+public enum IoTransport {
+    /** The fastest that works on this machine; see docs/benchmarks.md for the measurement behind the order. */
+    AUTO,
+    EPOLL,
+    IO_URING,
+    NIO;
+
+    /** The upper bound on the size of a UDP datagram. */
+    public static final int MAX_DATAGRAM_BYTES = 65_535;
+
+    /** Held by who makes event loops or loads TLS: Netty's own classes do not all stand two who begin with them. */
+    public static final Object BEGINNING = new Object();
+
+    /** The transport this one stands for. */
+    public IoTransport resolve() {
+        if (this != AUTO) {
+            return this;
+        }
+        return Epoll.isAvailable() ? EPOLL : NIO;
+    }
+
+    /**
+     * Why this transport cannot be used here, or an empty string.
+     */
+    public String unavailability() {
+        Throwable cause = switch (this) {
+            case AUTO, NIO -> null;
+            case EPOLL -> Epoll.unavailabilityCause();
+            case IO_URING -> IoUring.unavailabilityCause();
+        };
+        return cause == null ? "" : String.valueOf(cause.getMessage());
+    }
+
+    public IoHandlerFactory ioHandlerFactory() {
+        return switch (resolve()) {
+            case EPOLL -> PersistentEpollHandler.newFactory();
+            case IO_URING -> IoUringIoHandler.newFactory();
+            case NIO, AUTO -> NioIoHandler.newFactory();
+        };
+    }
+
+    public ChannelFactory<? extends ServerChannel> serverChannels() {
+        return switch (resolve()) {
+            case EPOLL -> EpollServerSocketChannel::new;
+            case IO_URING -> IoUringServerSocketChannel::new;
+            case NIO, AUTO -> NioServerSocketChannel::new;
+        };
+    }
+
+    public Class<? extends SocketChannel> socketChannel() {
+        return switch (resolve()) {
+            case EPOLL -> EpollSocketChannel.class;
+            case IO_URING -> IoUringSocketChannel.class;
+            case NIO, AUTO -> NioSocketChannel.class;
+        };
+    }
+
+    public Class<? extends DatagramChannel> datagramChannel() {
+        return switch (resolve()) {
+            case EPOLL -> EpollDatagramChannel.class;
+            case IO_URING -> IoUringDatagramChannel.class;
+            case NIO, AUTO -> NioDatagramChannel.class;
+        };
+    }
+
+    /**
+     * What has the kernel find out by itself whether the other side of a silent connection is still there: {@link
+     * TcpKeepAlive}.
+     */
+    public Map<ChannelOption<?>, Integer> keepAlive() {
+        return switch (resolve()) {
+            case EPOLL ->
+                Map.of(
+                        EpollChannelOption.TCP_KEEPIDLE, TcpKeepAlive.IDLE_SECONDS,
+                        EpollChannelOption.TCP_KEEPINTVL, TcpKeepAlive.INTERVAL_SECONDS,
+                        EpollChannelOption.TCP_KEEPCNT, TcpKeepAlive.PROBES);
+            case IO_URING ->
+                Map.of(
+                        IoUringChannelOption.TCP_KEEPIDLE, TcpKeepAlive.IDLE_SECONDS,
+                        IoUringChannelOption.TCP_KEEPINTVL, TcpKeepAlive.INTERVAL_SECONDS,
+                        IoUringChannelOption.TCP_KEEPCNT, TcpKeepAlive.PROBES);
+            case NIO, AUTO -> TcpKeepAlive.OF_JDK;
+        };
+    }
+
+    /** Whether tcp and udp listeners can be served: their sockets stand on the loops' own epoll. */
+    public boolean servesLayer4() {
+        return resolve() == EPOLL;
+    }
+
+    /** Whether every loop can listen on the same port for itself. */
+    public boolean sharesPorts() {
+        IoTransport resolved = resolve();
+        return resolved == EPOLL || resolved == IO_URING;
+    }
+}

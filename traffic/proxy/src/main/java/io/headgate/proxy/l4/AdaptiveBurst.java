@@ -1,0 +1,37 @@
+package io.headgate.proxy.l4;
+
+/**
+ * How often to ask a socket in a row for what is there. To ask once too often costs a system call, not to ask costs a
+ * turn of the loop: so a burst grows while all of it is found, and after it has asked in vain the next one waits twice
+ * as long before it tries. Confined to one event loop.
+ */
+final class AdaptiveBurst {
+    private static final int MAX_SIZE = 64;
+    private static final int MAX_PATIENCE = 1024;
+
+    private int size = 1;
+    /** Bursts that were found whole since the size last changed. */
+    private int whole;
+    /** How many of them it takes to grow. */
+    private int patience = 1;
+
+    /** How often to ask, at most. */
+    int size() {
+        return size;
+    }
+
+    /** As much was there as was asked for. */
+    void foundAll() {
+        if (++whole >= patience && size < MAX_SIZE) {
+            size *= 2;
+            whole = 0;
+        }
+    }
+
+    /** The last question was in vain. */
+    void foundLess() {
+        patience = size == 2 ? Math.min(MAX_PATIENCE, 2 * patience) : 1;
+        size = 1;
+        whole = 0;
+    }
+}

@@ -1,0 +1,117 @@
+package io.headgate.proxy.l4;
+
+import io.headgate.preamble.ClientHello;
+import io.headgate.preamble.ProxyProtocolHeader;
+import io.headgate.proxy.stats.DisconnectReason;
+import io.netty.buffer.ByteBuf;
+import java.net.InetSocketAddress;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a connection says before its endpoint can be chosen: a PROXY header, a ClientHello, or both. Bytes in, decision
+ * out; confined to one event loop.
+ */
+final class TcpPreambleReader {
+    private static final int MAX_BYTES = ProxyProtocolHeader.MAX_BYTES + ClientHello.MAX_BYTES;
+    /** Holds most ClientHellos. */
+    private static final int FIRST_BYTES = 2048;
+
+    private boolean awaitsHeader;
+    private final boolean awaitsHello;
+    private byte[] received = new byte[FIRST_BYTES];
+    private int length;
+    /** Behind the PROXY header: from here on the bytes are for the endpoint. */
+    private int start;
+
+    private @Nullable InetSocketAddress source;
+    private @Nullable InetSocketAddress destination;
+    private String serverName = "";
+
+    sealed interface Step {
+        record Incomplete() implements Step {}
+
+        record Complete() implements Step {}
+
+        record Refused(DisconnectReason why) implements Step {}
+    }
+
+    TcpPreambleReader(boolean awaitsHeader, boolean awaitsHello) {
+        this.awaitsHeader = awaitsHeader;
+        this.awaitsHello = awaitsHello;
+    }
+
+    /** Bytes that may still be added, at least one while the greeting is incomplete. */
+    int room() {
+        return MAX_BYTES - length;
+    }
+
+    /** Takes the first {@code count} bytes of {@code buffer}, at most {@link #room}. */
+    Step add(ByteBuf buffer, int count) {
+        if (length + count > received.length) {
+            received = Arrays.copyOf(received, Math.min(MAX_BYTES, Math.max(length + count, 2 * received.length)));
+        }
+        buffer.getBytes(0, received, length, count);
+        length += count;
+        if (awaitsHeader) {
+            switch (ProxyProtocolHeader.read(received, 0, length)) {
+                case ProxyProtocolHeader.Incomplete() -> {
+                    return new Step.Incomplete();
+                }
+                case ProxyProtocolHeader.Malformed() -> {
+                    return new Step.Refused(DisconnectReason.PROXY_HEADER);
+                }
+                case ProxyProtocolHeader.Own(var bytes) -> start = bytes;
+                case ProxyProtocolHeader.Proxied(var bytes, var from, var to) -> {
+                    start = bytes;
+                    source = from;
+                    destination = to;
+                }
+            }
+            awaitsHeader = false;
+        }
+        return awaitsHello ? hello() : new Step.Complete();
+    }
+
+    private Step hello() {
+        return switch (ClientHello.read(received, start, length)) {
+            case ClientHello.Incomplete() -> new Step.Incomplete();
+            case ClientHello.Complete(var name) -> {
+                serverName = name;
+                yield new Step.Complete();
+            }
+            // Who speaks something else asks for no name.
+            case ClientHello.Malformed(var why) ->
+                why == ClientHello.Fault.NOT_TLS
+                        ? new Step.Complete()
+                        : new Step.Refused(DisconnectReason.CLIENT_HELLO);
+        };
+    }
+
+    /** Returns whether the client has sent nothing but a required PROXY header: it may expect the server to begin. */
+    boolean isSilent() {
+        return !awaitsHeader && length == start;
+    }
+
+    /** Who the PROXY header says the client is, or null. */
+    @Nullable
+    InetSocketAddress source() {
+        return source;
+    }
+
+    /** What the PROXY header says the client connected to, or null. */
+    @Nullable
+    InetSocketAddress destination() {
+        return destination;
+    }
+
+    /** Empty when none was given. */
+    String serverName() {
+        return serverName;
+    }
+
+    /** What the endpoint is to get of it. */
+    byte[] rest() {
+        return Arrays.copyOfRange(received, start, length);
+    }
+}

@@ -1,0 +1,69 @@
+package io.headgate.proxy.l4;
+
+import io.headgate.pki.AddressText;
+import io.headgate.proxy.route.UdpListener;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client of a {@link UdpListener} and the socket by which its endpoint answers, as one process leaves it to the next.
+ *
+ * @param door which of the listener's sockets the client has asked, as {@link
+ *     io.headgate.handover.InheritedSockets#name} has it
+ * @param local the address that the client sent to, if that socket is bound to a wildcard address
+ * @param endpoint its id in the listener's pool
+ * @param idleMillis since something was heard of either side
+ * @param asked whether an answer is awaited
+ * @param descriptor connected to the endpoint
+ */
+public record UdpSessionHandover(
+        String listener,
+        String door,
+        @Nullable InetAddress local,
+        InetSocketAddress address,
+        String endpoint,
+        long idleMillis,
+        boolean asked,
+        int descriptor) {
+    private static final String BETWEEN = "\t";
+    private static final int PARTS = 7;
+
+    /** Joins socket and local address in one part, because version 0.1.0 rejects a line with more parts. */
+    private static final String AT = "@";
+
+    /** All but the descriptor, in a line. */
+    public String line() {
+        return String.join(
+                BETWEEN,
+                listener,
+                local == null ? door : door + AT + AddressText.of(local),
+                AddressText.of(address.getAddress()),
+                Integer.toString(address.getPort()),
+                endpoint,
+                Long.toString(idleMillis),
+                Boolean.toString(asked));
+    }
+
+    /**
+     * Reads what {@link #line} writes.
+     *
+     * @throws IllegalArgumentException if it is something else
+     */
+    public static UdpSessionHandover of(String line, int descriptor) {
+        String[] parts = line.split(BETWEEN, -1);
+        if (parts.length != PARTS) {
+            throw new IllegalArgumentException("client: " + line + " (expected: " + PARTS + " parts)");
+        }
+        String[] socket = parts[1].split(AT, 2);
+        return new UdpSessionHandover(
+                parts[0],
+                socket[0],
+                socket.length == 1 ? null : InetAddress.ofLiteral(socket[1]),
+                new InetSocketAddress(InetAddress.ofLiteral(parts[2]), Integer.parseInt(parts[3])),
+                parts[4],
+                Long.parseLong(parts[5]),
+                Boolean.parseBoolean(parts[6]),
+                descriptor);
+    }
+}

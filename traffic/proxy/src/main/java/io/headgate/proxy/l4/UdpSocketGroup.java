@@ -1,0 +1,75 @@
+package io.headgate.proxy.l4;
+
+import io.headgate.proxy.route.UdpListener;
+import io.headgate.proxy.worker.ListenSocket;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One worker's sockets for a {@link UdpListener}: one that it has bound, or any number that it has inherited. Created
+ * outside the event loops; then confined to that worker's loop.
+ */
+public final class UdpSocketGroup implements ListenSocket {
+    private final Layer4Listeners listeners;
+    private final String listener;
+    private final List<UdpListenSocket> sockets;
+    /** Whether another process may be reading still. */
+    private final boolean waits;
+    /** From {@link #open} on, whatever is configured later. */
+    private @Nullable UdpWorkerListener to;
+
+    private UdpSocketGroup(Layer4Listeners listeners, String listener, List<UdpListenSocket> sockets, boolean waits) {
+        this.listeners = listeners;
+        this.listener = listener;
+        this.sockets = List.copyOf(sockets);
+        this.waits = waits;
+    }
+
+    /** Binds; datagrams wait until {@link #open}. */
+    public static UdpSocketGroup bind(Layer4Listeners listeners, String listener, InetSocketAddress address)
+            throws IOException {
+        return new UdpSocketGroup(
+                listeners, listener, List.of(UdpListenSocket.bind(listeners.worker(), address)), /* waits= */ false);
+    }
+
+    /**
+     * Takes over sockets of another process. Nothing is read from them after {@link #open} either, before the listener
+     * is told to: that process may still read, and its clients have to come first.
+     */
+    public static UdpSocketGroup adopt(Layer4Listeners listeners, String listener, List<Integer> descriptors)
+            throws IOException {
+        List<UdpListenSocket> sockets = new ArrayList<>();
+        for (int descriptor : descriptors) {
+            sockets.add(UdpListenSocket.adopt(listeners.worker(), descriptor));
+        }
+        return new UdpSocketGroup(listeners, listener, sockets, /* waits= */ true);
+    }
+
+    @Override
+    public InetSocketAddress localAddress() {
+        return sockets.getFirst().localAddress();
+    }
+
+    @Override
+    public void open() {
+        UdpWorkerListener found = listeners.udp(listener);
+        if (found != null) {
+            to = found;
+            found.open(sockets);
+            found.listen(!waits);
+        }
+    }
+
+    /** The sockets stay until the sessions that use them have ended. */
+    @Override
+    public void close() {
+        if (to == null) {
+            sockets.forEach(UdpListenSocket::close);
+        } else {
+            to.retire(System.nanoTime());
+        }
+    }
+}

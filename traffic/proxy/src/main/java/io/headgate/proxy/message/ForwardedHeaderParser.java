@@ -1,0 +1,188 @@
+package io.headgate.proxy.message;
+
+import static io.headgate.proxy.message.ByteSink.ascii;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.headgate.http.RequestHead;
+import java.net.InetAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes {@code X-Forwarded-*} and {@code Forwarded} (RFC 7239, section 4) apart, from the right: there stands what the
+ * nearest proxy wrote, and nothing that a stranger wrote further left can change how it is read. A place in a head is
+ * {@code from << 32 | to}, or {@link #NONE}. Stateless.
+ */
+final class ForwardedHeaderParser {
+    static final long NONE = -1;
+
+    static final byte[] FOR = ascii("for=");
+    static final byte[] PROTO = ascii("proto=");
+    static final byte[] HOST = ascii("host=");
+
+    /** The longest address: an IPv6 one with an embedded IPv4 one. */
+    static final int MAX_LITERAL = 45;
+
+    private ForwardedHeaderParser() {}
+
+    private static long place(int from, int to) {
+        return (long) from << 32 | to;
+    }
+
+    static int from(long place) {
+        return (int) (place >>> 32);
+    }
+
+    static int to(long place) {
+        return (int) place;
+    }
+
+    /** An element of the list that all lines with this id make, counted from the right, the last one being 1. */
+    static long element(RequestHead request, int headerId, int fromRight) {
+        if (request.find(headerId) < 0) {
+            return NONE;
+        }
+        byte[] in = request.bytes();
+        int left = fromRight;
+        for (int i = request.headerCount() - 1; i >= 0; i--) {
+            if (request.headerId(i) != headerId) {
+                continue;
+            }
+            int from = request.valueStart(i);
+            for (int end = request.valueEnd(i); end >= from; ) {
+                int start = startOfElement(in, from, end);
+                if (--left == 0) {
+                    return trimmed(in, start, end);
+                }
+                end = start - 1;
+            }
+        }
+        return NONE;
+    }
+
+    /** Behind the comma before {@code end} that stands in no quotes. */
+    private static int startOfElement(byte[] in, int from, int end) {
+        boolean quoted = false;
+        int i = end;
+        while (i > from && (quoted || in[i - 1] != ',')) {
+            i--;
+            quoted ^= in[i] == '"';
+        }
+        return i;
+    }
+
+    private static long trimmed(byte[] in, int from, int to) {
+        int start = from;
+        int end = to;
+        while (start < end && isBlank(in[start])) {
+            start++;
+        }
+        while (end > start && isBlank(in[end - 1])) {
+            end--;
+        }
+        return place(start, end);
+    }
+
+    private static boolean isBlank(byte octet) {
+        return octet == ' ' || octet == '\t';
+    }
+
+    /** The value of {@code name=} in an element of Forwarded, without its quotes. */
+    static long parameter(byte[] in, long element, byte[] name) {
+        if (element == NONE) {
+            return NONE;
+        }
+        int end = to(element);
+        for (int at = from(element); at < end; ) {
+            int past = at;
+            boolean quoted = false;
+            while (past < end && (quoted || in[past] != ';')) {
+                quoted ^= in[past] == '"';
+                past++;
+            }
+            long pair = trimmed(in, at, past);
+            int value = from(pair) + name.length;
+            if (value <= to(pair) && HeaderEdits.equalsIgnoreCase(name, in, from(pair), value)) {
+                boolean inQuotes = to(pair) - value >= 2 && in[value] == '"' && in[to(pair) - 1] == '"';
+                return inQuotes ? place(value + 1, to(pair) - 1) : place(value, to(pair));
+            }
+            at = past + 1;
+        }
+        return NONE;
+    }
+
+    /**
+     * The address in any of the forms in use: alone, in brackets, with a port; {@link #NONE} for what cannot be one.
+     */
+    static long literal(byte[] in, long node) {
+        if (node == NONE) {
+            return NONE;
+        }
+        int start = from(node);
+        int end = to(node);
+        int colon = -1;
+        int colons = 0;
+        for (int i = start; i < end; i++) {
+            if (in[i] == ']' && in[start] == '[') {
+                return checked(in, start + 1, i);
+            }
+            if (in[i] == ':') {
+                colon = i;
+                colons++;
+            }
+        }
+        return checked(in, start, colons == 1 ? colon : end);
+    }
+
+    private static long checked(byte[] in, int from, int to) {
+        for (int i = from; i < to; i++) {
+            if (in[i] != '.' && in[i] != ':' && Character.digit(in[i], 16) < 0) {
+                return NONE;
+            }
+        }
+        return from == to || to - from > MAX_LITERAL ? NONE : place(from, to);
+    }
+
+    /**
+     * The address that a {@link #literal} means.
+     *
+     * @param ipv4 where a usual IPv4 address is written, so that it costs no allocation; unchanged when there is none
+     * @return {@code ipv4}, or 4 or 16 other bytes, or null
+     */
+    static byte @Nullable [] address(byte[] in, long literal, byte[] ipv4) {
+        long usual = ipv4(in, from(literal), to(literal));
+        if (usual >= 0) {
+            for (int i = 0; i < 4; i++) {
+                ipv4[i] = (byte) (usual >>> (24 - 8 * i));
+            }
+            return ipv4;
+        }
+        try {
+            return InetAddress.ofLiteral(new String(in, from(literal), to(literal) - from(literal), ISO_8859_1))
+                    .getAddress();
+        } catch (IllegalArgumentException _) {
+            return null;
+        }
+    }
+
+    /** The 32 bits of four decimal numbers without leading zeros, or -1. */
+    private static long ipv4(byte[] in, int from, int to) {
+        long bits = 0;
+        int dots = 0;
+        int number = -1;
+        for (int i = from; i < to; i++) {
+            if (in[i] == '.') {
+                bits = bits << 8 | number;
+                dots++;
+                number = -1;
+            } else if (in[i] > '9' || number == 0) {
+                return -1;
+            } else {
+                number = Math.max(number, 0) * 10 + in[i] - '0';
+            }
+            if (number > 255 || dots > 3 || bits < 0) {
+                return -1;
+            }
+        }
+        return dots == 3 && number >= 0 ? bits << 8 | number : -1;
+    }
+}

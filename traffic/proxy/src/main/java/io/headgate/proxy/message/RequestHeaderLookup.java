@@ -1,0 +1,92 @@
+package io.headgate.proxy.message;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.headgate.http.HeaderId;
+import io.headgate.http.RequestHead;
+import org.jspecify.annotations.Nullable;
+
+/** Looks up single fields of a request head. Stateless. */
+public final class RequestHeaderLookup {
+    private static final byte[] GRPC = "application/grpc".getBytes(ISO_8859_1);
+
+    private RequestHeaderLookup() {}
+
+    /** Index of the first header of that name (lower case), or -1. */
+    public static int find(RequestHead head, String lowerCaseName) {
+        byte[] name = lowerCaseName.getBytes(ISO_8859_1);
+        for (int i = 0; i < head.headerCount(); i++) {
+            if (HeaderEdits.equalsIgnoreCase(name, head.bytes(), head.nameStart(i), head.nameEnd(i))) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    /** Returns the values of all lines of a header, joined by commas (RFC 9110, section 5.3), or null if absent. */
+    public static @Nullable String value(RequestHead head, String lowerCaseName) {
+        byte[] name = lowerCaseName.getBytes(ISO_8859_1);
+        String joined = null;
+        for (int i = 0; i < head.headerCount(); i++) {
+            if (HeaderEdits.equalsIgnoreCase(name, head.bytes(), head.nameStart(i), head.nameEnd(i))) {
+                int from = head.valueStart(i);
+                String value = new String(head.bytes(), from, head.valueEnd(i) - from, ISO_8859_1);
+                joined = joined == null ? value : joined + ", " + value;
+            }
+        }
+        return joined;
+    }
+
+    /** Whether the request is a call of gRPC. */
+    public static boolean isCall(RequestHead head) {
+        int type = head.find(HeaderId.CONTENT_TYPE);
+        return type >= 0
+                && head.valueEnd(type) - head.valueStart(type) >= GRPC.length
+                && startsWith(head.bytes(), head.valueStart(type), GRPC);
+    }
+
+    /** Where the value of the first cookie of that name stands: {@code from << 32 | to}, or -1. */
+    public static long cookie(RequestHead head, String name) {
+        return cookie(head, name.getBytes(ISO_8859_1), /* behind= */ 0);
+    }
+
+    /**
+     * Where the value of the next cookie of a name stands: {@code from << 32 | to}, or -1. Allocates nothing.
+     *
+     * @param behind where to begin in the head's bytes: 0, or the end of the value before
+     */
+    public static long cookie(RequestHead head, byte[] wanted, int behind) {
+        for (int i = 0; i < head.headerCount(); i++) {
+            if (head.headerId(i) != HeaderId.COOKIE || head.valueEnd(i) <= behind) {
+                continue;
+            }
+            byte[] bytes = head.bytes();
+            int end = head.valueEnd(i);
+            int at = Math.max(behind, head.valueStart(i));
+            while (at < end) {
+                while (at < end && (bytes[at] == ' ' || bytes[at] == ';')) {
+                    at++;
+                }
+                int pairEnd = at;
+                while (pairEnd < end && bytes[pairEnd] != ';') {
+                    pairEnd++;
+                }
+                int valueAt = at + wanted.length + 1;
+                if (valueAt <= pairEnd && bytes[valueAt - 1] == '=' && startsWith(bytes, at, wanted)) {
+                    return (long) valueAt << 32 | pairEnd;
+                }
+                at = pairEnd;
+            }
+        }
+        return -1;
+    }
+
+    private static boolean startsWith(byte[] bytes, int at, byte[] prefix) {
+        for (int i = 0; i < prefix.length; i++) {
+            if (bytes[at + i] != prefix[i]) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,313 @@
+package io.headgate.proxy.message;
+
+import static io.headgate.proxy.message.ByteSink.ascii;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.headgate.http.HeaderId;
+import io.headgate.http.RequestHead;
+import io.headgate.pki.AddressText;
+import java.net.InetAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who a request is from, by which address, scheme and host: the peer of the connection, or whom a trusted peer speaks
+ * for. Everything that depends on one of these asks here. Confined to one event loop; what it says holds until the next
+ * {@link #read}, and while the request's head does.
+ *
+ * <p>A trusted peer speaks by {@code X-Forwarded-*} or, when there is none of these, by {@code Forwarded} (RFC 7239),
+ * never by both: a proxy that writes one family passes the other on as a stranger wrote it.
+ *
+ * <p>The client is the first address from the right that is no trusted proxy itself; what stands further left was said
+ * by a stranger. When all are trusted it is the leftmost. What is no address ends the search: the proxy that wrote it
+ * does not know, and then that one is the last known. Scheme and host are what the same proxy says.
+ */
+public final class RequestOrigin {
+    /** More proxies in a row than anybody has; bounds what a request costs that comes through trusted ones only. */
+    private static final int MAX_PROXIES = 32;
+
+    private static final byte[] HTTP = ascii("http");
+    private static final byte[] HTTPS = ascii("https");
+    /** What some proxies say of WebSockets. */
+    private static final byte[] WS = ascii("ws");
+
+    private static final byte[] WSS = ascii("wss");
+
+    /** In which way a trusted peer speaks of its client. */
+    public enum HeaderStyle {
+        NONE,
+        X_FORWARDED,
+        FORWARDED
+    }
+
+    private final CidrSet trusted;
+    private final boolean peerTrusted;
+    private final boolean peerSecure;
+    private final byte[] peerAddress;
+    private final byte[] peerText;
+
+    // Of the current request.
+    private HeaderStyle words = HeaderStyle.NONE;
+    private byte[] address;
+    private final byte[] ipv4 = new byte[4];
+    private byte[] head = {};
+    /** Where the client's address stands in the head; {@link ForwardedHeaderParser#NONE} for the peer's. */
+    private long text = ForwardedHeaderParser.NONE;
+    /** How many addresses from the right that is. */
+    private int proxies;
+
+    private boolean secure;
+    private long host = ForwardedHeaderParser.NONE;
+
+    /** @param secure whether the peer speaks TLS */
+    public RequestOrigin(InetAddress peer, boolean secure, CidrSet trusted) {
+        this.trusted = trusted;
+        peerTrusted = trusted.contains(peer);
+        peerSecure = secure;
+        peerAddress = peer.getAddress();
+        String literal = AddressText.of(peer);
+        int scope = literal.indexOf('%');
+        peerText = ascii(scope < 0 ? literal : literal.substring(0, scope));
+        address = peerAddress;
+        this.secure = secure;
+    }
+
+    /** Finds out whom {@code request} is from. */
+    public void read(RequestHead request) {
+        if (!peerTrusted) {
+            return;
+        }
+        words = words(request);
+        head = request.bytes();
+        address = peerAddress;
+        text = ForwardedHeaderParser.NONE;
+        proxies = 0;
+        secure = peerSecure;
+        host = ForwardedHeaderParser.NONE;
+        if (words != HeaderStyle.NONE) {
+            readWords(request);
+        }
+    }
+
+    private static HeaderStyle words(RequestHead request) {
+        boolean xForwarded = request.find(HeaderId.X_FORWARDED_FOR) >= 0
+                || request.find(HeaderId.X_FORWARDED_PROTO) >= 0
+                || request.find(HeaderId.X_FORWARDED_HOST) >= 0
+                || request.find(HeaderId.X_FORWARDED_PORT) >= 0;
+        if (xForwarded) {
+            return HeaderStyle.X_FORWARDED;
+        }
+        return request.find(HeaderId.FORWARDED) >= 0 ? HeaderStyle.FORWARDED : HeaderStyle.NONE;
+    }
+
+    private void readWords(RequestHead request) {
+        int reached = 1;
+        boolean searching = true;
+        for (int i = 1; i <= MAX_PROXIES && searching; i++) {
+            long node = node(request, i);
+            if (node == ForwardedHeaderParser.NONE) {
+                break;
+            }
+            reached = i;
+            long literal = ForwardedHeaderParser.literal(head, node);
+            byte[] found =
+                    literal == ForwardedHeaderParser.NONE ? null : ForwardedHeaderParser.address(head, literal, ipv4);
+            if (found != null) {
+                address = found;
+                text = literal;
+                proxies = i;
+            }
+            searching = found != null && trusted.contains(found);
+        }
+        if (words == HeaderStyle.X_FORWARDED) {
+            readScheme(elementOrFirst(request, HeaderId.X_FORWARDED_PROTO, reached));
+            readHost(elementOrFirst(request, HeaderId.X_FORWARDED_HOST, reached));
+        } else {
+            long element = ForwardedHeaderParser.element(request, HeaderId.FORWARDED, reached);
+            readScheme(ForwardedHeaderParser.parameter(head, element, ForwardedHeaderParser.PROTO));
+            readHost(ForwardedHeaderParser.parameter(head, element, ForwardedHeaderParser.HOST));
+        }
+    }
+
+    /** Whom the proxy says it serves that is {@code fromRight} places away; an empty place when it does not say. */
+    private long node(RequestHead request, int fromRight) {
+        if (words == HeaderStyle.X_FORWARDED) {
+            return ForwardedHeaderParser.element(request, HeaderId.X_FORWARDED_FOR, fromRight);
+        }
+        long element = ForwardedHeaderParser.element(request, HeaderId.FORWARDED, fromRight);
+        long node = ForwardedHeaderParser.parameter(head, element, ForwardedHeaderParser.FOR);
+        return node == ForwardedHeaderParser.NONE && element != ForwardedHeaderParser.NONE ? /* empty= */ 0 : node;
+    }
+
+    /** Most proxies replace these fields rather than to add to them: there may be fewer elements than addresses. */
+    private static long elementOrFirst(RequestHead request, int headerId, int fromRight) {
+        long element = ForwardedHeaderParser.NONE;
+        for (int i = fromRight; i > 0 && element == ForwardedHeaderParser.NONE; i--) {
+            element = ForwardedHeaderParser.element(request, headerId, i);
+        }
+        return element;
+    }
+
+    private void readScheme(long place) {
+        if (is(place, HTTPS) || is(place, WSS)) {
+            secure = true;
+        } else if (is(place, HTTP) || is(place, WS)) {
+            secure = false;
+        }
+    }
+
+    private boolean is(long place, byte[] lowerCase) {
+        return place != ForwardedHeaderParser.NONE
+                && HeaderEdits.equalsIgnoreCase(
+                        lowerCase, head, ForwardedHeaderParser.from(place), ForwardedHeaderParser.to(place));
+    }
+
+    /** Takes a host, with or without port; what holds anything else could change the meaning of a URL. */
+    private void readHost(long place) {
+        if (place == ForwardedHeaderParser.NONE
+                || ForwardedHeaderParser.from(place) == ForwardedHeaderParser.to(place)) {
+            return;
+        }
+        for (int i = ForwardedHeaderParser.from(place); i < ForwardedHeaderParser.to(place); i++) {
+            if (!Character.isLetterOrDigit(head[i]) && "-._:[]".indexOf(head[i]) < 0) {
+                return;
+            }
+        }
+        host = place;
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // The client.
+
+    /** 4 or 16 bytes; not to be kept. */
+    public byte[] address() {
+        return address;
+    }
+
+    /** As {@link #address}, to be kept: nobody changes it. */
+    public byte[] keptAddress() {
+        return isPeer() ? peerAddress : address.clone();
+    }
+
+    /** Whether the address is the peer's. */
+    public boolean isPeer() {
+        return text == ForwardedHeaderParser.NONE;
+    }
+
+    /** Whether the address is a trusted proxy's, and so may stand for many clients. */
+    public boolean isTrustedProxy() {
+        return peerTrusted && trusted.contains(address);
+    }
+
+    public void putText(ByteSink out) {
+        if (isPeer()) {
+            out.put(peerText);
+        } else {
+            out.put(head, ForwardedHeaderParser.from(text), ForwardedHeaderParser.to(text));
+        }
+    }
+
+    /** Whether the client came over TLS. */
+    public boolean isSecure() {
+        return secure;
+    }
+
+    /** {@code http} or {@code https}. */
+    public byte[] scheme() {
+        return scheme(secure);
+    }
+
+    private static byte[] scheme(boolean secure) {
+        return secure ? HTTPS : HTTP;
+    }
+
+    /** The host that the client asked for, with its port if it named one; null when only the request's own says so. */
+    public @Nullable String host() {
+        return host == ForwardedHeaderParser.NONE
+                ? null
+                : new String(
+                        head,
+                        ForwardedHeaderParser.from(host),
+                        ForwardedHeaderParser.to(host) - ForwardedHeaderParser.from(host),
+                        ISO_8859_1);
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // The peer, and its words.
+
+    public boolean isPeerTrusted() {
+        return peerTrusted;
+    }
+
+    public boolean isPeerSecure() {
+        return peerSecure;
+    }
+
+    public byte[] peerText() {
+        return peerText;
+    }
+
+    public byte[] peerScheme() {
+        return scheme(peerSecure);
+    }
+
+    public HeaderStyle words() {
+        return words;
+    }
+
+    /** The value of X-Forwarded-For: the client, the proxies behind it, and the peer. */
+    public void putForwardedFor(ByteSink out, RequestHead request) {
+        for (int i = proxies; i > 0; i--) {
+            putAddress(out, request, i);
+            out.put(", ");
+        }
+        out.put(peerText);
+    }
+
+    /** The same as the value of Forwarded, with what is known of the client's scheme and host. */
+    public void putForwarded(ByteSink out, RequestHead request) {
+        for (int i = proxies; i > 0; i--) {
+            ByteSink text = new ByteSink(ForwardedHeaderParser.MAX_LITERAL);
+            putAddress(text, request, i);
+            putFor(out, text.bytes(), text.length());
+            if (i == proxies) {
+                putSchemeAndHost(out);
+            }
+            out.put(", ");
+        }
+        putPeer(out);
+    }
+
+    private void putSchemeAndHost(ByteSink out) {
+        out.put(";proto=");
+        out.put(scheme());
+        String named = host();
+        if (named != null) {
+            out.put(";host=\"");
+            out.put(named);
+            out.put('"');
+        }
+    }
+
+    /** The peer as an element of Forwarded: {@code for=192.0.2.1;proto=https}. */
+    public void putPeer(ByteSink out) {
+        putFor(out, peerText, peerText.length);
+        out.put(";proto=");
+        out.put(proxies == 0 ? scheme() : peerScheme());
+    }
+
+    /** An IPv6 address is in quotes and brackets (RFC 7239, section 6). */
+    private static void putFor(ByteSink out, byte[] literal, int length) {
+        boolean ipv6 = false;
+        for (int i = 0; i < length; i++) {
+            ipv6 |= literal[i] == ':';
+        }
+        out.put(ipv6 ? "for=\"[" : "for=");
+        out.put(literal, 0, length);
+        out.put(ipv6 ? "]\"" : "");
+    }
+
+    private void putAddress(ByteSink out, RequestHead request, int fromRight) {
+        long literal = ForwardedHeaderParser.literal(head, node(request, fromRight));
+        out.put(head, ForwardedHeaderParser.from(literal), ForwardedHeaderParser.to(literal));
+    }
+}

@@ -1,0 +1,196 @@
+package io.headgate.proxy.resolve;
+
+import io.headgate.dns.wire.AddressQuery;
+import io.headgate.dns.wire.AddressQuery.Answer;
+import io.headgate.dns.wire.AddressQuery.Family;
+import io.headgate.pki.AddressText;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One look for a name's addresses: asks name servers as resolv.conf(5) has it, until one can say. Blocks, for virtual
+ * threads; confined to one.
+ *
+ * <p>Both families are asked for at once. Every question has a socket and a number of its own, so that a stranger has
+ * both to guess.
+ */
+final class AddressLookup {
+    /**
+     * Once one family has addresses, the other gets as long as this: there are networks that lose questions for IPv6
+     * (RFC 8305, section 3).
+     */
+    private static final Duration SECOND_FAMILY = Duration.ofMillis(500);
+
+    /** What fits into a datagram of DNS without extensions. */
+    private static final int DATAGRAM_OCTETS = 512;
+
+    private static final SecureRandom IDS = new SecureRandom();
+
+    private final ResolvConf settings;
+    private final int port;
+    private final Map<Family, Answer.Addresses> found = new EnumMap<>(Family.class);
+    /** What the last server said that could not say. */
+    private String problem = "";
+    /** Whether a server has answered at all. */
+    private boolean isAnswered;
+
+    private AddressLookup(ResolvConf settings, int port) {
+        this.settings = settings;
+        this.port = port;
+    }
+
+    /**
+     * Looks for {@code name} in each of the domains that it may be in. As the C library does, it goes on after a server
+     * that cannot say, and ends with servers that are silent.
+     */
+    static LookupResult find(String name, ResolvConf settings, int port) {
+        String unsaid = null;
+        for (String candidate : settings.candidates(name)) {
+            AddressLookup lookup = new AddressLookup(settings, port);
+            LookupResult finding = lookup.ask(candidate);
+            if (finding.hasAddresses() || !lookup.isAnswered) {
+                return finding;
+            }
+            if (!finding.isWhole()) {
+                unsaid = finding.problem();
+            }
+        }
+        return unsaid == null
+                ? LookupResult.nothing(name + ": DNS knows no address of it")
+                : LookupResult.silence(unsaid);
+    }
+
+    /** Asks one server, once. */
+    static LookupResult ask(String name, InetSocketAddress server, Duration timeout) {
+        if (!AddressQuery.isValidName(name)) {
+            return LookupResult.nothing(name + " is no name that a server can be asked for");
+        }
+        ResolvConf only = new ResolvConf(List.of(server.getAddress()), List.of(), 0, timeout, /* attempts= */ 1);
+        return new AddressLookup(only, server.getPort()).ask(name);
+    }
+
+    private LookupResult ask(String name) {
+        for (int attempt = 0; attempt < settings.attempts(); attempt++) {
+            for (InetAddress server : settings.servers()) {
+                try {
+                    ask(name, new InetSocketAddress(server, port));
+                } catch (SocketTimeoutException _) {
+                    problem = name + ": no answer from " + AddressText.of(server);
+                } catch (IOException e) {
+                    problem = name + ": " + AddressText.of(server) + ": " + e.getMessage();
+                }
+                if (found.size() == Family.values().length || hasAddresses()) {
+                    return finding();
+                }
+            }
+        }
+        return finding();
+    }
+
+    private boolean hasAddresses() {
+        return found.values().stream().anyMatch(answer -> !answer.addresses().isEmpty());
+    }
+
+    private LookupResult finding() {
+        int ttlSeconds = found.values().stream()
+                .filter(answer -> !answer.addresses().isEmpty())
+                .mapToInt(Answer.Addresses::ttlSeconds)
+                .min()
+                .orElse(0);
+        return new LookupResult(
+                addresses(Family.IPV4),
+                addresses(Family.IPV6),
+                Duration.ofSeconds(ttlSeconds),
+                found.size() == Family.values().length ? null : problem);
+    }
+
+    private @Nullable List<InetAddress> addresses(Family family) {
+        Answer.Addresses answer = found.get(family);
+        return answer == null ? null : answer.addresses();
+    }
+
+    /** Asks one server for what is still to be found. */
+    private void ask(String name, InetSocketAddress server) throws IOException {
+        Map<Family, AddressQuery> open = new EnumMap<>(Family.class);
+        try (DatagramSocket socket = new DatagramSocket()) {
+            // From nobody else, and a port where nobody listens says so.
+            socket.connect(server);
+            for (Family family : Family.values()) {
+                if (!found.containsKey(family)) {
+                    AddressQuery question = new AddressQuery((short) IDS.nextInt(), name, family);
+                    byte[] octets = question.octets();
+                    socket.send(new DatagramPacket(octets, octets.length));
+                    open.put(family, question);
+                }
+            }
+            long deadlineNanos = System.nanoTime() + settings.timeout().toNanos();
+            byte[] message = new byte[DATAGRAM_OCTETS];
+            while (!open.isEmpty()) {
+                long leftMillis = (deadlineNanos - System.nanoTime()) / 1_000_000;
+                if (leftMillis <= 0) {
+                    throw new SocketTimeoutException();
+                }
+                socket.setSoTimeout((int) leftMillis);
+                DatagramPacket packet = new DatagramPacket(message, message.length);
+                socket.receive(packet);
+                for (AddressQuery question : List.copyOf(open.values())) {
+                    if (question.isAnsweredBy(message, packet.getLength())) {
+                        open.remove(question.family());
+                        take(question, question.read(message, packet.getLength()), server);
+                    }
+                }
+                if (hasAddresses()) {
+                    long secondNanos = System.nanoTime() + SECOND_FAMILY.toNanos();
+                    deadlineNanos = secondNanos - deadlineNanos < 0 ? secondNanos : deadlineNanos;
+                }
+            }
+        }
+    }
+
+    private void take(AddressQuery question, Answer answer, InetSocketAddress server) throws IOException {
+        isAnswered = true;
+        switch (answer) {
+            case Answer.Addresses addresses -> found.put(question.family(), addresses);
+            case Answer.NoName() -> found.put(question.family(), new Answer.Addresses(List.of(), 0));
+            case Answer.Failed(var code) ->
+                problem = question.name() + ": " + AddressText.of(server.getAddress()) + " cannot say, code " + code;
+            case Answer.Truncated() -> take(question, askWhole(question, server), server);
+        }
+    }
+
+    /** Over TCP, where answers may be long. */
+    private Answer askWhole(AddressQuery question, InetSocketAddress server) throws IOException {
+        int timeoutMillis = (int) settings.timeout().toMillis();
+        try (Socket socket = new Socket()) {
+            socket.connect(server, timeoutMillis);
+            socket.setSoTimeout(timeoutMillis);
+            byte[] octets = question.octets();
+            socket.getOutputStream()
+                    .write(ByteBuffer.allocate(2 + octets.length)
+                            .putShort((short) octets.length)
+                            .put(octets)
+                            .array());
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            byte[] message = new byte[in.readUnsignedShort()];
+            in.readFully(message);
+            Answer answer = question.read(message, message.length);
+            if (answer instanceof Answer.Truncated) {
+                throw new IOException("an answer that is cut off");
+            }
+            return answer;
+        }
+    }
+}

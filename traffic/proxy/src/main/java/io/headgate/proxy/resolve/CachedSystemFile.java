@@ -1,0 +1,41 @@
+package io.headgate.proxy.resolve;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** What a file of the system says now: read again when it has changed. Thread-safe. */
+final class CachedSystemFile<T> {
+    private final Path file;
+    private final Function<String, T> parse;
+    /** Guarded by this, as what follows. */
+    private @Nullable String stamp;
+
+    private T content;
+
+    /** @param parse makes something of any text; of an empty one if there is no file */
+    CachedSystemFile(Path file, Function<String, T> parse) {
+        this.file = file;
+        this.parse = parse;
+        content = parse.apply("");
+    }
+
+    synchronized T now() {
+        try {
+            BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
+            String next = found.lastModifiedTime() + " " + found.size() + " " + found.fileKey();
+            if (!next.equals(stamp)) {
+                content = parse.apply(Files.readString(file, ISO_8859_1));
+                stamp = next;
+            }
+        } catch (IOException _) {
+            // Being replaced, most likely: what it said holds on.
+        }
+        return content;
+    }
+}

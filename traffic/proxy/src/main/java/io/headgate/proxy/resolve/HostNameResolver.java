@@ -1,0 +1,179 @@
+package io.headgate.proxy.resolve;
+
+import io.headgate.dns.wire.AddressQuery.Family;
+import java.lang.ref.WeakReference;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What this machine knows about the names of others, and keeps knowing. Thread-safe.
+ *
+ * <p>In this order: /etc/hosts; the name servers of /etc/resolv.conf; and for what these do not know whatever else the
+ * system asks, such as mDNS. That goes through the JDK, which says nothing about times to live and blocks, so it is the
+ * last. Both files are read again when they have changed.
+ *
+ * <p>The resolver is our own because it has to tell a name that is gone from a server that is away, for each family,
+ * and how long an answer may be believed. The JDK tells neither; Netty's resolver has one error for several questions,
+ * and reads resolv.conf once. We would take Netty's if it told them apart.
+ */
+public final class HostNameResolver {
+    /** Questions under way. A large configuration must not look like an attack to its name server. */
+    private static final int MAX_LOOKS = 64;
+
+    /**
+     * Threads that may wait for the system, which can take half a minute for one name. Who finds none free does
+     * without.
+     */
+    private static final int MAX_SYSTEM_LOOKS = 4;
+
+    private static final Duration SYSTEM_PATIENCE = Duration.ofSeconds(2);
+
+    /** What comes without a time to live is looked at again after this. */
+    private static final Duration UNTIMED = Duration.ofSeconds(5);
+
+    private static final int DNS_PORT = 53;
+
+    private static final HostNameResolver OF_MACHINE =
+            new HostNameResolver(Path.of("/etc/hosts"), Path.of("/etc/resolv.conf"), DNS_PORT);
+
+    private final CachedSystemFile<HostsFile> hosts;
+    private final CachedSystemFile<ResolvConf> resolver;
+    private final int port;
+    private final Semaphore looks = new Semaphore(MAX_LOOKS);
+    private final ThreadPoolExecutor system = new ThreadPoolExecutor(
+            0,
+            MAX_SYSTEM_LOOKS,
+            10,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            Thread.ofPlatform().daemon().name("headgate-system-names-", 0).factory());
+
+    /** A name is one object as long as somebody has it. Guarded by this. */
+    private final Map<String, WeakReference<ResolvedHost>> names = new HashMap<>();
+
+    /**
+     * Names as these files have them.
+     *
+     * @param hosts as hosts(5)
+     * @param resolver as resolv.conf(5)
+     * @param port of the name servers
+     */
+    public HostNameResolver(Path hosts, Path resolver, int port) {
+        this.hosts = new CachedSystemFile<>(hosts, HostsFile::parse);
+        this.resolver = new CachedSystemFile<>(resolver, ResolvConf::parse);
+        this.port = port;
+    }
+
+    /** What every program on this machine goes by. */
+    public static HostNameResolver ofMachine() {
+        return OF_MACHINE;
+    }
+
+    /**
+     * The one object for a name, which is being looked up when it is new. Does not wait.
+     *
+     * @param name in lower case, without a last dot
+     */
+    public ResolvedHost name(String name) {
+        ResolvedHost fresh;
+        synchronized (this) {
+            ResolvedHost known = known(name);
+            if (known != null) {
+                return known;
+            }
+            names.values().removeIf(reference -> reference.get() == null);
+            fresh = new ResolvedHost(name, () -> look(name));
+            names.put(name, new WeakReference<>(fresh));
+        }
+        fresh.watch();
+        return fresh;
+    }
+
+    /** As {@link #name}, but null where nobody uses the name. */
+    public synchronized @Nullable ResolvedHost known(String name) {
+        WeakReference<ResolvedHost> reference = names.get(name);
+        return reference == null ? null : reference.get();
+    }
+
+    /** Waits until each of these has been looked up once, at most {@code patience} for all of them. */
+    public static void awaitFirstLooks(Collection<ResolvedHost> names, Duration patience) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + patience.toNanos();
+        for (ResolvedHost name : names) {
+            name.awaitFirstLook(Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime())));
+        }
+    }
+
+    /** What this machine knows of a name when it is asked anew. Waits for the answer. */
+    public LookupResult find(String name) {
+        return look(name);
+    }
+
+    /** What one name server says of a name, which it is asked for once, as it stands. Waits for the answer. */
+    public static LookupResult ask(InetSocketAddress server, String name, Duration timeout) {
+        return AddressLookup.ask(name, server, timeout);
+    }
+
+    private LookupResult look(String name) {
+        List<InetAddress> own = hosts.now().find(name);
+        if (!own.isEmpty()) {
+            return untimed(own);
+        }
+        looks.acquireUninterruptibly();
+        try {
+            LookupResult finding = AddressLookup.find(name, resolver.now(), port);
+            return finding.hasAddresses() ? finding : askSystem(name, finding);
+        } finally {
+            looks.release();
+        }
+    }
+
+    /** What the system says where DNS knows nothing. */
+    private LookupResult askSystem(String name, LookupResult otherwise) {
+        Future<InetAddress[]> asked;
+        try {
+            asked = system.submit(() -> InetAddress.getAllByName(name));
+        } catch (RejectedExecutionException _) {
+            return LookupResult.silence(name + ": the system is busy with other names");
+        }
+        try {
+            return untimed(List.of(asked.get(SYSTEM_PATIENCE.toNanos(), TimeUnit.NANOSECONDS)));
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof UnknownHostException) {
+                return otherwise;
+            }
+            throw new IllegalStateException(e.getCause());
+        } catch (TimeoutException _) {
+            return otherwise.isWhole() ? LookupResult.silence(name + ": no answer from the system") : otherwise;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return otherwise;
+        }
+    }
+
+    private static LookupResult untimed(List<InetAddress> found) {
+        return new LookupResult(of(Family.IPV4, found), of(Family.IPV6, found), UNTIMED, null);
+    }
+
+    private static List<InetAddress> of(Family family, List<InetAddress> found) {
+        return found.stream()
+                .filter(address -> address instanceof Inet4Address == (family == Family.IPV4))
+                .toList();
+    }
+}

@@ -1,0 +1,116 @@
+package io.headgate.proxy.resolve;
+
+import io.headgate.dns.wire.AddressQuery;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Which name servers this machine asks, and for what: resolv.conf(5). Immutable.
+ *
+ * @param servers asked in this order, {@code 1..3}
+ * @param search domains that names are looked for in
+ * @param dots names with so many dots or more are first looked for as they are
+ * @param timeout for one server's answer
+ * @param attempts rounds over all servers, {@code 1..5}
+ */
+record ResolvConf(List<InetAddress> servers, List<String> search, int dots, Duration timeout, int attempts) {
+    /** As many as the C library asks. */
+    private static final int MAX_SERVERS = 3;
+
+    private static final int MAX_DOTS = 15;
+    private static final int MAX_ATTEMPTS = 5;
+    /** Each domain is another question for every name that is not there. */
+    private static final int MAX_DOMAINS = 32;
+
+    /** Shorter than the C library's 5 seconds: endpoints wait, and the next server may be there. */
+    private static final int TIMEOUT_SECONDS = 2;
+
+    ResolvConf {
+        servers = List.copyOf(servers);
+        search = List.copyOf(search);
+    }
+
+    /** Reads a file's text; what is not understood is left out, as everybody does with this file. */
+    static ResolvConf parse(String text) {
+        List<InetAddress> servers = new ArrayList<>();
+        List<String> search = List.of();
+        int dots = 1;
+        int timeoutSeconds = TIMEOUT_SECONDS;
+        int attempts = 2;
+        for (String line : text.lines().toList()) {
+            String[] words = line.strip().split("\\s+", -1);
+            switch (words[0]) {
+                case "nameserver" -> {
+                    if (words.length > 1 && servers.size() < MAX_SERVERS) {
+                        addLiteral(words[1], servers);
+                    }
+                }
+                // The last one counts.
+                case "search", "domain" -> search = domains(words);
+                case "options" -> {
+                    for (String option : words) {
+                        dots = number(option, "ndots:", dots, 0, MAX_DOTS);
+                        timeoutSeconds = number(option, "timeout:", timeoutSeconds, 1, TIMEOUT_SECONDS);
+                        attempts = number(option, "attempts:", attempts, 1, MAX_ATTEMPTS);
+                    }
+                }
+                default -> {}
+            }
+        }
+        if (servers.isEmpty()) {
+            servers.add(InetAddress.getLoopbackAddress());
+        }
+        return new ResolvConf(servers, search, dots, Duration.ofSeconds(timeoutSeconds), attempts);
+    }
+
+    private static void addLiteral(String text, List<InetAddress> servers) {
+        try {
+            servers.add(InetAddress.ofLiteral(text));
+        } catch (IllegalArgumentException _) {
+            // Not an address.
+        }
+    }
+
+    private static List<String> domains(String[] words) {
+        List<String> domains = new ArrayList<>();
+        for (int i = 1; i < words.length && domains.size() < MAX_DOMAINS; i++) {
+            String domain = words[i].endsWith(".") ? words[i].substring(0, words[i].length() - 1) : words[i];
+            // A single dot is the root: the name as it is.
+            if (!domain.isEmpty()) {
+                domains.add(domain);
+            }
+        }
+        return domains;
+    }
+
+    private static int number(String option, String name, int otherwise, int least, int most) {
+        if (!option.startsWith(name)) {
+            return otherwise;
+        }
+        try {
+            return Math.clamp(Integer.parseInt(option.substring(name.length())), least, most);
+        } catch (NumberFormatException _) {
+            return otherwise;
+        }
+    }
+
+    /**
+     * What {@code name} may stand for, in the order in which it is asked for; without what no server can be asked for.
+     */
+    List<String> candidates(String name) {
+        List<String> candidates = new ArrayList<>();
+        boolean isFirst = name.chars().filter(c -> c == '.').count() >= dots;
+        if (isFirst) {
+            candidates.add(name);
+        }
+        for (String domain : search) {
+            candidates.add(name + "." + domain);
+        }
+        if (!isFirst) {
+            candidates.add(name);
+        }
+        return candidates.stream().filter(AddressQuery::isValidName).toList();
+    }
+}

@@ -1,0 +1,125 @@
+package io.headgate.proxy.tls;
+
+import io.headgate.http.HostTable;
+import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which certificates a client may be shown for the name that it asks for: of each kind of key the first that is for
+ * that name, the most exact name first. Who asks for no name, or for an unknown one, may be shown the first of each
+ * kind. Certificates are known by their place in the list, which is the order of preference. Immutable.
+ */
+public final class CertificateSelector {
+    private final List<CertificateKeyType> kinds;
+    private final HostTable<int[]> byName;
+    private final int[] otherwise;
+    private final Set<Integer> used = new TreeSet<>();
+
+    private CertificateSelector(List<CertificateKeyType> kinds, Map<String, List<Integer>> byName) {
+        this.kinds = kinds;
+        List<Integer> all = new ArrayList<>();
+        for (int i = 0; i < kinds.size(); i++) {
+            all.add(i);
+        }
+        otherwise = firstOfEachKind(all);
+        Map<String, int[]> candidates = new LinkedHashMap<>();
+        byName.keySet().forEach(name -> candidates.put(name, firstOfEachKind(covering(name, byName))));
+        this.byName = HostTable.of(candidates);
+    }
+
+    /**
+     * Reads the names and keys of certificates.
+     *
+     * @param certificates in the order of preference
+     * @throws CertificateParsingException if the names of one cannot be read
+     */
+    public static CertificateSelector of(List<X509Certificate> certificates) throws CertificateParsingException {
+        List<CertificateKeyType> kinds = new ArrayList<>();
+        Map<String, List<Integer>> byName = new LinkedHashMap<>();
+        for (X509Certificate certificate : certificates) {
+            for (String name : names(certificate)) {
+                byName.computeIfAbsent(name, _ -> new ArrayList<>()).add(kinds.size());
+            }
+            kinds.add(CertificateKeyType.of(certificate.getPublicKey()));
+        }
+        return new CertificateSelector(List.copyOf(kinds), byName);
+    }
+
+    private static Set<String> names(X509Certificate certificate) throws CertificateParsingException {
+        Set<String> names = new TreeSet<>();
+        Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
+        if (alternatives != null) {
+            for (List<?> alternative : alternatives) {
+                if (alternative.get(0) instanceof Integer kind && kind == 2) {
+                    names.add(String.valueOf(alternative.get(1)).toLowerCase(Locale.ROOT));
+                }
+            }
+        }
+        return names;
+    }
+
+    /** Those for {@code name} itself, then those of the wildcards above it. */
+    private static List<Integer> covering(String name, Map<String, List<Integer>> byName) {
+        List<Integer> covering = new ArrayList<>(byName.getOrDefault(name, List.of()));
+        int from = name.startsWith("*.") ? 2 : 0;
+        for (int dot = name.indexOf('.', from); dot >= 0; dot = name.indexOf('.', dot + 1)) {
+            covering.addAll(byName.getOrDefault("*" + name.substring(dot), List.of()));
+        }
+        return covering;
+    }
+
+    private int[] firstOfEachKind(List<Integer> certificates) {
+        Set<CertificateKeyType> seen = EnumSet.noneOf(CertificateKeyType.class);
+        int[] first = certificates.stream()
+                .filter(certificate -> seen.add(kinds.get(certificate)))
+                .mapToInt(Integer::intValue)
+                .toArray();
+        for (int certificate : first) {
+            used.add(certificate);
+        }
+        return first;
+    }
+
+    /** Whether no client is ever shown that certificate, because others before it have all its names. */
+    public boolean isNeverChosen(int certificate) {
+        return !used.contains(certificate);
+    }
+
+    /** The first that the client can verify; when there is none the first, and then the handshake fails. */
+    int choose(@Nullable String host, ClientHelloOffer offer) {
+        int[] candidates =
+                host == null ? otherwise : candidates(host.getBytes(StandardCharsets.US_ASCII), 0, host.length());
+        for (int candidate : candidates) {
+            if (offer.verifies(kinds.get(candidate))) {
+                return candidate;
+            }
+        }
+        return candidates[0];
+    }
+
+    /** Whether a client that asks for {@code host[from..to)} may be shown that certificate. */
+    public boolean isFor(int certificate, byte[] host, int from, int to) {
+        for (int candidate : candidates(host, from, to)) {
+            if (candidate == certificate) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private int[] candidates(byte[] host, int from, int to) {
+        int[] found = byName.find(host, from, to);
+        return found == null ? otherwise : found;
+    }
+}

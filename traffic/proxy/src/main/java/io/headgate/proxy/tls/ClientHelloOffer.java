@@ -1,0 +1,106 @@
+package io.headgate.proxy.tls;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a TLS client can do, as far as it decides which certificate it is shown and whether it wants HTTP (RFC 8446,
+ * section 4.1.2).
+ *
+ * @param modern whether it speaks TLS 1.3, where cipher suites say nothing about certificates
+ * @param cipherSuites as numbers
+ * @param signatureSchemes what it verifies; empty when it does not say
+ * @param protocols what it wants to speak inside (RFC 7301); empty when it does not say
+ */
+record ClientHelloOffer(
+        boolean modern, Set<Integer> cipherSuites, List<Integer> signatureSchemes, List<String> protocols) {
+    /** Of a client that says nothing that can be read: the handshake finds out what is wrong with it. */
+    static final ClientHelloOffer UNKNOWN = new ClientHelloOffer(true, Set.of(), List.of(), List.of());
+
+    private static final int SIGNATURE_ALGORITHMS = 13;
+    private static final int PROTOCOLS = 16;
+    private static final int SUPPORTED_VERSIONS = 43;
+    private static final int TLS_1_3 = 0x0304;
+    private static final int VERSION_AND_RANDOM = 2 + 32;
+
+    /** Suites of TLS 1.2 with ECDHE that are signed by an elliptic curve key: AES-CBC, AES-GCM and ChaCha20. */
+    private static final Set<Integer> BY_CURVE = Set.of(0xC009, 0xC00A, 0xC023, 0xC024, 0xC02B, 0xC02C, 0xCCA9);
+    /** The same for an RSA key, and those in which it decrypts. */
+    private static final Set<Integer> BY_RSA = Set.of(
+            0xC013, 0xC014, 0xC027, 0xC028, 0xC02F, 0xC030, 0xCCA8, 0x002F, 0x0035, 0x003C, 0x003D, 0x009C, 0x009D);
+
+    /** Reads a ClientHello without the header of its message; {@code null} stands for what is none. */
+    static ClientHelloOffer read(@Nullable ByteBuf hello) {
+        if (hello == null) {
+            return UNKNOWN;
+        }
+        try {
+            return readWhole(hello.duplicate());
+        } catch (IndexOutOfBoundsException _) {
+            return UNKNOWN;
+        }
+    }
+
+    private static ClientHelloOffer readWhole(ByteBuf hello) {
+        hello.skipBytes(VERSION_AND_RANDOM);
+        hello.skipBytes(hello.readUnsignedByte());
+        Set<Integer> cipherSuites = Set.copyOf(numbers(hello.readSlice(hello.readUnsignedShort())));
+        hello.skipBytes(hello.readUnsignedByte());
+        boolean modern = false;
+        List<Integer> signatureSchemes = List.of();
+        List<String> protocols = List.of();
+        ByteBuf extensions = hello.isReadable() ? hello.readSlice(hello.readUnsignedShort()) : hello;
+        while (extensions.isReadable()) {
+            int type = extensions.readUnsignedShort();
+            ByteBuf extension = extensions.readSlice(extensions.readUnsignedShort());
+            switch (type) {
+                case SIGNATURE_ALGORITHMS ->
+                    signatureSchemes = numbers(extension.readSlice(extension.readUnsignedShort()));
+                case SUPPORTED_VERSIONS ->
+                    modern = numbers(extension.readSlice(extension.readUnsignedByte()))
+                            .contains(TLS_1_3);
+                case PROTOCOLS -> protocols = names(extension.readSlice(extension.readUnsignedShort()));
+                default -> {}
+            }
+        }
+        return new ClientHelloOffer(modern, cipherSuites, signatureSchemes, protocols);
+    }
+
+    private static List<Integer> numbers(ByteBuf in) {
+        List<Integer> numbers = new ArrayList<>(in.readableBytes() / 2);
+        while (in.isReadable()) {
+            numbers.add(in.readUnsignedShort());
+        }
+        return numbers;
+    }
+
+    private static List<String> names(ByteBuf in) {
+        List<String> names = new ArrayList<>(2);
+        while (in.isReadable()) {
+            names.add(in.readCharSequence(in.readUnsignedByte(), ISO_8859_1).toString());
+        }
+        return names;
+    }
+
+    /** Whether the client can verify a certificate with such a key. */
+    boolean verifies(CertificateKeyType kind) {
+        if (kind == CertificateKeyType.OTHER || (modern && signatureSchemes.isEmpty())) {
+            return true;
+        }
+        if (modern) {
+            return signatureSchemes.stream().anyMatch(kind::signsWith);
+        }
+        Set<Integer> suites = kind == CertificateKeyType.RSA ? BY_RSA : BY_CURVE;
+        return cipherSuites.stream().anyMatch(suites::contains);
+    }
+
+    /** Whether the client wants one of {@code spoken}, or does not say what it wants. */
+    boolean agreesOn(List<String> spoken) {
+        return protocols.isEmpty() || protocols.stream().anyMatch(spoken::contains);
+    }
+}

@@ -1,0 +1,48 @@
+package io.headgate.proxy.upstream;
+
+import io.headgate.http.HeadError;
+
+/** Why a try ended without a complete response. */
+public enum AttemptFailure {
+    CONNECT(503, "connect-failure"),
+    RESET(502, "reset"),
+    BAD_RESPONSE(502, "bad-response"),
+    TIMEOUT(504, "response-timeout"),
+    OVERLOADED(503, "overloaded"),
+    /** The endpoint has said that it has not begun with the request. */
+    REFUSED(503, "refused"),
+    /** More fields behind the body than we pass on: no fault of the endpoint's. */
+    TRAILERS_TOO_LARGE(502, "trailers-too-large"),
+    /** An HTTP/2 endpoint does not offer extended CONNECT (RFC 8441, section 3). */
+    WEBSOCKET_NOT_SUPPORTED(502, "websocket-not-supported");
+
+    private final int status;
+    private final String reason;
+
+    AttemptFailure(int status, String reason) {
+        this.status = status;
+        this.reason = reason;
+    }
+
+    /** What is wrong with trailers that were refused for this. */
+    public static AttemptFailure ofTrailers(HeadError error) {
+        return error == HeadError.TRAILERS_TOO_LARGE || error == HeadError.TOO_MANY_HEADERS
+                ? TRAILERS_TOO_LARGE
+                : BAD_RESPONSE;
+    }
+
+    /** What a client is told if there is no other try. */
+    public int status() {
+        return status;
+    }
+
+    /** A short word for logs and metrics. */
+    public String reason() {
+        return reason;
+    }
+
+    /** Returns whether the endpoint may have started to process the request. */
+    public boolean mayHaveArrived() {
+        return this != CONNECT && this != OVERLOADED && this != REFUSED;
+    }
+}

@@ -1,0 +1,91 @@
+package io.headgate.proxy.upstream;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.function.Consumer;
+
+/**
+ * The upstreams of one endpoint that are bound to a client each (see {@link ClientBindings}), and the division of the
+ * endpoint's connection limit between them and the shared one. Confined to one event loop.
+ *
+ * <p>Any client can get a binding by sending a header, so bindings must not be able to hold the limit. When a request
+ * waits for room, an idle connection of another upstream is closed: a shared one first, then that of the oldest
+ * binding, whose client has to authenticate again. Upstreams that wait take turns.
+ */
+final class BoundConnectionPools {
+    private final ConnectionPool shared;
+    /** Oldest first, each with the callback for its end. */
+    private final Map<ConnectionPool, Consumer<ConnectionPool>> members = new LinkedHashMap<>();
+    /** Upstreams with a request that the limit keeps from connecting, the shared one included; may be out of date. */
+    private final SequencedSet<ConnectionPool> waiting = new LinkedHashSet<>();
+
+    BoundConnectionPools(ConnectionPool shared) {
+        this.shared = shared;
+        waiting.add(shared);
+    }
+
+    void add(ConnectionPool bound, Consumer<ConnectionPool> whenEnded) {
+        members.put(bound, whenEnded);
+        shared.stats().boundClients++;
+    }
+
+    /** Forgets an upstream that has neither connections nor pending requests. */
+    void remove(ConnectionPool bound) {
+        waiting.remove(bound);
+        Consumer<ConnectionPool> whenEnded = members.remove(bound);
+        if (whenEnded != null) {
+            shared.stats().boundClients--;
+            whenEnded.accept(bound);
+        }
+    }
+
+    /** The action may end members. */
+    void forEach(Consumer<ConnectionPool> action) {
+        List.copyOf(members.keySet()).forEach(action);
+    }
+
+    /** Whether a connection of {@code upstream} should close after its request, to make room for another upstream. */
+    boolean isAnotherWaiting(ConnectionPool upstream) {
+        for (ConnectionPool other : waiting) {
+            if (!other.equals(upstream) && other.needsConnection()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Connects for waiting requests, or makes room for them, after the connections or queue of one have changed. */
+    void serveWaiting(ConnectionPool changed) {
+        enqueue(changed);
+        while (!waiting.isEmpty()) {
+            ConnectionPool first = waiting.getFirst();
+            if (first.needsConnection() && !first.hasRoom()) {
+                closeOneIdle();
+                return;
+            }
+            waiting.removeFirst();
+            first.connectForPending();
+            enqueue(first);
+        }
+    }
+
+    private void enqueue(ConnectionPool upstream) {
+        if (upstream.needsConnection()) {
+            waiting.add(upstream);
+        }
+    }
+
+    private void closeOneIdle() {
+        if (shared.stats().idleConnections == 0 || shared.closeOneIdle()) {
+            return;
+        }
+        for (ConnectionPool bound : members.keySet()) {
+            if (bound.closeOneIdle()) {
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.headgate.proxy.upstream;
+
+import io.headgate.pki.ConnectionFailure;
+import io.netty.channel.ConnectTimeoutException;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.NotSslRecordException;
+import java.nio.channels.ClosedChannelException;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/** Why an endpoint cannot be spoken to, in a few words for a person who looks after it. */
+public final class ConnectFailureText {
+    /** Enough for a certificate's name; an endpoint may put anything there. */
+    private static final int MAX_LENGTH = 300;
+
+    private ConnectFailureText() {}
+
+    public static String of(@Nullable Throwable cause) {
+        Throwable told = cause;
+        // What TLS throws only says that something is wrong; what it was made of says what.
+        while ((told instanceof SSLException || told instanceof DecoderException) && told.getCause() != null) {
+            told = told.getCause();
+        }
+        return switch (told) {
+            case null -> "not connected";
+            case NotSslRecordException _ -> "it does not speak TLS";
+            case ClosedChannelException _ -> "it closed the connection";
+            case ConnectTimeoutException _ -> "no connection in time";
+            default -> {
+                String message = ConnectionFailure.words(told);
+                yield message.substring(0, Math.min(message.length(), MAX_LENGTH));
+            }
+        };
+    }
+}

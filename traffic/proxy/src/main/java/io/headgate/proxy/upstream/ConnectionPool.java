@@ -1,0 +1,564 @@
+package io.headgate.proxy.upstream;
+
+import io.headgate.balance.EndpointHealth;
+import io.headgate.proxy.resolve.AddressSelector;
+import io.headgate.proxy.resolve.AddressSelector.AddressState;
+import io.headgate.proxy.resolve.EndpointDestination;
+import io.headgate.proxy.stats.EndpointStats;
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.SslHandler;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One worker's connections to one endpoint: idle ones to reuse, and those waiting for one. Confined to that worker's
+ * event loop.
+ *
+ * <p>Where there is one address, the connection used last is reused first, so that those not needed end. Where a name
+ * has several, it is the one longest idle, and an address that has too few connections gets another in the background:
+ * so each gets its share of the requests.
+ *
+ * <p>An endpoint has one shared upstream, and one more for each client that is bound to it ({@link #bind}). They have
+ * the same addresses, counters and limits, and never pass a connection to one another.
+ */
+public final class ConnectionPool {
+    private final WorkerPools pools;
+    private final Pool.Endpoint endpoint;
+    private final EndpointStats stats;
+    private final AddressSelector addresses;
+    /** Whether the connections are for one client only. */
+    private final boolean isBound;
+    /** Common to the endpoint's upstreams; null until the first client is bound. */
+    private @Nullable BoundConnectionPools bound;
+    /** Connections of this upstream alone, open or being made. */
+    private int connections;
+    /** Told by the endpoint's name; one object, by which the name knows it again. */
+    private final Runnable follower = this::nameHasMoved;
+
+    private final ArrayDeque<ExclusiveConnection> idle = new ArrayDeque<>();
+    /** Connections that take streams, or will again. */
+    private final ArrayList<MultiplexedConnection> shared = new ArrayList<>(1);
+    /** Where connections of either kind lead, from when they are made until they are closed. */
+    private final IdentityHashMap<Object, AddressState> places = new IdentityHashMap<>();
+    /** Whether a connection for {@link #shared} is being made: one at a time, for all who wait. */
+    private boolean connectingShared;
+    /** Whether a connection is being made that nobody waits for: one at a time. */
+    private boolean evening;
+    /** Streams the endpoint last said it takes: what a new connection may use before it has been told. */
+    private long streamsAllowed = MultiplexedConnection.ASSUMED_STREAMS;
+    /** Grows with every stream, so that shared connections have their turns. */
+    private int turns;
+
+    private final ArrayDeque<UpstreamCallback> pending = new ArrayDeque<>();
+    private Pool pool;
+    private int maxConnections;
+    private int maxPending;
+    private boolean retired;
+    /** What active checks said last; null before the first judgement. */
+    private @Nullable EndpointHealth checked;
+    /** Null until the first UDP session. */
+    private @Nullable UdpEvictionQueue evictionQueue;
+
+    ConnectionPool(WorkerPools pools, Pool pool, Pool.Endpoint endpoint, EndpointStats stats) {
+        this.pools = pools;
+        this.endpoint = endpoint;
+        this.stats = stats;
+        this.pool = pool;
+        isBound = false;
+        if (endpoint.destination() instanceof EndpointDestination.Named(var name, var _)) {
+            // Before the addresses are read: no change is missed.
+            name.follow(follower);
+            addresses = new AddressSelector(endpoint.destination().addresses());
+            if (name.isLookedFor() && addresses.isEmpty()) {
+                nameHasMoved();
+            }
+        } else {
+            addresses = new AddressSelector(endpoint.destination().addresses());
+        }
+    }
+
+    private ConnectionPool(ConnectionPool shared) {
+        pools = shared.pools;
+        endpoint = shared.endpoint;
+        stats = shared.stats;
+        addresses = shared.addresses;
+        isBound = true;
+        bound = shared.bound;
+        pool = shared.pool;
+        maxConnections = shared.maxConnections;
+        maxPending = shared.maxPending;
+        streamsAllowed = shared.streamsAllowed;
+        retired = shared.retired;
+    }
+
+    void configure(Pool pool, int maxConnections, int maxPending) {
+        this.pool = pool;
+        this.maxConnections = maxConnections;
+        this.maxPending = maxPending;
+        forEachBound(upstream -> upstream.configure(pool, maxConnections, maxPending));
+    }
+
+    public Pool.Endpoint endpoint() {
+        return endpoint;
+    }
+
+    public Pool pool() {
+        return pool;
+    }
+
+    public EndpointStats stats() {
+        return stats;
+    }
+
+    /** Whether another connection may be made. */
+    public boolean hasRoom() {
+        return stats.openConnections < maxConnections;
+    }
+
+    public UdpEvictionQueue evictionQueue() {
+        if (evictionQueue == null) {
+            evictionQueue = new UdpEvictionQueue();
+        }
+        return evictionQueue;
+    }
+
+    boolean retired() {
+        return retired;
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Bindings.
+
+    /**
+     * Returns a new upstream to the same endpoint, for one client. {@link #acquire} must follow.
+     *
+     * @param whenEnded called once it has neither connections nor pending requests; it is not used afterwards
+     */
+    ConnectionPool bind(Consumer<ConnectionPool> whenEnded) {
+        BoundConnectionPools all = bound;
+        if (all == null) {
+            all = new BoundConnectionPools(this);
+            bound = all;
+        }
+        ConnectionPool own = new ConnectionPool(this);
+        all.add(own, whenEnded);
+        return own;
+    }
+
+    /** Takes no new requests: idle connections close now, busy ones when their request ends. */
+    void unbind() {
+        retired = true;
+        closeAll();
+    }
+
+    private void forEachBound(Consumer<ConnectionPool> action) {
+        if (bound != null && !isBound) {
+            bound.forEach(action);
+        }
+    }
+
+    /** Called when a connection has closed or become idle, or the queue has changed. */
+    private void shareLimit() {
+        BoundConnectionPools all = bound;
+        if (all != null) {
+            all.serveWaiting(this);
+            if (isBound && connections == 0 && pending.isEmpty()) {
+                all.remove(this);
+            }
+        }
+    }
+
+    /** Whether a request is queued for which no connection is being made. */
+    boolean needsConnection() {
+        return !pending.isEmpty() && !connecting();
+    }
+
+    /** Returns false if no connection can be spared. */
+    boolean closeOneIdle() {
+        if (!pending.isEmpty()) {
+            return false;
+        }
+        ExclusiveConnection oldest = idle.pollFirst();
+        if (oldest != null) {
+            stats.idleConnections--;
+            oldest.close();
+            return true;
+        }
+        for (MultiplexedConnection back : shared) {
+            if (back.isIdle()) {
+                shared.remove(back);
+                back.retire();
+                return true;
+            }
+        }
+        return false;
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Addresses.
+
+    /** Where new connections go. */
+    public AddressSelector addresses() {
+        return addresses;
+    }
+
+    /** On any thread. */
+    private void nameHasMoved() {
+        pools.loop().execute(() -> {
+            if (!retired) {
+                addresses.adopt(endpoint.destination().addresses());
+                closeStrays();
+                pools.addressesChanged(this);
+            }
+        });
+    }
+
+    /** Connections to addresses that are gone end: idle ones now, the others with what they are used for. */
+    private void closeStrays() {
+        if (!addresses.hasStrays()) {
+            return;
+        }
+        forEachBound(ConnectionPool::closeStrays);
+        for (ExclusiveConnection back : List.copyOf(idle)) {
+            if (isStray(back)) {
+                back.close();
+            }
+        }
+        for (MultiplexedConnection back : List.copyOf(shared)) {
+            if (isStray(back)) {
+                shared.remove(back);
+                back.retire();
+            }
+        }
+    }
+
+    private boolean isStray(Object back) {
+        AddressState place = places.get(back);
+        return place != null && place.isGone();
+    }
+
+    /** A connection could not be made: perhaps the endpoint is elsewhere by now. */
+    public void couldNotConnect() {
+        stats.connectFailures++;
+        if (endpoint.destination() instanceof EndpointDestination.Named(var name, var _)) {
+            name.doubt();
+        }
+    }
+
+    /** Active checks say this. */
+    void checked(EndpointHealth health) {
+        checked = health;
+    }
+
+    /**
+     * What the balancer is to go by: without an address an endpoint is out of use, whatever was found before.
+     *
+     * @param known what the balancer goes by now
+     */
+    EndpointHealth health(EndpointHealth known) {
+        if (checked == null) {
+            checked = known;
+        }
+        if (addresses.isEmpty()) {
+            boolean isKnown =
+                    endpoint.destination() instanceof EndpointDestination.Named(var name, var _) && name.isLookedFor();
+            return isKnown ? EndpointHealth.UNHEALTHY : EndpointHealth.PENDING;
+        }
+        return pool.health() == null ? EndpointHealth.HEALTHY : checked;
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Callers.
+
+    /**
+     * Gives {@code caller} a connection now or later: {@link UpstreamCallback#attach} or {@link
+     * UpstreamCallback#tryFailed} follows, possibly inside this call.
+     */
+    public void acquire(UpstreamCallback caller) {
+        if (pool.protocol() == Pool.Protocol.HTTP2) {
+            acquireStream(caller);
+        } else if (!idle.isEmpty() && !(caller.wantsNewConnection() && hasRoom())) {
+            ExclusiveConnection back = spreads() ? idle.removeFirst() : idle.removeLast();
+            stats.idleConnections--;
+            back.begin(caller);
+            evenOut();
+        } else if (hasRoom()) {
+            connect(caller);
+        } else {
+            queue(caller);
+        }
+        shareLimit();
+    }
+
+    /** Whether requests take turns between connections. A bound client stays on the one that it has authenticated. */
+    private boolean spreads() {
+        return addresses.hasSeveral() && !isBound;
+    }
+
+    /** Gives an address that has too few connections another one. Nobody waits for it. */
+    private void evenOut() {
+        if (spreads() && !evening && hasRoom() && addresses.isUneven(pools.recentNanos())) {
+            evening = true;
+            if (pool.protocol() == Pool.Protocol.HTTP2) {
+                connectShared();
+            } else {
+                connect(null);
+            }
+        }
+    }
+
+    /** False when there are too many already; the caller has been told. */
+    private boolean queue(UpstreamCallback caller) {
+        if (stats.pending >= maxPending) {
+            caller.tryFailed(AttemptFailure.OVERLOADED);
+            return false;
+        }
+        pending.addLast(caller);
+        stats.pending++;
+        caller.waiting(this);
+        return true;
+    }
+
+    private void acquireStream(UpstreamCallback caller) {
+        MultiplexedConnection back = withRoom();
+        if (back != null && back.isReadyFor(caller)) {
+            back.begin(caller);
+            evenOut();
+        } else if (queue(caller) && back == null) {
+            connectShared();
+        }
+    }
+
+    private @Nullable MultiplexedConnection withRoom() {
+        int first = spreads() && !shared.isEmpty() ? Math.floorMod(turns++, shared.size()) : 0;
+        for (int i = 0; i < shared.size(); i++) {
+            MultiplexedConnection back = shared.get((first + i) % shared.size());
+            if (back.hasRoom()) {
+                return back;
+            }
+        }
+        return null;
+    }
+
+    private void connectShared() {
+        if (connectingShared || !hasRoom()) {
+            return;
+        }
+        connectingShared = true;
+        connections++;
+        stats.openConnections++;
+        MultiplexedConnection back = pools.connections().multiplexed(this);
+        Dialer.connect(pools, pool, addresses, back.handler(), new Dialer.Outcome() {
+            @Override
+            public void connected(Channel channel, AddressState place) {
+                if (channel.isActive() && speaksHttp2(channel)) {
+                    connectingShared = false;
+                    evening = false;
+                    stats.connects++;
+                    places.put(back, place);
+                    shared.add(back);
+                    back.connected();
+                    roomAgain();
+                } else {
+                    channel.close();
+                    addresses.closed(place);
+                    failed();
+                }
+            }
+
+            @Override
+            public void failed() {
+                connectingShared = false;
+                boolean othersServe = evening && !shared.isEmpty();
+                evening = false;
+                connections--;
+                stats.openConnections--;
+                couldNotConnect();
+                if (!othersServe) {
+                    failPending();
+                }
+                shareLimit();
+            }
+        });
+    }
+
+    private static boolean speaksHttp2(Channel channel) {
+        SslHandler ssl = channel.pipeline().get(SslHandler.class);
+        return ssl == null || ApplicationProtocolNames.HTTP_2.equals(ssl.applicationProtocol());
+    }
+
+    public long streamsAllowed() {
+        return streamsAllowed;
+    }
+
+    public void streamsAllowed(long said) {
+        streamsAllowed = said;
+    }
+
+    /** Whether those who wait do so for a connection rather than for room on one. */
+    public boolean connecting() {
+        return connectingShared
+                || (!pending.isEmpty() && shared.stream().anyMatch(back -> !back.isReadyFor(pending.getFirst())));
+    }
+
+    /** A shared connection may have room for another stream. */
+    public void roomAgain() {
+        while (!pending.isEmpty()) {
+            MultiplexedConnection back = withRoom();
+            if (back == null) {
+                connectShared();
+                break;
+            }
+            if (!back.isReadyFor(pending.getFirst())) {
+                break;
+            }
+            stats.pending--;
+            back.begin(pending.removeFirst());
+        }
+        shareLimit();
+    }
+
+    /** {@code back} takes no more streams. */
+    public void leaving(MultiplexedConnection back) {
+        shared.remove(back);
+    }
+
+    /** A shared connection is gone. */
+    public void closed(MultiplexedConnection back) {
+        shared.remove(back);
+        if (shared.isEmpty() && !pending.isEmpty() && !back.isReadyFor(pending.getFirst())) {
+            // The endpoint closed the connection before its settings, and would do so again.
+            couldNotConnect();
+            failPending();
+        }
+        connectionClosed(back);
+    }
+
+    private void failPending() {
+        for (int waiting = pending.size(); waiting > 0; waiting--) {
+            UpstreamCallback next = nextPending();
+            if (next != null) {
+                next.tryFailed(AttemptFailure.CONNECT);
+                next.flushResponse();
+            }
+        }
+    }
+
+    /** @param caller null: the connection is for whoever comes next */
+    private void connect(@Nullable UpstreamCallback caller) {
+        connections++;
+        stats.openConnections++;
+        ExclusiveConnection back = pools.connections().exclusive(this);
+        if (caller != null) {
+            back.reserve(caller);
+            caller.connecting(back);
+        }
+        Dialer.connect(pools, pool, addresses, back, new Dialer.Outcome() {
+            @Override
+            public void connected(Channel channel, AddressState place) {
+                evening &= caller != null;
+                stats.connects++;
+                places.put(back, place);
+                back.connected(channel);
+            }
+
+            @Override
+            public void failed() {
+                evening &= caller != null;
+                couldNotConnect();
+                back.connectFailed();
+            }
+        });
+    }
+
+    /** A waiting caller is no longer interested. */
+    public void forget(UpstreamCallback caller) {
+        if (pending.remove(caller)) {
+            stats.pending--;
+            shareLimit();
+        }
+    }
+
+    /** {@code back} has finished a request and can take another. */
+    public void release(ExclusiveConnection back) {
+        boolean mustClose = (addresses.hasStrays() && isStray(back)) || (bound != null && bound.isAnotherWaiting(this));
+        UpstreamCallback next = mustClose ? null : nextPending();
+        if (next != null) {
+            back.begin(next);
+        } else if (mustClose || retired || pools.isDraining()) {
+            back.close();
+        } else {
+            idle.addLast(back);
+            stats.idleConnections++;
+            back.becameIdle();
+        }
+    }
+
+    /** A connection is gone; {@code wasIdle} when it was here to be reused. */
+    public void closed(ExclusiveConnection back, boolean wasIdle) {
+        if (wasIdle && idle.remove(back)) {
+            stats.idleConnections--;
+        }
+        connectionClosed(back);
+    }
+
+    private void connectionClosed(Object back) {
+        AddressState place = places.remove(back);
+        if (place != null) {
+            addresses.closed(place);
+        }
+        connections--;
+        stats.openConnections--;
+        if (bound == null) {
+            connectForPending();
+        } else {
+            shareLimit();
+        }
+    }
+
+    /** Connects for the first queued request, if there is one and the limit allows it. */
+    void connectForPending() {
+        if (!needsConnection() || !hasRoom()) {
+            return;
+        }
+        if (pool.protocol() == Pool.Protocol.HTTP2) {
+            connectShared();
+        } else {
+            connect(nextPending());
+        }
+    }
+
+    private @Nullable UpstreamCallback nextPending() {
+        UpstreamCallback next = pending.pollFirst();
+        if (next != null) {
+            stats.pending--;
+        }
+        return next;
+    }
+
+    /** No longer configured: idle connections close now, busy ones when their request ends. */
+    void retire() {
+        retired = true;
+        if (!isBound && endpoint.destination() instanceof EndpointDestination.Named(var name, var _)) {
+            name.leave(follower);
+        }
+        closeAll();
+        failPending();
+        forEachBound(ConnectionPool::retire);
+        shareLimit();
+    }
+
+    private void closeAll() {
+        for (ExclusiveConnection back : List.copyOf(idle)) {
+            back.close();
+        }
+        for (MultiplexedConnection back : List.copyOf(shared)) {
+            back.retire();
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.headgate.proxy.upstream;
+
+import io.headgate.proxy.io.HttpChannelOptions;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.SslHandler;
+import java.net.InetSocketAddress;
+
+/** Builds the pipeline of a connection to an endpoint: TLS where the pool asks for it, then the handler. */
+public final class UpstreamChannelInitializer extends ChannelInitializer<Channel> {
+    public static final String WITHOUT_HTTP2 = "TLS without HTTP/2 (expected: h2 by ALPN)";
+
+    private final ChannelHandler handler;
+    private final Pool pool;
+    private final InetSocketAddress address;
+
+    UpstreamChannelInitializer(ChannelHandler handler, Pool pool, InetSocketAddress address) {
+        this.handler = handler;
+        this.pool = pool;
+        this.address = address;
+    }
+
+    @Override
+    protected void initChannel(Channel channel) {
+        HttpChannelOptions.apply(channel);
+        UpstreamTls tls = pool.tls();
+        if (tls != null) {
+            SslHandler ssl = tls.newHandler(channel.alloc(), address.getHostString(), address.getPort());
+            ssl.setHandshakeTimeoutMillis(pool.timeouts().connect().toMillis());
+            ssl.handshakeFuture().addListener(_ -> remember(ssl, tls));
+            channel.pipeline().addLast(ssl);
+        }
+        channel.pipeline().addLast(handler);
+    }
+
+    /** Who waits for the connection only learns that there is none. */
+    private void remember(SslHandler ssl, UpstreamTls tls) {
+        if (!ssl.handshakeFuture().isSuccess()) {
+            tls.failed(address, ConnectFailureText.of(ssl.handshakeFuture().cause()));
+        } else if (pool.protocol() == Pool.Protocol.HTTP2 && !agreedOnHttp2(ssl)) {
+            tls.failed(address, WITHOUT_HTTP2);
+        }
+    }
+
+    public static boolean agreedOnHttp2(SslHandler ssl) {
+        return ApplicationProtocolNames.HTTP_2.equals(ssl.applicationProtocol());
+    }
+
+    /** A future that completes when the TLS handshake after {@code connected} has. */
+    public static ChannelFuture afterHandshake(ChannelFuture connected) {
+        Channel channel = connected.channel();
+        ChannelPromise promise = channel.newPromise();
+        connected.addListener(_ -> {
+            SslHandler ssl = channel.pipeline().get(SslHandler.class);
+            if (!connected.isSuccess() || ssl == null) {
+                Throwable cause = connected.cause();
+                promise.tryFailure(cause == null ? new IllegalStateException("no TLS handler") : cause);
+                return;
+            }
+            ssl.handshakeFuture().addListener(handshake -> {
+                if (handshake.isSuccess()) {
+                    promise.trySuccess();
+                } else {
+                    promise.tryFailure(handshake.cause());
+                    channel.close();
+                }
+            });
+        });
+        return promise;
+    }
+}

@@ -1,0 +1,73 @@
+package io.headgate.proxy.upstream;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * TLS to the endpoints of a pool. Shared by all workers; immutable but for the last failure. Two are equal when they
+ * were loaded from the same settings and the same file content.
+ */
+public final class UpstreamTls {
+    private final SslContext context;
+    private final UpstreamTlsLoader.Settings settings;
+    private final @Nullable String serverName;
+
+    /**
+     * Written by the worker whose connection has failed, taken by the next that reports; null when none is to be told.
+     */
+    private final AtomicReference<@Nullable Failure> failure = new AtomicReference<>();
+
+    /** Why no connection could be made to an endpoint, though it accepts some. */
+    record Failure(InetSocketAddress address, String why) {}
+
+    UpstreamTls(SslContext context, UpstreamTlsLoader.Settings settings, @Nullable String serverName) {
+        this.context = context;
+        this.settings = settings;
+        this.serverName = serverName;
+    }
+
+    SslContext context() {
+        return context;
+    }
+
+    UpstreamTlsLoader.Settings settings() {
+        return settings;
+    }
+
+    public SslHandler newHandler(ByteBufAllocator allocator, String address, int port) {
+        return context.newHandler(allocator, serverName == null ? address : serverName, port);
+    }
+
+    /** Remembers why TLS with an endpoint did not come about, until somebody takes it. */
+    void failed(InetSocketAddress address, String why) {
+        failure.set(new Failure(address, why));
+    }
+
+    /** The last failure that nobody has taken, or null. */
+    @Nullable
+    Failure takeFailure() {
+        return failure.get() == null ? null : failure.getAndSet(null);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof UpstreamTls tls
+                && tls.settings.equals(settings)
+                && Objects.equals(tls.serverName, serverName);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(settings, serverName);
+    }
+
+    @Override
+    public String toString() {
+        return "ClientTls[serverName=" + serverName + ", " + settings + "]";
+    }
+}

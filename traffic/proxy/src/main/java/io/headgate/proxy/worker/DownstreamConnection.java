@@ -1,0 +1,107 @@
+package io.headgate.proxy.worker;
+
+import io.headgate.balance.KeyHash;
+import io.headgate.http.RequestHead;
+import io.headgate.http.RequestPath;
+import io.headgate.proxy.message.ConnectionAuth;
+import io.headgate.proxy.message.HeaderEdits;
+import io.headgate.proxy.message.RequestOrigin;
+import io.headgate.proxy.route.HttpListener;
+import io.headgate.proxy.route.Route;
+import io.headgate.proxy.route.RouteAction;
+import io.headgate.proxy.tls.ServerTls;
+import io.headgate.proxy.upstream.ClientBindings;
+import io.headgate.proxy.upstream.Pool;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is known of a client from its connection, and what is read of its requests one after the other. Confined to one
+ * event loop.
+ */
+public final class DownstreamConnection {
+    private final RequestOrigin client;
+    /** Of the request whose head is being handled; its loop has one for all connections. */
+    private final RequestPath path;
+    /** Which certificate the client was shown, or -1 in clear text or when it named no host. */
+    private final int certificate;
+
+    private final HttpListener listener;
+    private Pool.HashKey.@Nullable Source hashedAs;
+    private long hash;
+    /** Null until a request authenticates its upstream connection. */
+    private @Nullable ClientBindings bindings;
+
+    public DownstreamConnection(HttpListener listener, InetSocketAddress peer, int certificate, RequestPath path) {
+        this.path = path;
+        this.listener = listener;
+        this.certificate = certificate;
+        client = new RequestOrigin(peer.getAddress(), listener.tls() != null, listener.trusted());
+    }
+
+    /** Who the last request that was read is from; the peer before the first. */
+    public RequestOrigin client() {
+        return client;
+    }
+
+    public RequestPath path() {
+        return path;
+    }
+
+    /** Returns the request's binding to {@code pool}, or null if this connection has never needed one. */
+    public ClientBindings.@Nullable Binding binding(Pool pool, Route route, RequestHead request) {
+        HeaderEdits edits = route.requestEdits();
+        boolean hasClientCredentials = ConnectionAuth.isForwarded(request, edits);
+        if (bindings == null
+                && (hasClientCredentials || !edits.connectionCredentials().isEmpty())) {
+            bindings = new ClientBindings();
+        }
+        return bindings == null ? null : bindings.binding(pool, client, edits, hasClientCredentials);
+    }
+
+    /** Returns the pool of {@code split} that the request is bound to and that still has a weight, or null. */
+    public @Nullable Pool boundPool(RouteAction.Split split, Route route, RequestHead request) {
+        for (int i = 0; bindings != null && i < split.pools().size(); i++) {
+            Pool pool = split.pools().get(i);
+            ClientBindings.Binding binding = binding(pool, route, request);
+            if (split.weights().get(i) > 0 && binding != null && binding.upstream() != null) {
+                return pool;
+            }
+        }
+        return null;
+    }
+
+    /** Closes the upstream connections that are bound to this connection, which has closed. */
+    public void closed() {
+        if (bindings != null) {
+            bindings.close();
+        }
+    }
+
+    /** The hash of the client's address. The peer's is computed once per connection. */
+    public long sourceHash(Pool.HashKey.Source source) {
+        if (!client.isPeer()) {
+            return hashOf(client.address(), source);
+        }
+        if (!source.equals(hashedAs)) {
+            hash = hashOf(client.address(), source);
+            hashedAs = source;
+        }
+        return hash;
+    }
+
+    public static long hashOf(byte[] address, Pool.HashKey.Source source) {
+        return KeyHash.ofNetwork(address, address.length == 4 ? source.prefix4() : source.prefix6());
+    }
+
+    /**
+     * False when the client was shown the certificate of another host: an HTTP/2 client that reuses a connection for a
+     * second host must open one of its own (421, RFC 9110 section 15.5.20).
+     */
+    public boolean servesHost(RequestHead request) {
+        ServerTls tls = listener.tls();
+        return certificate < 0
+                || tls == null
+                || tls.certificates().isFor(certificate, request.bytes(), request.hostStart(), request.hostEnd());
+    }
+}

@@ -1,0 +1,78 @@
+package io.headgate.proxy.worker;
+
+import io.headgate.http.HeadLimits;
+import io.headgate.http.RequestHead;
+import io.headgate.proxy.route.HttpListener;
+import io.headgate.proxy.stats.ListenerStats;
+
+/**
+ * One worker's part of a listener. Confined to that worker's event loop; lives as long as the listener's name and
+ * address.
+ */
+public final class HttpWorkerListener {
+    private HttpListener listener;
+    private final ListenerStats stats;
+    private final int workers;
+    private RequestHead head;
+    private int maxConnections;
+    private long headTimeoutNanos;
+    private long idleTimeoutNanos;
+    private long bodyTimeoutNanos;
+
+    HttpWorkerListener(HttpListener listener, ListenerStats stats, int workers) {
+        this.listener = listener;
+        this.stats = stats;
+        this.workers = workers;
+        head = new RequestHead(listener.headLimits());
+        adopt(listener);
+    }
+
+    /**
+     * Moves to a changed configuration; connections that are open keep what they have begun with and see the new
+     * routes.
+     */
+    void adopt(HttpListener next) {
+        if (!next.headLimits().equals(listener.headLimits())) {
+            head = new RequestHead(next.headLimits());
+        }
+        listener = next;
+        maxConnections = Math.max(1, -Math.floorDiv(-next.maxConnections(), workers));
+        headTimeoutNanos = next.timeouts().head().toNanos();
+        idleTimeoutNanos = next.timeouts().idle().toNanos();
+        bodyTimeoutNanos = next.timeouts().body().toNanos();
+    }
+
+    public HttpListener listener() {
+        return listener;
+    }
+
+    public ListenerStats stats() {
+        return stats;
+    }
+
+    /** The head that this loop parses whole heads into; overwritten by the next one. */
+    public RequestHead head() {
+        return head;
+    }
+
+    public HeadLimits limits() {
+        return listener.headLimits();
+    }
+
+    /** This worker's share of the listener's connections. */
+    public int maxConnections() {
+        return maxConnections;
+    }
+
+    public long headTimeoutNanos() {
+        return headTimeoutNanos;
+    }
+
+    public long idleTimeoutNanos() {
+        return idleTimeoutNanos;
+    }
+
+    public long bodyTimeoutNanos() {
+        return bodyTimeoutNanos;
+    }
+}

@@ -1,0 +1,637 @@
+package io.headgate.proxy.worker;
+
+import io.headgate.balance.StickyCookieCodec;
+import io.headgate.balance.StickyCookies;
+import io.headgate.balance.TriedEndpoints;
+import io.headgate.http.Http2HeadTranslator;
+import io.headgate.http.RequestPath;
+import io.headgate.http.ResponseHead;
+import io.headgate.http.Trailers;
+import io.headgate.proxy.accesslog.AccessLog;
+import io.headgate.proxy.accesslog.AccessLogWriter;
+import io.headgate.proxy.accesslog.CompletedExchange;
+import io.headgate.proxy.accesslog.ExchangeObserver;
+import io.headgate.proxy.io.FileDescriptorGuard;
+import io.headgate.proxy.io.IoTransport;
+import io.headgate.proxy.io.SplicePipe;
+import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.message.ByteSink;
+import io.headgate.proxy.route.HttpListener;
+import io.headgate.proxy.route.Listener;
+import io.headgate.proxy.route.ProxySnapshot;
+import io.headgate.proxy.route.Route;
+import io.headgate.proxy.route.VirtualHost;
+import io.headgate.proxy.stats.ListenerStats;
+import io.headgate.proxy.stats.ProxyEvent;
+import io.headgate.proxy.stats.ProxyStats;
+import io.headgate.proxy.stats.RoundTripObserver;
+import io.headgate.proxy.stats.RouteStats;
+import io.headgate.proxy.upstream.ConnectionFactory;
+import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.upstream.UpstreamStream;
+import io.headgate.proxy.upstream.WorkerPool;
+import io.headgate.proxy.upstream.WorkerPools;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.handler.codec.DecoderException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One event loop and everything it owns: listeners, pools, connections, timers, scratch memory, counters. Nothing in
+ * here is touched by another thread; {@code Proxy} talks to it by tasks.
+ */
+public final class ProxyWorker {
+    private static final Logger log = LoggerFactory.getLogger(ProxyWorker.class);
+
+    /**
+     * What one system call reads of a relayed connection: large, for bulk, and in the processor's second cache all the
+     * same.
+     */
+    static final int RELAY_BYTES = 128 * 1024;
+
+    private static final long SAMPLED_EACH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Linux lets a user without privileges have 256 of that size. */
+    private static final int SPLICE_PIPES = 64;
+
+    private final int index;
+    private final int count;
+    private final EventLoop loop;
+    private final ProxyEvent.Sink events;
+    private final FileDescriptorGuard descriptors;
+    private final TimerWheel wheel;
+    private final HeldRequests held = new HeldRequests(this);
+    private final FilterChain filterChain = new FilterChain(this);
+    private final ResponsePhase responsePhase = new ResponsePhase();
+    private boolean isTicking;
+    private final ByteBufAllocator allocator;
+
+    private final ByteSink headSink = new ByteSink(4096);
+    private final ByteSink cookieSink = new ByteSink(256);
+    private final ResponseHead responseHead = new ResponseHead(UpstreamStream.RESPONSE_HEAD_LIMITS);
+    private final Http2HeadTranslator http2Fields = new Http2HeadTranslator();
+    private final RequestPath requestPath = new RequestPath();
+    private final Trailers trailers = new Trailers();
+    private byte[] headBytes = new byte[8192];
+    private byte[] pathScratch = new byte[1024];
+    private final SplittableRandom random;
+    private final TriedEndpoints nothingTried = new TriedEndpoints();
+    /** Made when first asked for. */
+    private @Nullable ByteBuf relayBuffer;
+    /** Made when first asked for. */
+    private @Nullable ByteBuf datagramBuffer;
+
+    private final SplicePipe.Pool splicePipes = new SplicePipe.Pool(SPLICE_PIPES);
+
+    private final Map<String, HttpWorkerListener> listeners = new HashMap<>();
+    private final Map<String, ListenSocket> entrances = new HashMap<>();
+    private final WorkerPools pools;
+    private final Map<String, ListenerStats> listenerStats = new HashMap<>();
+    private final Map<RouteKey, RouteStats> routeStatsByKey = new HashMap<>();
+    private final IdentityHashMap<Route, RouteStats> routeStats = new IdentityHashMap<>();
+    private final Set<Drainable> connections = new LinkedHashSet<>();
+    private boolean draining;
+    /** Told once when the last connection has closed; set while draining. */
+    private @Nullable Runnable whenDrained;
+
+    private long connectionErrors;
+    private @Nullable AccessLogWriter accessLog;
+    private @Nullable ExchangeObserver exchangeWatch;
+    /** When the next request that went well is told of. */
+    private long nextSampleNanos;
+
+    private @Nullable RoundTripObserver handshakeTimes;
+    /**
+     * Connections to let pass before the next is measured: a random number, so that no client's habit can fall in with
+     * it.
+     */
+    private int untilMeasured;
+
+    /** A client connection that can be told to end. */
+    public interface Drainable {
+        /** Ends as soon as what is under way is done. */
+        void drain();
+
+        /** Whether closing it would cut something off. */
+        default boolean isBusy() {
+            return true;
+        }
+
+        /** Whether it is an HTTP connection that has been upgraded. */
+        default boolean isTunnel() {
+            return false;
+        }
+
+        /** Ends now, or begins the closing handshake if its protocol has one. */
+        default void goAway() {
+            disconnect();
+        }
+
+        /** Ends now. */
+        void disconnect();
+    }
+
+    private record RouteKey(String host, String route) {}
+
+    public ProxyWorker(
+            int index,
+            int count,
+            EventLoop loop,
+            IoTransport transport,
+            ProxyEvent.Sink events,
+            FileDescriptorGuard descriptors,
+            Function<ProxyWorker, ConnectionFactory> upstreamConnections,
+            long randomSeed) {
+        this.index = index;
+        this.count = count;
+        this.loop = loop;
+        this.events = events;
+        this.descriptors = descriptors;
+        random = new SplittableRandom(randomSeed);
+        allocator = ByteBufAllocator.DEFAULT;
+        wheel = new TimerWheel(System.nanoTime());
+        pools = new WorkerPools(index, count, loop, transport, wheel, events, random, upstreamConnections.apply(this));
+    }
+
+    /** From the first listener or pool on: until then nothing has a time, so that the loop can sleep. */
+    private void beginToTick() {
+        if (!isTicking) {
+            isTicking = true;
+            tick();
+            loop.scheduleAtFixedRate(this::tick, TimerWheel.TICK_MILLIS, TimerWheel.TICK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** What one timer throws must not end the task that serves them all. */
+    private void tick() {
+        try {
+            wheel.advance(System.nanoTime());
+        } catch (RuntimeException e) {
+            connectionError(e);
+        }
+    }
+
+    public int index() {
+        return index;
+    }
+
+    public int count() {
+        return count;
+    }
+
+    public EventLoop loop() {
+        return loop;
+    }
+
+    /** The same, for those who have handles of their own on it. */
+    public IoEventLoop ioLoop() {
+        return (IoEventLoop) loop;
+    }
+
+    /** What time it was up to {@value TimerWheel#TICK_MILLIS} ms ago, without asking for it. */
+    public long recentNanos() {
+        return wheel.recentNanos();
+    }
+
+    public TimerWheel wheel() {
+        return wheel;
+    }
+
+    public WorkerPools pools() {
+        return pools;
+    }
+
+    public HeldRequests held() {
+        return held;
+    }
+
+    public FilterChain filterChain() {
+        return filterChain;
+    }
+
+    public ResponsePhase responsePhase() {
+        return responsePhase;
+    }
+
+    public ByteBufAllocator allocator() {
+        return allocator;
+    }
+
+    public boolean draining() {
+        return draining;
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Configuration.
+
+    /** Swaps to {@code next}: routes and pools at once. {@code Proxy} handles sockets and layer 4. */
+    public void adopt(ProxySnapshot next) {
+        if (!next.listeners().isEmpty() || !next.pools().isEmpty()) {
+            beginToTick();
+        }
+        long nowNanos = System.nanoTime();
+        Set<String> removedPools = pools.adopt(next.pools(), nowNanos);
+        adoptListeners(next);
+        routeStats.clear();
+        dropUnconfiguredStats(next);
+        // Last, as a client that is answered may have its next request begin here.
+        held.poolsAreGone(removedPools, nowNanos);
+    }
+
+    private void adoptListeners(ProxySnapshot next) {
+        Map<String, HttpWorkerListener> old = new HashMap<>(listeners);
+        listeners.clear();
+        for (Listener listener : next.listeners()) {
+            if (listener instanceof HttpListener http) {
+                HttpWorkerListener same = old.get(http.name());
+                if (same == null) {
+                    same = new HttpWorkerListener(http, listenerStats(http.name()), count);
+                } else {
+                    same.adopt(http);
+                }
+                listeners.put(http.name(), same);
+            }
+        }
+    }
+
+    /** Keeps counters from piling up over reloads. A removed listener's stay until its last connection has closed. */
+    private void dropUnconfiguredStats(ProxySnapshot next) {
+        Set<String> names = next.listeners().stream().map(Listener::name).collect(Collectors.toSet());
+        names.forEach(this::listenerStats);
+        listenerStats.forEach((name, stats) -> stats.configured = names.contains(name));
+        listenerStats.values().removeIf(ListenerStats::gone);
+        Set<RouteKey> routes = new HashSet<>();
+        for (Listener listener : next.listeners()) {
+            if (listener instanceof HttpListener http) {
+                for (VirtualHost host : http.hosts().all()) {
+                    host.routes().all().forEach(route -> routes.add(new RouteKey(route.host(), route.name())));
+                }
+            }
+        }
+        routeStatsByKey.keySet().retainAll(routes);
+    }
+
+    public ListenerStats listenerStats(String name) {
+        return listenerStats.computeIfAbsent(name, _ -> new ListenerStats());
+    }
+
+    /** Null when a swap has just taken it away: its socket may still accept a connection. */
+    public @Nullable HttpWorkerListener listener(String name) {
+        return listeners.get(name);
+    }
+
+    /** Null when the configuration has moved on. */
+    public @Nullable WorkerPool findPool(String name) {
+        return pools.find(name);
+    }
+
+    public WorkerPool pool(Pool pool) {
+        WorkerPool workerPool = pools.find(pool.name());
+        if (workerPool == null) {
+            throw new IllegalStateException("no pool " + pool.name());
+        }
+        return workerPool;
+    }
+
+    public RouteStats routeStats(Route route) {
+        RouteStats stats = routeStats.get(route);
+        if (stats == null) {
+            stats = routeStatsByKey.computeIfAbsent(new RouteKey(route.host(), route.name()), _ -> new RouteStats());
+            routeStats.put(route, stats);
+        }
+        return stats;
+    }
+
+    public void publish(ProxyEvent event) {
+        events.accept(event);
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Sockets.
+
+    /** Lets clients in by {@code entrance}, which the listener's name stands for from now on. */
+    public void open(String listener, ListenSocket entrance) {
+        entrances.put(listener, entrance);
+        entrance.open();
+    }
+
+    public @Nullable InetSocketAddress localAddress(String listener) {
+        ListenSocket entrance = entrances.get(listener);
+        return entrance == null ? null : entrance.localAddress();
+    }
+
+    /** The listener is no longer configured, or elsewhere. */
+    public void stopListening(String listener) {
+        ListenSocket entrance = entrances.remove(listener);
+        if (entrance != null) {
+            entrance.close();
+        }
+    }
+
+    /** Lets nobody in any more; the addresses are still known. */
+    public void closeEntrances() {
+        entrances.values().forEach(ListenSocket::close);
+    }
+
+    /** Returns a copy of the open client connections. */
+    public List<Drainable> connections() {
+        return List.copyOf(connections);
+    }
+
+    public void opened(Drainable connection) {
+        connections.add(connection);
+    }
+
+    public void closed(Drainable connection) {
+        connections.remove(connection);
+        tellIfDrained();
+    }
+
+    public void connectionError(Throwable cause) {
+        connectionErrors++;
+        // What a peer can cause at will is counted, not shouted about.
+        if (cause instanceof IOException || cause instanceof DecoderException) {
+            log.debug("connection error", cause);
+        } else {
+            log.warn("connection error", cause);
+        }
+    }
+
+    /** Stops taking new work on every connection. */
+    public void drain() {
+        draining = true;
+        pools.drain();
+        for (Drainable connection : List.copyOf(connections)) {
+            connection.drain();
+        }
+    }
+
+    /** Runs {@code whenDone} on this loop, once, when no connection is open; it replaces an earlier callback. */
+    public void whenDrained(Runnable whenDone) {
+        whenDrained = whenDone;
+        tellIfDrained();
+    }
+
+    private void tellIfDrained() {
+        Runnable tell = whenDrained;
+        if (tell != null && connections.isEmpty()) {
+            whenDrained = null;
+            tell.run();
+        }
+    }
+
+    /** Tells the selected connections to go away, and returns whether that cut something off. */
+    public boolean goAway(Predicate<Drainable> selected) {
+        List<Drainable> leaving = connections.stream().filter(selected).toList();
+        boolean anyBusy = leaving.stream().anyMatch(Drainable::isBusy);
+        leaving.forEach(Drainable::goAway);
+        return anyBusy;
+    }
+
+    public void closeConnections() {
+        for (Drainable connection : List.copyOf(connections)) {
+            connection.disconnect();
+        }
+        pools.retire();
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Round trips.
+
+    public void measureHandshakes(@Nullable RoundTripObserver times) {
+        handshakeTimes = times;
+    }
+
+    /** Measures a client's connection that has just been accepted, if it is its turn. */
+    public void accepted(Channel channel) {
+        RoundTripObserver times = handshakeTimes;
+        if (times != null && channel instanceof EpollSocketChannel socket && --untilMeasured < 0) {
+            untilMeasured = (int) (random() & 2 * RoundTripObserver.SAMPLED - 1);
+            int micros = (int) socket.tcpInfo().rtt();
+            if (micros > 0) {
+                times.took(socket.remoteAddress().getAddress(), micros);
+            }
+        }
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // The access log.
+
+    /** Moves to another log, or to none. */
+    public void logTo(@Nullable AccessLog log) {
+        AccessLogWriter before = accessLog;
+        if (before != null) {
+            before.flush();
+            wheel.remove(before);
+        }
+        accessLog = log == null ? null : new AccessLogWriter(wheel, log);
+    }
+
+    public @Nullable AccessLogWriter accessLog() {
+        return accessLog;
+    }
+
+    public void flushAccessLog() {
+        AccessLogWriter log = accessLog;
+        if (log != null) {
+            log.flush();
+        }
+    }
+
+    public void watchExchanges(ExchangeObserver watch) {
+        exchangeWatch = watch;
+        nextSampleNanos = recentNanos();
+    }
+
+    /** Null if nobody wants to hear how requests end. */
+    public @Nullable ExchangeObserver exchangeWatch() {
+        return exchangeWatch;
+    }
+
+    /** Whether a request that has gone well is to be told of: the first one in each second. */
+    public boolean isSampleDue() {
+        if (recentNanos() - nextSampleNanos < 0) {
+            return false;
+        }
+        nextSampleNanos = recentNanos() + SAMPLED_EACH_NANOS;
+        return true;
+    }
+
+    /** Logs a request whose head could not be read. */
+    public void logUnreadable(
+            HttpListener listener, DownstreamConnection client, String protocol, int status, String reason) {
+        ExchangeObserver watch = exchangeWatch;
+        if (watch != null) {
+            watch.ended(new CompletedExchange(
+                    listener.name(), client.client().keptAddress(), null, null, null, status, reason, 0));
+        }
+        AccessLogWriter log = accessLog;
+        if (log != null) {
+            ByteSink line = new ByteSink(256);
+            log.unreadable(line, listener, client.client(), protocol);
+            log.end(line, new AccessLogWriter.End(status, reason, null, null, null, 0, 0, 0, 0, 0));
+        }
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Scratch: valid until the next use by the same loop.
+
+    /** Where layer 4 reads what it passes on; {@value #RELAY_BYTES} bytes with an address. */
+    public ByteBuf relayBuffer() {
+        ByteBuf buffer = relayBuffer;
+        if (buffer == null) {
+            buffer = allocator.directBuffer(RELAY_BYTES, RELAY_BYTES);
+            relayBuffer = buffer;
+        }
+        return buffer;
+    }
+
+    /** Returns the buffer that UDP listeners receive into, which has a memory address. The first call sets its size. */
+    public ByteBuf datagramBuffer(int size) {
+        if (datagramBuffer == null) {
+            datagramBuffer = allocator.directBuffer(size, size);
+        }
+        return datagramBuffer;
+    }
+
+    public FileDescriptorGuard descriptors() {
+        return descriptors;
+    }
+
+    public SplicePipe.Pool splicePipes() {
+        return splicePipes;
+    }
+
+    /** For a choice without a past. */
+    public TriedEndpoints nothingTried() {
+        nothingTried.clear();
+        return nothingTried;
+    }
+
+    /** The worker ends. */
+    public void release() {
+        splicePipes.close();
+        if (datagramBuffer != null) {
+            datagramBuffer.release();
+            datagramBuffer = null;
+        }
+        ByteBuf buffer = relayBuffer;
+        if (buffer != null) {
+            relayBuffer = null;
+            buffer.release();
+        }
+    }
+
+    public byte[] headBytes(int length) {
+        if (headBytes.length < length) {
+            headBytes = new byte[Math.max(length, headBytes.length * 2)];
+        }
+        return headBytes;
+    }
+
+    public byte[] pathScratch(int length) {
+        if (pathScratch.length < length) {
+            pathScratch = new byte[Math.max(length, pathScratch.length * 2)];
+        }
+        return pathScratch;
+    }
+
+    public ResponseHead responseHead() {
+        return responseHead;
+    }
+
+    public Http2HeadTranslator http2Fields() {
+        return http2Fields;
+    }
+
+    /** That of the request whose head is being handled. */
+    public RequestPath requestPath() {
+        return requestPath;
+    }
+
+    /** Trailers of a response, which go out at once. */
+    public Trailers trailers() {
+        return trailers;
+    }
+
+    public ByteSink headSink() {
+        headSink.clear();
+        return headSink;
+    }
+
+    public ByteBuf copyToDirect(ByteSink sink) {
+        return allocator.directBuffer(sink.length()).writeBytes(sink.bytes(), 0, sink.length());
+    }
+
+    /** One buffer with the bytes of both; owns both. */
+    public ByteBuf append(ByteBuf first, ByteBuf second) {
+        ByteBuf both = allocator.directBuffer(first.readableBytes() + second.readableBytes());
+        both.writeBytes(first).writeBytes(second);
+        first.release();
+        second.release();
+        return both;
+    }
+
+    public long epochSeconds() {
+        return System.currentTimeMillis() / 1000;
+    }
+
+    public ByteSink persistenceCookie(
+            StickyCookies cookies, Pool.Persistence.SignedCookie signed, String endpointId, boolean secure) {
+        ByteSink out = cookieSink;
+        out.clear();
+        out.put(signed.name());
+        out.put('=');
+        out.ensure(StickyCookieCodec.LENGTH);
+        Duration ttl = signed.ttl();
+        long ttlSeconds = (ttl == null ? Pool.Persistence.SignedCookie.SESSION : ttl).toSeconds();
+        out.advance(cookies.write(endpointId, epochSeconds() + ttlSeconds, out.bytes(), out.length()) - out.length());
+        out.put("; Path=/; HttpOnly; SameSite=Lax");
+        if (secure) {
+            out.put("; Secure");
+        }
+        if (ttl != null) {
+            out.put("; Max-Age=");
+            out.putDecimal(ttlSeconds);
+        }
+        return out;
+    }
+
+    /** Returns random bits for load balancing and ids, not for secrets. */
+    public long random() {
+        return random.nextLong();
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Counters.
+
+    /** Adds what this worker counted to {@code total}; forgets what is not configured any more and has nothing open. */
+    public void addTo(ProxyStats total) {
+        listenerStats.values().removeIf(ListenerStats::gone);
+        listenerStats.forEach((name, stats) -> stats.addTo(total.listener(name)));
+        routeStatsByKey.forEach((key, stats) -> stats.addTo(total.route(key.host(), key.route())));
+        pools.addTo(total);
+        total.addConnectionErrors(connectionErrors);
+    }
+}

@@ -1,0 +1,37 @@
+package io.headgate.proxy.testing;
+
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.function.Consumer;
+
+/** Accepts every client of a server on a thread of its own, and nobody once it is closed. */
+final class ThreadPerConnectionAcceptor implements AutoCloseable {
+    private final ServerSocket server;
+    private final Thread accepting;
+
+    /** @param client told of each connection, in order */
+    ThreadPerConnectionAcceptor(ServerSocket server, Consumer<Socket> client) {
+        this.server = server;
+        accepting = Thread.ofVirtual().name("acceptor").start(() -> {
+            try {
+                while (true) {
+                    client.accept(server.accept());
+                }
+            } catch (IOException _) {
+                // Closed.
+            }
+        });
+    }
+
+    @Override
+    public void close() throws IOException {
+        server.close();
+        try {
+            // A virtual thread that waits for a client takes one more who comes while the socket closes.
+            accepting.join();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
