@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * How much CPU Headgate may cost on a row, as a part of what the best peer does.
+ * The most CPU that Headgate may use in one benchmark scenario, as a fraction of the best peer's.
  *
  * @param command the benchmark that has the row
  * @param peers by the names that {@code --subjects} takes

@@ -18,8 +18,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Five minutes that tell whether Headgate still costs no more than its peers, on the four rows that matter most. A row
- * that is behind is measured once more. Each is a run of its own benchmark: they divide the machine in different ways.
+ * Checks in five minutes that Headgate's CPU cost is still within its budget relative to its peers, in the four most
+ * important scenarios ({@code bench/quick}). A scenario that misses its budget is measured once more. Each is a
+ * separate benchmark run, because they divide the machine differently.
  */
 public final class QuickBenchmark {
     private static final List<String> PROXIES = List.of("haproxy", "nginx");

@@ -20,7 +20,7 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Asks a node's admin endpoint. One request at a time, each on a connection of its own. Immutable. */
+/** A client of a node's admin API. Sends one request at a time, each on a new connection. Immutable. */
 public final class AdminClient {
     private static final int TIMEOUT_MILLIS = (int) Duration.ofSeconds(10).toMillis();
     /** Whatever listens there may be something else; a node with ten thousand routes stays below this. */

@@ -23,7 +23,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** The options of commands that ask a running node: where it answers. */
+/** The command-line options that locate a running node's admin endpoint. */
 public final class AdminOptions {
     private static final EndpointAddress DEFAULT_ADDRESS = new EndpointAddress("127.0.0.1", 9901);
 

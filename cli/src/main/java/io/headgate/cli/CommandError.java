@@ -7,7 +7,7 @@ import java.nio.file.FileSystemException;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** What a command says on its error stream. Stateless. */
+/** Prints a command's error messages to standard error. Stateless. */
 public final class CommandError {
     private CommandError() {}
 

@@ -5,7 +5,10 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The parts of commands that are described by calls, not by annotations: see {@code Main}. Stateless. */
+/**
+ * Builds picocli commands and options programmatically instead of from annotations; {@code Main} explains why.
+ * Stateless.
+ */
 public final class CommandSpecs {
     /** What a command does. */
     @FunctionalInterface

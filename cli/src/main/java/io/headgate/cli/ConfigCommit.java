@@ -27,8 +27,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The options, and the course, of commands that change the shared configuration: change it, say what changed, wait for
- * the nodes.
+ * The options and steps shared by commands that change the shared configuration: commit the change, print the diff and
+ * wait for the nodes.
  */
 public final class ConfigCommit {
     private static final DurationBounds WAIT = new DurationBounds(Duration.ZERO, Duration.ofHours(1));

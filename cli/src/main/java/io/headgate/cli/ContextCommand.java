@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate context}: which store commands use that are not told. */
+/** {@code headgate context}: selects the store that commands use by default. */
 @Command(
         name = "context",
         description = "List the stores in your file of contexts, and choose the one that commands use.",

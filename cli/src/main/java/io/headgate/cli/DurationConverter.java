@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads the durations of every option: as configuration files have them, or a number alone, which is seconds. */
+/** Parses duration options: in the syntax of configuration files, or a bare number of seconds. */
 public final class DurationConverter implements ITypeConverter<Duration> {
     private static final Pattern SECONDS = Pattern.compile("[0-9]{1,12}(\\.[0-9]{1,3})?");
 

@@ -8,10 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 
-/**
- * Says on the error stream, every few seconds, what a command is at, so that whoever waits sees it go on. What is soon
- * done says nothing.
- */
+/** Prints a command's progress to standard error every few seconds. Work that finishes quickly prints nothing. */
 public final class ProgressReporter implements AutoCloseable {
     private static final Duration EVERY = Duration.ofSeconds(5);
 

@@ -40,9 +40,9 @@ import picocli.CommandLine.Spec.Target;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
- * What all commands that talk to a store have in common: where it is, TLS, how long to wait, how to print. Endpoints
- * are tried in turn until one answers; then all is asked of that one, as an answer that does not come does not mean
- * that nothing was done.
+ * The options and connection logic shared by commands that talk to a store: endpoints, TLS, timeout and output format.
+ * It tries the endpoints in turn and then stays with the first that responds, because a missing response does not mean
+ * that a request had no effect.
  */
 public final class StoreClientOptions {
     /** How long an endpoint may take to say how it is before the next is tried. */

@@ -26,8 +26,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stores that somebody works with, each by a name, in a file of their own: who has one need not say at each command
- * where the store is. Immutable.
+ * The user's named store connections, kept in a file so that commands need no connection options. Immutable.
  *
  * <pre>
  * current: lab

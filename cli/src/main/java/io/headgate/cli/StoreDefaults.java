@@ -11,9 +11,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a store is if a command is not told, or not all of it. Variables of the environment fill in what options leave
- * out. A {@linkplain StoreContexts context} says it all: it counts if it is asked for by name, or if neither options
- * nor variables say where the store is.
+ * Supplies the store connection settings that options leave out, from environment variables or a {@linkplain
+ * StoreContexts context}. A context supplies all of them, and applies if it is named or if neither options nor
+ * variables give the endpoints.
  *
  * @param environment of the process
  * @param prefixes of variables, the one that counts more in front

@@ -1,6 +1,6 @@
 package io.headgate.cli;
 
-/** How a command of the store prints what it got. */
+/** The output formats of the store commands. */
 public enum StoreOutputFormat {
     /** For people: lines or a table. */
     TABLE,

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** The files of a member's TLS: towards clients, and, with certificates on both sides, between members. */
+/** The options that name a member's TLS files: for clients, and for mutual TLS between members. */
 public final class StoreTlsOptions {
     /** Of every option that names a key. */
     public static final String KEY = "Its private key; not needed if it stands in the same file.";

@@ -1,6 +1,6 @@
 package io.headgate.demo;
 
-/** Who sends requests while the demo plays, and says what came of them. */
+/** A source of client traffic for the demo, which also reports the outcomes. */
 interface DemoClients extends AutoCloseable {
 
     /** What was seen since the last call. */

@@ -30,9 +30,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code headgate demo}: two sites of two backends, a node in each and a witness elsewhere, clients, and a script that
- * takes parts of it away and brings them back while the figures are shown. The nodes are {@code headgate run} in
- * processes of their own; only the backends and the clients are the demo's.
+ * {@code headgate demo}: runs two sites with two backends and one node each, a witness and clients, then kills and
+ * restarts parts of them by a script while showing live metrics. The nodes are separate {@code headgate run} processes;
+ * only the backends and clients run in the demo's process.
  */
 @Command(
         name = "demo",

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What the nodes and the plan of {@code headgate demo drill} say, as a person would write it.
+ * Generates the node configurations and the drill plan of {@code headgate demo drill}.
  *
  * @param sites where everything is
  * @param shop the words that start west's shop

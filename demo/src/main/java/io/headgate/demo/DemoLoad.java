@@ -16,10 +16,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The demo's clients: a bounded number of keep-alive connections that together send a fixed number of requests per
- * second, one of four with a session that a cookie keeps, and one of four through layer 4; half of them at either site.
- * Nothing is sent twice: what the front door does not answer well is lost, and counted. But behind layer 4 a connection
- * ends with its endpoint, so those clients connect again and ask once more.
+ * The demo's load generator: a bounded number of keep-alive connections that together send a fixed number of requests
+ * per second. A quarter use a sticky session and a quarter go through layer 4; half go to each site. Failed requests
+ * are counted, not retried. The exception is layer 4, where a connection ends with its endpoint, so those clients
+ * reconnect and retry once.
  */
 final class DemoLoad implements DemoClients {
     static final int CONNECTIONS = 16;

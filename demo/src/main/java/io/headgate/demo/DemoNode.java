@@ -14,7 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
-/** One of the demo's nodes: the program itself, {@code headgate run}, in a process of its own. Guarded by itself. */
+/** One of the demo's nodes: a {@code headgate run} child process. Guarded by itself. */
 final class DemoNode implements DemoPart {
     private final String name;
     private final DemoProcess process;

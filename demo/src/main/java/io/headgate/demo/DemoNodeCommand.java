@@ -7,10 +7,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/**
- * {@code headgate demo-node FILE}: what {@code headgate run FILE} is, but it never outlives the demo that has started
- * it.
- */
+/** {@code headgate demo-node FILE}: like {@code headgate run FILE}, but exits when the demo that started it does. */
 @Command(name = DemoNodeCommand.NAME, description = "Run a node until the standard input ends.", hidden = true)
 public final class DemoNodeCommand implements Callable<Integer> {
     public static final String NAME = "demo-node";

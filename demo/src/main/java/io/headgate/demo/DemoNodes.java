@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/** A demo's nodes, which are asked all the time how they are. Confined to one thread. */
+/** The demo's nodes, whose status it polls continuously. Confined to one thread. */
 final class DemoNodes implements AutoCloseable {
     private static final Duration START_PATIENCE = Duration.ofMinutes(3);
     private static final int LOOK_MILLIS = 300;

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Something in the demo that can be killed and revived. Safe for use by several threads. */
+/** A backend or node of the demo that can be killed and restarted. Thread-safe. */
 interface DemoPart {
     /** Unique in the demo; those of a site's backends begin with the site's. */
     String name();

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A command of this program in a process of its own, which can be killed and begun again. Guarded by itself. */
+/** A Headgate command in a child process that can be killed and restarted. Guarded by itself. */
 final class DemoProcess {
     private final List<String> arguments;
     private final Path log;

@@ -1,6 +1,6 @@
 package io.headgate.demo;
 
-/** What signals, keys, the control port and background threads ask of the demo's own thread. */
+/** A request to the demo's main thread from a signal, a key, the control port or a background thread. */
 sealed interface DemoRequest {
 
     /** Ends the demo. */

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
 
 /**
- * Plays the demo's script, shows the figures twice per second, and judges whether each step showed what it promised.
- * Confined to one thread; others put orders into its queue.
+ * Runs the demo's script, displays metrics twice per second and checks each step's expected outcome. Confined to one
+ * thread; other threads queue requests for it.
  */
 final class DemoRunner {
     private static final Duration TICK = Duration.ofMillis(500);

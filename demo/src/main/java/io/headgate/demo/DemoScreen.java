@@ -3,7 +3,7 @@ package io.headgate.demo;
 import java.io.PrintWriter;
 import java.util.List;
 
-/** Where the demo shows itself. Confined to one thread. */
+/** The demo's terminal or log output. Confined to one thread. */
 sealed interface DemoScreen extends AutoCloseable {
 
     /** A line that stays. */

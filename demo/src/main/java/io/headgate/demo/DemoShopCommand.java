@@ -27,8 +27,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code headgate demo-shop}: a small service, as somebody else would have written it. It takes orders at {@code
- * /orders/ID}, asks for the price, and keeps both in the store of its site.
+ * {@code headgate demo-shop}: a small sample service for the drill demo. It accepts orders at {@code /orders/ID},
+ * requests the price and saves both in its site's store.
  */
 @Command(name = DemoShopCommand.NAME, description = "Serve a shop until the standard input ends.", hidden = true)
 public final class DemoShopCommand implements Callable<Integer> {

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the demo's nodes are, and their files, as a person would write them. Each node has an address of its own, of
- * the many that loopback has, and all have the same ports.
+ * The addresses and configuration files of the demo's nodes. Each node has its own loopback address, and all use the
+ * same ports.
  */
 public final class DemoSites {
     /** What the demo's clients ask DNS for. */

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One step of what the demo plays: what is down from some moment on, in words, and what has to show at the step's end.
+ * One step of the demo's script: the parts that are down from a given time, a description, and the expected outcome.
  *
  * @param atPercent when it begins, in percent of the script's time
  * @param name what the summary calls it

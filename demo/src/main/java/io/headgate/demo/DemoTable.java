@@ -3,9 +3,7 @@ package io.headgate.demo;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/**
- * Renders a {@link DemoView} as plain ASCII, which every terminal shows: a table for people who watch, a line for logs.
- */
+/** Renders a {@link DemoView} as plain ASCII: a table for a terminal, or one line for a log. */
 final class DemoTable {
     private static final int BAR_CELLS = 20;
 

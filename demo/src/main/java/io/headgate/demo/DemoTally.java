@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 
-/** What the demo's clients saw in some span of time. Not thread-safe. */
+/** The responses and failures that the demo's clients saw in a time window. Not thread-safe. */
 final class DemoTally {
     /** The significant digits of a latency: a percentile is at most 1% too high. */
     private static final int DIGITS = 2;

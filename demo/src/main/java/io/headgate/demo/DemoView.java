@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The demo at one moment, as it is shown.
+ * A snapshot of the demo's displayed state.
  *
  * @param rows one per backend, in the order of their keys
  * @param nodes likewise; their keys come after those

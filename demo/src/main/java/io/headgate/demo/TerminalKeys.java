@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 
 /**
- * Single keys from the terminal, without Enter: {@code stty} is told to hand them over, and to be as before at the end.
- * Where there is no {@code stty}, keys come with Enter.
+ * Reads single keystrokes from the terminal by switching it with {@code stty}, and restores it on close. Without {@code
+ * stty}, keys arrive after Enter.
  */
 final class TerminalKeys implements AutoCloseable {
     private static final long STTY_PATIENCE_SECONDS = 2;

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.SortedSet;
 
 /**
- * The container image: what this machine's system lends, Java and the program, and the AOT cache, a layer each. There
- * is no other image below, so that none has to be fetched.
+ * Builds the container image from three layers: system libraries of the build machine, Java with the program, and the
+ * AOT cache. It has no base image, so nothing needs to be fetched.
  */
 record ContainerImage(ReleaseInputs release) {
     private static final String HOME = "usr/lib/headgate";

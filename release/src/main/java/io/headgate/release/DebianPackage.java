@@ -16,8 +16,8 @@ import org.apache.commons.compress.archivers.ar.ArArchiveEntry;
 import org.apache.commons.compress.archivers.ar.ArArchiveOutputStream;
 
 /**
- * The package for dpkg: the program as a service, where Debian has such things. Its format, deb(5), is an ar archive of
- * a version, what dpkg has to know, and the files; so it can be made where dpkg-deb is missing.
+ * Builds the Debian package, which installs Headgate as a service in Debian's standard locations. The format, deb(5),
+ * is an ar archive of a version, the control files and the data, so dpkg-deb is not needed.
  *
  * @param maintainer the control field of that name; deb-control(5) requires {@code Name <address>}
  */

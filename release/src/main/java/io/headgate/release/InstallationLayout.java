@@ -13,8 +13,8 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 
 /**
- * The folder in which an installed Headgate is at home: {@code bin/headgate}, {@code lib} with its class path, and
- * {@code runtime} where it brings its own Java. {@code release/launcher} is what starts it.
+ * The directory layout of an installed Headgate: {@code bin/headgate}, {@code lib} with its class path, and {@code
+ * runtime} if it bundles Java. {@code release/launcher} starts it.
  */
 final class InstallationLayout {
     /** Jars with nothing but one system's native libraries. */

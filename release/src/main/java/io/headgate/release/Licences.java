@@ -10,8 +10,8 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 
 /**
- * What goes with every package about rights: Headgate's licence, a list of the jars of others with theirs, and the
- * texts.
+ * Collects the licence files of every package: Headgate's licence, a list of third-party jars with their licences, and
+ * the licence texts.
  */
 final class Licences {
     private static final Pattern TEXT = Pattern.compile("META-INF/(?:license/)?(?<name>(?:LICENSE|NOTICE)[^/]*)");

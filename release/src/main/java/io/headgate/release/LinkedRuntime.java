@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.spi.ToolProvider;
 
 /**
- * A Java with the parts that Headgate uses, so that a machine needs no other. The jars stay on the class path: most of
- * them are no modules.
+ * Builds a Java runtime with jlink that has only the modules that Headgate uses, so that the target machine needs no
+ * Java. The jars stay on the class path, because most are not modules.
  */
 final class LinkedRuntime {
     /** Of the JDK. A test asks jdeps whether they are enough. */

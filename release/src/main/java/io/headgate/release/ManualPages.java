@@ -12,8 +12,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * Manual pages, from the descriptions that {@code --help} shows: one of Headgate, and one of each command with those
- * below it, which {@code man headgate run} finds. In the language of man(7).
+ * Generates man(7) pages from the {@code --help} descriptions: one for Headgate, and one for each command with its
+ * subcommands, which {@code man headgate run} finds.
  */
 final class ManualPages {
     /** What no command describes. */

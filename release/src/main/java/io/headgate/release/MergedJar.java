@@ -16,8 +16,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * All jars of a class path in one. Java opens every jar when something is looked for that none has, and a start looks
- * for several such things: with one jar it takes nine tenths of the time.
+ * Merges all jars of a class path into one. Java opens every jar when it looks for a resource that none has, which
+ * happens several times at start-up; with one jar, start-up takes 10% less time.
  */
 final class MergedJar {
     /** Any will do, as long as it is always the same. */

@@ -19,8 +19,8 @@ import java.util.zip.GZIPOutputStream;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Writes a container image as one file: an OCI image layout, which skopeo and podman take, with the {@code
- * manifest.json} beside it that docker has always wanted. No container engine is needed. Confined to one thread.
+ * Writes a container image as one file: an OCI image layout for skopeo and podman, plus the {@code manifest.json} that
+ * docker requires. No container engine is needed. Confined to one thread.
  */
 final class OciImageWriter {
     private static final String TYPE = "application/vnd.oci.image.";

@@ -25,7 +25,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code ./headgate package}. */
+/** The command {@code ./headgate package}, which builds the release packages. */
 @Command(
         name = "headgate package",
         description = {

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Files, folders and links as a package holds them: by path, in one order, and with none of the times, owners and masks
- * of whoever packs them. Paths are relative, with {@code /} between their parts. Confined to one thread.
+ * The files, directories and links of a package, sorted by path and without the build machine's timestamps, owners and
+ * umask. Paths are relative and separated by {@code /}. Confined to one thread.
  */
 final class PackageTree {
     private static final int READABLE = 0644;

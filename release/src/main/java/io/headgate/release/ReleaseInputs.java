@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What all packages of one run have in common.
+ * The inputs that all packages of one {@code ./headgate package} run share.
  *
  * @param root folder of the checkout, with a build in it
  * @param version of all that is in it

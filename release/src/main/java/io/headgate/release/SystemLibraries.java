@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What programs need of this machine's system: an image brings it along, and a Debian package names the packages that
- * have it. Asks ldd and, where it is there, dpkg.
+ * Finds the shared libraries that programs need, so that an image can include them and a Debian package can depend on
+ * their packages. Uses ldd and, if available, dpkg.
  */
 final class SystemLibraries {
     private static final Pattern LOADED = Pattern.compile("^\\s.*?(?<path>/\\S+) \\(0x", Pattern.MULTILINE);

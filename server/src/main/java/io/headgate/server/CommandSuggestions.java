@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ParameterException;
 
 /**
- * What commands and options are called here that somebody knows from etcdctl or kubectl. They are hints and no aliases:
- * two names for one thing would be two to learn, and what is alike does not always do the same. Stateless.
+ * Suggests Headgate's name for a command or option that a user knows from etcdctl or kubectl. These are hints, not
+ * aliases: aliases would be more names to learn, and similar commands do not always behave the same. Stateless.
  */
 final class CommandSuggestions {
     /** Of {@code headgate store}, by etcdctl's words. */

@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate completion}: what a shell needs to complete the commands, made from their own descriptions. */
+/** {@code headgate completion}: generates a shell completion script from the command definitions. */
 @Command(
         name = "completion",
         description = {

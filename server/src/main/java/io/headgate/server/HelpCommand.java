@@ -10,7 +10,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate help}: what {@code --help} of a command prints, asked for as git, kubectl and etcdctl are asked. */
+/** {@code headgate help}: prints a command's {@code --help}, as git, kubectl and etcdctl do. */
 @Command(name = HelpCommand.NAME, description = "List the commands, or explain one.", mixinStandardHelpOptions = true)
 final class HelpCommand implements Callable<Integer> {
     static final String NAME = "help";

@@ -40,7 +40,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * The command line. Exit codes: 0 done, 1 failed, 2 bad usage.
+ * The entry point of the {@code headgate} command line. Exit codes: 0 success, 1 failure, 2 bad usage.
  *
  * <p>What every start of {@code run} and of {@code store serve} needs is described by calls, not by annotations:
  * reading those makes the JVM generate a class for each kind, which was a quarter of a start.

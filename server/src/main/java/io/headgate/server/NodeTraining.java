@@ -29,9 +29,9 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 
 /**
- * The part of the training run that is about a shared configuration: a node that keeps the store and follows it, while
- * one route is changed again and again. Then it is asked by SQL, of which nothing is loaded before somebody asks: the
- * first who does would wait for a thousand classes.
+ * The shared-configuration part of the AOT training run: a node hosts and follows a store while one route changes
+ * repeatedly. It then runs SQL queries, because SQL is loaded lazily and the first query would otherwise wait for a
+ * thousand classes.
  */
 final class NodeTraining {
     /** Every twentieth revision is tidied up after. */

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** A certificate to try TLS with, good for a day and trusted by nobody. */
+/** Generates a self-signed certificate, valid for one day, with which to exercise TLS. */
 public final class SelfSignedCertificate {
     private SelfSignedCertificate() {}
 

@@ -7,10 +7,7 @@ import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/**
- * What is said to somebody who has called a command wrongly: what is wrong, what they may have meant, and where more
- * is.
- */
+/** Prints the message for a usage error: the problem, suggestions and where to find help. */
 final class UsageError implements IParameterExceptionHandler {
     @Override
     public int handleParseException(ParameterException wrong, String[] arguments) {

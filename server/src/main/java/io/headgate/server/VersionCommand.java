@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate version}. */
+/** {@code headgate version}: prints the program's version. */
 @Command(
         name = "version",
         description = "Print the version of Headgate and of the Java that runs it.",

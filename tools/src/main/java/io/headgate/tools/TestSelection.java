@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The tests of one run.
+ * Selects the modules and tests of one {@code ./verify} run.
  *
  * @param projects the modules whose tests run
  * @param tags a JUnit tag expression that those tests must match; empty for all

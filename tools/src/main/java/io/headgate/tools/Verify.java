@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** One run of {@code ./verify} in the current directory. */
+/** The main class of {@code ./verify}: builds and tests the checkout in the current directory. */
 final class Verify {
     private static final int REDUCED_CASES_PERCENT = 20;
 

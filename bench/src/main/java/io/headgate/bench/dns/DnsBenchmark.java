@@ -22,8 +22,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The comparison of name servers. For each row every subject that can do its job is started, with one thread for UDP on
- * one core; this program is the load, on the other core. Then they take turns, see {@link TimeSlices}.
+ * Compares authoritative DNS servers ({@code bench/dns}). For each scenario it starts every server that supports it,
+ * with one UDP thread on one core, and generates the load on the other core. The servers are measured in alternating
+ * {@link TimeSlices}.
  */
 public final class DnsBenchmark {
     private static final Set<String> OPTIONS =

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /**
- * What a name server is asked to serve, all of it in one zone, and which address each question has for an answer.
- * Addresses are IPv4 as an {@code int}.
+ * The zone data that a DNS server under test serves, and the address expected for each query. Addresses are IPv4, as an
+ * {@code int}.
  */
 public sealed interface DnsDataset {
     String ZONE = "bench.example";

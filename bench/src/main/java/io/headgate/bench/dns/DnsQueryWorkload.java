@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Queries for IPv4 addresses, and the judge of their answers. A question has a number: that of a name, of a client's
- * network, or of both. Confined to one thread; nothing is allocated per message.
+ * Generates DNS queries for IPv4 addresses and validates the responses. A query is identified by a number, which
+ * selects a name, a client network or both. Confined to one thread; allocates nothing per message.
  */
 public final class DnsQueryWorkload implements DatagramWorkload {
     private static final int HEADER_BYTES = 12;

@@ -7,7 +7,7 @@ import io.headgate.bench.load.DatagramLoad;
 import io.headgate.bench.process.CpuClock;
 import java.io.IOException;
 
-/** One name server's part of a round. */
+/** Measures one DNS server in one round of a benchmark scenario. */
 final class DnsRound implements TimeSlices.Taker {
     /** Queries under way, as dnsperf has them. */
     private static final int WINDOW = 100;

@@ -4,7 +4,7 @@ import io.headgate.bench.load.LoadPacing;
 import java.util.List;
 
 /**
- * One line of the comparison of name servers.
+ * One scenario of the DNS benchmark, shown as one row of its report.
  *
  * @param title its name in tables and on the command line
  * @param subnet whether queries tell the client's network

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * A {@link DnsSubject} that was started. Closing ends it and deletes its folder.
+ * A running {@link DnsSubject}. Closing it stops the process and deletes its directory.
  *
  * @param row what it serves
  * @param begunNanos monotonic time just before it was executed

@@ -9,7 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** A name server under measurement. All do the same job: one thread for UDP, minimal answers, no log of queries. */
+/** A DNS server under test. All are configured alike: one UDP thread, minimal responses and no query log. */
 sealed interface DnsSubject extends BenchSubject permits HeadgateDns, GdnsdSubject, KnotSubject, NsdSubject {
 
     /** Whether it can do a row's job at all. */

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** gdnsd, which chooses addresses by weights and by networks as Headgate does. */
+/** Starts gdnsd as a DNS server under test. Like Headgate, it selects addresses by weight and by client network. */
 record GdnsdSubject() implements DnsSubject {
 
     @Override

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Headgate with a DNS listener, and one for HTTP, which nobody asks. */
+/** Starts Headgate as a DNS server under test. It also has an HTTP listener, which receives no requests. */
 record HeadgateDns(HeadgateBuild headgate) implements DnsSubject {
 
     @Override

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Knot DNS, the fastest of those that serve static zones only. */
+/** Starts Knot DNS as a DNS server under test. It is the fastest of the peers that serve only static zones. */
 record KnotSubject() implements DnsSubject {
 
     @Override

@@ -16,8 +16,8 @@ import java.util.OptionalDouble;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a zone of a million names costs before anybody asks: time from exec to the first right answer, and memory. One
- * server at a time.
+ * Measures loading a zone of a million names: the time from exec to the first correct response, and memory. One server
+ * runs at a time.
  */
 final class MillionNamesScenario {
     static final String TITLE = "start-1m";

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** NSD, without the limit on answers that it has by default. It does not know the client's network. */
+/**
+ * Starts NSD as a DNS server under test, with its default response rate limit turned off. It cannot select answers by
+ * client network.
+ */
 record NsdSubject() implements DnsSubject {
 
     @Override

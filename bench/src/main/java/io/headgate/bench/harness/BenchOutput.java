@@ -11,7 +11,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 
-/** Where figures go: a table on standard output, raw rows in a file. */
+/** Writes benchmark results: tables to standard output and raw rows to a file. */
 public final class BenchOutput {
     private static final DateTimeFormatter FILE_TIME = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss");
     private static final DateTimeFormatter PRINTED_TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm 'UTC'");

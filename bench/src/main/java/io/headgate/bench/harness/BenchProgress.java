@@ -4,7 +4,7 @@ import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 
-/** Lines on standard error that say what is going on, with the time of day in UTC. */
+/** Prints progress messages to standard error, with the time of day in UTC. */
 public final class BenchProgress {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss");
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** A program under measurement, whatever it is that is compared. */
+/** A program under test in any benchmark: Headgate or a peer that it is compared with. */
 public interface BenchSubject {
 
     /** Name in tables and on the command line. */

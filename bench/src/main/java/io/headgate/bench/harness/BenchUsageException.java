@@ -1,6 +1,6 @@
 package io.headgate.bench.harness;
 
-/** The command line is wrong; the message says which option, its value and what was expected. */
+/** Thrown for an invalid benchmark command line. The message names the option, its value and what was expected. */
 public final class BenchUsageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

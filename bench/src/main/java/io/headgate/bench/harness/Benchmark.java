@@ -5,7 +5,7 @@ import io.headgate.bench.process.StealTime;
 import java.io.IOException;
 import java.util.Set;
 
-/** What a command does with its arguments. */
+/** The body of a benchmark command, and the mapping of its outcome to an exit code. */
 @FunctionalInterface
 public interface Benchmark {
 

@@ -8,8 +8,7 @@ import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
 /**
- * A comparison as a table: one line for each row and subject that was measured, medians over the rounds that are
- * figures.
+ * Formats a benchmark's results as a table: one line per scenario and subject, with medians over the valid rounds.
  *
  * @param operation what is counted, in the singular: request, query
  * @param rows titles

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What the disk under the stores does on its own: 2.3 KiB are appended and {@code fdatasync} waits for them, again and
- * again. It is asked between the rounds of a row, because a disk may be three times as slow an hour later.
+ * Measures the raw sync latency of the disk under the stores, by repeatedly appending 2.3 KiB and calling {@code
+ * fdatasync}. It runs between the rounds of a scenario, because a disk may be three times slower an hour later.
  */
 public final class DiskProbe {
     private static final int RECORD_BYTES = 2_355;

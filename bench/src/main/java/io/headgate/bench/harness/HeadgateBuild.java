@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Headgate as its launcher starts it. Several differ by name and by JVM arguments, to compare transports or collectors,
- * or by their checkouts, to compare versions.
+ * A Headgate checkout or installation under test, started through its launcher. Variants differ by name and JVM
+ * arguments, to compare transports or garbage collectors, or by directory, to compare versions.
  *
  * @param root folder of the launcher
  * @param arguments divided by blanks: {@code --transport=NAME} goes to {@code run}, the rest to the launcher as {@code

@@ -3,7 +3,7 @@ package io.headgate.bench.harness;
 import java.util.Arrays;
 import java.util.Locale;
 
-/** Minimum, median and maximum of some figures. */
+/** The minimum, median and maximum of a series of values. */
 public record MinMedianMax(double minimum, double median, double maximum) {
 
     /** @throws IllegalArgumentException when there are no figures */

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** The programs that benchmarks run. {@code bench/run} puts the cache of {@code tools/counterparts} on the PATH. */
+/**
+ * Installs the external programs that benchmarks run. {@code bench/run} puts the cache of {@code tools/counterparts} on
+ * the PATH.
+ */
 public final class Prerequisites {
     private Prerequisites() {}
 

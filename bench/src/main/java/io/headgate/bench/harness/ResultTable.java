@@ -6,7 +6,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A table for people; the first {@code labels} columns are text and stand left, the others are figures and stand right.
+ * A text table of benchmark results. The first {@code labels} columns are left-aligned text; the others are
+ * right-aligned numbers.
  */
 public record ResultTable(int labels, List<String> header, List<List<String>> rows) {
     public ResultTable {

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * One round of one row on one subject.
+ * The result of one round of one benchmark scenario on one subject.
  *
  * @param row the row's title
  * @param subject the subject's name

@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Measures several that run at the same time: a warm-up for each, then rounds that each has its {@link TimeSlices}
- * in, so that a slow spell of the machine meets all of them.
+ * Measures several running subjects: a warm-up for each, then rounds in which they alternate in {@link TimeSlices}, so
+ * that a slow period of the machine affects all of them.
  *
  * @param count rounds that are figures
  * @param seconds load of one round

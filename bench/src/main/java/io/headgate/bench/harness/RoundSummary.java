@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
 /**
- * What the rounds of one subject on one row came to.
+ * The aggregated results of one subject's rounds in one benchmark scenario.
  *
  * @param rounds those that are figures
  * @param voided number of those that are not

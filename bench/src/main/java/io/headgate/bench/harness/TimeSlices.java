@@ -8,8 +8,9 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How a round is divided. What an operation costs on a virtual machine changes by a fifth from one second to the next;
- * subjects that take turns several times a second meet the same machine.
+ * Divides a benchmark round into short time slices in which the subjects alternate. On a virtual machine the cost of an
+ * operation varies by a fifth from second to second; subjects that alternate several times per second see the same
+ * conditions.
  *
  * @param count turns of each subject
  * @param nanos how long each lasts

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A load on a server, with what its turns have cost that server. */
+/** Runs a load against a server in time slices and accumulates the server's CPU time. */
 public final class TimedLoad implements AutoCloseable {
     private final SlicedLoad load;
     private final List<Long> pids;

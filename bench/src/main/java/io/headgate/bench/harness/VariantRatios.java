@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What each {@code --variant} costs beside {@code headgate}: its figures over those of this checkout, round by round.
- * In a round the two run one after the other, so a slow spell of the machine meets both, and the ratios differ less
- * than the figures do.
+ * Reports the results of each {@code --variant} relative to this checkout's {@code headgate}, round by round. Within a
+ * round the two run back to back, so a slow period of the machine affects both, and the ratios vary less than the
+ * absolute values.
  *
  * @param columns names of the figures
  * @param runs whatever was measured; who is neither of the two is left out

@@ -12,9 +12,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends random {@link DatagramWorkload} over UDP and judges every answer. What is not answered is an error, found when
- * its id is needed again or a second after the end. Confined to one thread, which never sleeps: whoever answers must
- * not pay for waking it.
+ * Generates UDP load from random {@link DatagramWorkload} and validates every response. An unanswered message is an
+ * error, detected when its id is reused or one second after the run. Confined to one thread, which never sleeps, so
+ * that the server does not pay for waking it.
  */
 public final class DatagramLoad implements SlicedLoad {
     private static final int IDS = 1 << 16;

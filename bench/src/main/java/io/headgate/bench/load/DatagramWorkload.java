@@ -3,8 +3,8 @@ package io.headgate.bench.load;
 import java.nio.ByteBuffer;
 
 /**
- * What clients send over UDP, and the judge of what comes back. Messages begin with an id of two octets. Confined to
- * one thread.
+ * Generates the UDP messages of a load and validates the responses. Messages begin with a two-byte id. Confined to one
+ * thread.
  */
 public interface DatagramWorkload {
     /** The longest message that is written or read. */

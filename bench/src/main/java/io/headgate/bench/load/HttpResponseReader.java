@@ -7,8 +7,8 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads one answer after the other from a channel, as far as there is something: {@link BlockingHttpConnection} waits
- * for the whole. Their heads have to fit into one buffer.
+ * Reads successive HTTP/1.1 responses from a non-blocking channel, as far as data is available; {@link
+ * BlockingHttpConnection} is the blocking counterpart. Each head must fit into one buffer.
  */
 final class HttpResponseReader {
     private static final String SUCCESS = "HTTP/1.1 200 ";

@@ -2,7 +2,7 @@ package io.headgate.bench.load;
 
 import java.util.Arrays;
 
-/** Collects the latencies of a run, every one of them, and gives exact percentiles. Confined to one thread. */
+/** Records every latency of a run and computes exact percentiles. Confined to one thread. */
 public final class LatencySamples {
     private long[] nanos = new long[4_096];
     private int count;

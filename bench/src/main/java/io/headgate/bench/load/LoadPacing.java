@@ -1,6 +1,6 @@
 package io.headgate.bench.load;
 
-/** When clients call. */
+/** The schedule on which a load generator sends requests: at a fixed rate or in a closed loop. */
 public sealed interface LoadPacing {
 
     /** Each as soon as it has the answer to its last call. */

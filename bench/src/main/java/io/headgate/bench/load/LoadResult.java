@@ -1,7 +1,7 @@
 package io.headgate.bench.load;
 
 /**
- * What a load generator says of one run.
+ * The results that a load generator reports for one run.
  *
  * @param completed requests answered
  * @param errors connections, reads, writes and timeouts that failed, and answers that were not a success

@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * HTTP/1.1 requests of clients that have one under way at most. With a rate, no answer slows them down, as with clients
- * that know nothing of one another: each request counts from when it was due, whether a client was free then or not.
- * Without one, a request is due whenever a client is free. Confined to one thread.
+ * Generates HTTP/1.1 load from clients with at most one request in flight each. With a rate the load is open-loop: each
+ * request's latency counts from when it was due, whether or not a client was free. Without one, a request is due
+ * whenever a client is free. Confined to one thread.
  */
 public final class RequestLoad implements SlicedLoad {
     private static final long ANSWER_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(2);

@@ -2,7 +2,10 @@ package io.headgate.bench.load;
 
 import java.io.IOException;
 
-/** Clients of one subject that work when it is its turn, and are silent between. Confined to one thread. */
+/**
+ * The clients of one subject, which generate load during its time slices and are idle in between. Confined to one
+ * thread.
+ */
 public interface SlicedLoad extends AutoCloseable {
 
     /**

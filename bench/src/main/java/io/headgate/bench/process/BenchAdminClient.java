@@ -10,7 +10,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who watches over a Headgate at a loopback port, or changes what it serves.
+ * An HTTP client for the admin API of a Headgate process on a loopback port.
  *
  * @param token by which to look; null where anybody may
  */

@@ -1,6 +1,8 @@
 package io.headgate.bench.process;
 
-/** The world is not as a benchmark needs it: a program is missing, a server does not start, an answer is wrong. */
+/**
+ * Thrown when the environment fails a benchmark: a program is missing, a server does not start or a response is wrong.
+ */
 public final class BenchFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -6,7 +6,7 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Loopback ports for servers. */
+/** Allocates free loopback ports for servers. */
 public final class BenchPorts {
     private BenchPorts() {}
 

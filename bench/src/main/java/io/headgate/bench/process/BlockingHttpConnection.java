@@ -10,8 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 
 /**
- * One kept-alive HTTP/1.1 connection to a loopback port, with blocking calls that give up after five seconds. Just
- * enough HTTP for answers with a {@code Content-Length}. Confined to one thread.
+ * One keep-alive HTTP/1.1 connection to a loopback port, with blocking calls that time out after five seconds. Supports
+ * only responses with a {@code Content-Length}. Confined to one thread.
  */
 public final class BlockingHttpConnection implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 5_000;

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Reads what processes have spent on the CPU from Linux's process accounting. Immutable.
+ * Reads the CPU time of processes from Linux's process accounting. Immutable.
  *
  * <p>The kernel keeps two accounts and neither is enough alone:
  *

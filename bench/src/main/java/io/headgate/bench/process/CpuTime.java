@@ -1,7 +1,7 @@
 package io.headgate.bench.process;
 
 /**
- * CPU time of a set of processes, and of the whole machine meanwhile.
+ * The CPU time used by a set of processes, and by the whole machine in the same interval.
  *
  * @param nanos user and system time together
  * @param userNanos of that in user space, in whole ticks

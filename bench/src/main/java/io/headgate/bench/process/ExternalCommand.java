@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Programs that are run to their end. */
+/** Runs an external program to completion. */
 public final class ExternalCommand {
     private ExternalCommand() {}
 

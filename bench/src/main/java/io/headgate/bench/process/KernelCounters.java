@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 
-/** What else the kernel knows: resident memory and TCP connections. */
+/** Reads resident memory and TCP connection counts from the Linux kernel. */
 public final class KernelCounters {
     private KernelCounters() {}
 

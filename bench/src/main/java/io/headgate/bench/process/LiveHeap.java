@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
-/** What is alive in a JVM after a collection; the rest of its heap is garbage that nobody has had to clear away yet. */
+/**
+ * Measures the live heap of a JVM after a garbage collection. The rest of its heap is garbage that has not been
+ * collected yet.
+ */
 public final class LiveHeap {
     private static final Pattern TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
 

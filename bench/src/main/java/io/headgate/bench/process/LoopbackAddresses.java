@@ -5,8 +5,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Loopback addresses for more connections than one has ports: between two addresses, with one port given, Linux has
- * about 28,000. Stateless.
+ * Provides additional loopback addresses for more connections than one address has ports: Linux allows about 28,000
+ * between two addresses for one destination port. Stateless.
  */
 public final class LoopbackAddresses {
     private static final int CONNECTIONS_OF_ONE = 20_000;

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Has one thread run whenever it wants to, before all ordinary ones. Without the right to that, nothing changes. */
+/** Gives one thread scheduling priority over all ordinary threads. Does nothing without the necessary privilege. */
 public final class RealtimePriority {
     private RealtimePriority() {}
 

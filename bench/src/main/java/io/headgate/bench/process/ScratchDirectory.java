@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 
-/** A folder that is deleted with all that is in it when it is closed. */
+/** A temporary directory that is deleted with its contents when it is closed. */
 public record ScratchDirectory(Path path) implements AutoCloseable {
 
     /** Makes one in {@code parent}, which is made too if it is not there. */

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** How to start a server in the foreground: its command and what to add to the environment. */
+/** The command line and additional environment variables that start a server in the foreground. */
 public record ServerLaunch(List<String> command, Map<String, String> environment) {
     public ServerLaunch {
         command = List.copyOf(command);

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /**
- * A server that runs as our child, in the foreground, its output in a log file. {@link #close} ends it and its
- * children, by process and never by name; a shutdown hook does the same when the benchmark is interrupted.
+ * A server that runs as a child process, in the foreground, with its output in a log file. {@link #close} stops it and
+ * its children by process id, never by name; a shutdown hook does the same if the benchmark is interrupted.
  */
 public final class ServerProcess implements AutoCloseable {
     public static final Duration START_LIMIT = Duration.ofSeconds(60);

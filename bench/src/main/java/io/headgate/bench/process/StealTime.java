@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * For how long the host of a virtual machine has had its processors do something else while they had work. Every such
- * gap is in somebody's latency, and in the time of a start. Immutable.
+ * CPU steal time: how long the hypervisor ran something else while this virtual machine had work. Every such gap adds
+ * to measured latencies and start-up times. Immutable.
  *
  * @param stolenTicks of all processors, since the machine began
  * @param allTicks likewise, whatever they did

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The one certificate that every subject presents: ECDSA P-256, self-signed, for {@code 127.0.0.1}.
+ * The certificate that every proxy under test presents: ECDSA P-256, self-signed, for {@code 127.0.0.1}.
  *
  * @param chain PEM certificate
  * @param key PEM private key

@@ -5,7 +5,7 @@ import io.headgate.bench.load.SlicedLoad;
 import java.io.IOException;
 import java.net.URI;
 
-/** HTTP/1.1 on kept-alive connections, each of which asks again as soon as it has its answer. */
+/** Closed-loop HTTP/1.1 load on keep-alive connections: each sends its next request as soon as it has a response. */
 record ClosedLoopRequests(int connections) implements ProxyLoad {
 
     @Override

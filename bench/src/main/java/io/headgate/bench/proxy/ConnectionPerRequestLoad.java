@@ -5,7 +5,10 @@ import io.headgate.bench.load.SlicedLoad;
 import java.io.IOException;
 import java.net.URI;
 
-/** A new connection for every request, {@code clients} at a time; the backend closes each after its answer. */
+/**
+ * HTTP load with a new connection for every request, from {@code clients} concurrent clients. The backend closes each
+ * connection after its response.
+ */
 record ConnectionPerRequestLoad(int clients) implements ProxyLoad {
 
     @Override

@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.net.URI;
 
 /**
- * HTTP/1.1 on kept-alive connections at {@code perSecond} requests: how long an answer takes while a proxy has time to
- * spare. Needs {@link RealtimePriority}, to ask when something is due and not after the backend on its core.
+ * HTTP/1.1 load on keep-alive connections at {@code perSecond} requests, which measures latency while the proxy has
+ * spare capacity. Needs {@link RealtimePriority} to send on schedule rather than after the backend on the same core.
  *
  * @param percent of what the slowest subject can take
  * @param perSecond 0: as many as are answered, which tells what a subject can take from this load

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What h2load writes: a summary, and a log of one line per request, from which the percentiles come. */
+/** Parses the output of h2load: its summary, and the per-request log from which percentiles are computed. */
 public final class H2LoadOutput {
     private static final Pattern RATE = Pattern.compile("(?m)^finished in [\\d.]+\\w+, ([\\d.]+) req/s");
     private static final Pattern REQUESTS = Pattern.compile(

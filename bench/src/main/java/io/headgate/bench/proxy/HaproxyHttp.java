@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 
 /**
- * HAProxy, one thread, one process. It reckons with two descriptors per client and would refuse to start where the
- * limit has room for idle clients only, which need one: hence no strict limits.
+ * Starts HAProxy as an HTTP proxy under test, with one process and one thread. Strict limits are off: HAProxy budgets
+ * two descriptors per client and would not start where the limit only suffices for idle clients, which need one.
  */
 public record HaproxyHttp() implements ProxySubject {
 

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 
 /**
- * HAProxy in TCP mode, one thread. It does not forward UDP.
+ * Starts HAProxy as a TCP proxy under test, with one thread. It does not forward UDP.
  *
  * @param splices whether it may pass bytes on without copying them, which it does not by default
  */

@@ -6,7 +6,7 @@ import io.headgate.bench.process.ServerLaunch;
 import java.io.IOException;
 import java.nio.file.Files;
 
-/** Headgate forwarding TCP and UDP. */
+/** Starts Headgate as a TCP and UDP proxy under test. */
 record HeadgateTcp(HeadgateBuild headgate) implements ProxySubject {
 
     @Override

@@ -23,8 +23,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What idle clients cost: resident memory before and after opening many kept-alive connections, each of which has done
- * one request. A hundred connections come and go first, so that what every server sets up once is not counted.
+ * Measures the memory cost of idle clients ({@code bench/idle-memory}): resident memory before and after opening many
+ * keep-alive connections that have each made one request. A hundred connections are opened and closed first, so that
+ * one-time initialization is not counted.
  */
 public final class IdleMemoryBenchmark {
     private static final Set<String> OPTIONS =

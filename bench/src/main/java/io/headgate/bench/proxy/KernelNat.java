@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 
 /**
- * Headgate with its listener forwarded by the kernel. Connections do not come by: what it costs shows in the time of
- * the whole machine, beside that of {@link NoProxy}.
+ * Starts Headgate with its listener forwarded by kernel NAT. Connections bypass the process, so their cost shows in the
+ * CPU time of the whole machine, compared with {@link NoProxy}.
  */
 record KernelNat(HeadgateBuild headgate) implements ProxySubject {
 

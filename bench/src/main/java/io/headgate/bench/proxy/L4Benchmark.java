@@ -1,6 +1,6 @@
 package io.headgate.bench.proxy;
 
-/** The comparison of proxies that forward bytes. */
+/** Compares TCP and UDP proxies ({@code bench/l4}). */
 public final class L4Benchmark {
     private L4Benchmark() {}
 

@@ -1,6 +1,6 @@
 package io.headgate.bench.proxy;
 
-/** The comparison of proxies that read requests. */
+/** Compares HTTP proxies ({@code bench/l7}). */
 public final class L7Benchmark {
     private L7Benchmark() {}
 

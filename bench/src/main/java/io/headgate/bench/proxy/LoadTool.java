@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A load generator that is a program of its own, with the load it makes. It has a round in one piece. */
+/** An external load generator and the load that it generates. It runs a whole round without interruption. */
 sealed interface LoadTool extends ProxyLoad permits WrkLoad, Http2StreamLoad, TlsHandshakeLoad {
 
     /** {@code log} is a file that does not exist yet, for tools that write one line per request. */

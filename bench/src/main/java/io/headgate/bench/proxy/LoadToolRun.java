@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.concurrent.TimeUnit;
 
-/** A {@link LoadTool} that is run once, for whole seconds. */
+/** One run of a {@link LoadTool}, for a whole number of seconds. */
 final class LoadToolRun implements SlicedLoad {
     private final LoadTool tool;
     private final String url;

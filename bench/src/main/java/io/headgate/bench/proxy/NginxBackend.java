@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * What every subject forwards to: one nginx worker with files of 128 bytes, 64 KiB and 1 MiB, a page that answers with
- * the forwarding headers it got, and nginx's own counters.
+ * The upstream server that every proxy under test forwards to: one nginx worker with files of 128 bytes, 64 KiB and 1
+ * MiB, a page that echoes the forwarding headers, and nginx's own counters.
  *
  * @param http2Port where it speaks HTTP/2 without TLS
  */

@@ -7,9 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * nginx, one worker. Its response buffers are raised to hold 64 KiB, without which it would write the larger bodies to
- * a file whenever the client is slower than the backend. It keeps more idle connections to the backend than any row has
- * requests under way: with 128 and the 160 streams of the HTTP/2 rows it opens and closes thousands of them.
+ * Starts nginx as an HTTP proxy under test, with one worker. Its response buffers are raised to 64 KiB; otherwise it
+ * would spool larger bodies to a file whenever the client is slower than the backend. It keeps more idle backend
+ * connections than any scenario has concurrent requests: with 128, the 160 streams of the HTTP/2 scenarios make it open
+ * and close thousands.
  */
 public record NginxHttp() implements ProxySubject {
 

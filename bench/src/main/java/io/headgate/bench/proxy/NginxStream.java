@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/** nginx forwarding TCP and UDP, one worker. */
+/** Starts nginx as a TCP and UDP proxy under test, with one worker. */
 record NginxStream() implements ProxySubject {
     private static final Pattern PREFIX = Pattern.compile("--prefix=(\\S+)");
     private static final Pattern MODULES_PATH = Pattern.compile("--modules-path=(\\S+)");

@@ -2,7 +2,10 @@ package io.headgate.bench.proxy;
 
 import io.headgate.bench.process.ServerLaunch;
 
-/** Nobody between clients and backend: what load and backend cost by themselves. */
+/**
+ * The baseline without a proxy: clients connect straight to the backend, which shows the cost of load generator and
+ * backend alone.
+ */
 record NoProxy() implements ProxySubject {
 
     @Override

@@ -25,8 +25,9 @@ import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
- * A comparison of proxies. All subjects run throughout, pinned to one core with one worker; the backend and the load
- * have the other core. For each row every subject is warmed up, then they take {@link TimeSlices}.
+ * Runs a benchmark of proxies. All subjects run throughout, each with one worker pinned to one core; the backend and
+ * the load generator use the other core. For each scenario every subject is warmed up, then they are measured in
+ * alternating {@link TimeSlices}.
  */
 final class ProxyComparison {
     private static final Set<String> OPTIONS =

@@ -3,7 +3,7 @@ package io.headgate.bench.proxy;
 import java.nio.file.Path;
 
 /**
- * Where one server lives: what its configuration is made from.
+ * The directory, ports and certificate from which the configuration of a proxy under test is generated.
  *
  * @param folder its own folder, for configuration, pid file, temporary files and log
  * @param httpPort loopback port of the plain listener

@@ -4,7 +4,9 @@ import io.headgate.bench.harness.TimeSlices;
 import io.headgate.bench.load.SlicedLoad;
 import java.io.IOException;
 
-/** What is put on a proxy: by this program, in short turns, or by a {@link LoadTool}. */
+/**
+ * The load that a scenario puts on a proxy, generated in short time slices by this program or by a {@link LoadTool}.
+ */
 public sealed interface ProxyLoad
         permits ClosedLoopRequests, FixedRateRequests, ConnectionPerRequestLoad, UdpEchoLoad, LoadTool {
 

@@ -19,8 +19,8 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * Asks a subject over each protocol for each body, byte by byte, and for the headers the backend gets. Speed is not
- * compared between programs that do different jobs.
+ * Verifies a proxy before it is measured: requests each body over each protocol, compares it byte by byte, and checks
+ * the headers that the backend receives. This keeps the benchmark from comparing programs that do different jobs.
  */
 final class ProxyResponseCheck {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

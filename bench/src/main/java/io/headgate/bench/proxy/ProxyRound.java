@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One proxy's part of a round. Beside what the load says it asks two others: the backend's counters must agree on the
- * number of requests and show that connections to it were reused, and the kernel must have accepted a connection per
- * request where the row promises that.
+ * Measures one proxy in one round, and cross-checks the load generator's results. The backend's counters must agree on
+ * the number of requests and show connection reuse, and the kernel must have accepted one connection per request where
+ * the scenario requires that.
  */
 final class ProxyRound implements TimeSlices.Taker {
     /** Connections to the backend that are no sign of missing reuse: every client may need one of its own at first. */

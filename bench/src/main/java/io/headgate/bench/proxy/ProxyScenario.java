@@ -3,7 +3,7 @@ package io.headgate.bench.proxy;
 import java.util.List;
 
 /**
- * One line of the comparison.
+ * One scenario of a proxy benchmark, shown as one row of its report.
  *
  * @param title its name in tables and on the command line
  * @param body what is asked for

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A proxy under measurement, with one worker and no access log. Those that read requests have few routes and kept-alive
- * connections to one backend, and add {@code X-Forwarded-For}, {@code X-Forwarded-Proto} and {@code X-Request-ID}.
+ * A proxy under test, with one worker and no access log. HTTP proxies have a few routes and keep-alive connections to
+ * one backend, and add {@code X-Forwarded-For}, {@code X-Forwarded-Proto} and {@code X-Request-ID}.
  */
 public sealed interface ProxySubject extends BenchSubject
         permits HeadgateHttp, HaproxyHttp, NginxHttp, HeadgateTcp, HaproxyTcp, NginxStream, KernelNat, NoProxy {

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A temporary folder with the certificate, the OpenSSL settings of load generators, and the backend, running. Closing
- * stops the backend and deletes the folder; subjects are the caller's to close, before. A benchmark that is ended by a
- * signal stops its servers but leaves the folder, with their logs.
+ * The shared setup of proxy benchmarks: a temporary directory with the certificate and the load generators' OpenSSL
+ * settings, and the running backend. Closing it stops the backend and deletes the directory; the caller closes the
+ * subjects first. A benchmark that is ended by a signal stops its servers but leaves the directory with their logs.
  */
 public final class ProxyTestbed implements AutoCloseable {
     public static final int SUBJECT_CORE = 0;

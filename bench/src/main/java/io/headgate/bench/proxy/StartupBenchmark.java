@@ -17,8 +17,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Time from starting the program to its first proxied answer. Every subject has all cores, as on a user's machine. The
- * first start of each is shown apart: files may not be in memory yet.
+ * Measures the time from starting a proxy to its first proxied response ({@code bench/start}). Every subject has all
+ * cores, as on a user's machine. The first start of each is reported separately, because files may not be cached yet.
  */
 public final class StartupBenchmark {
     private static final Set<String> OPTIONS = Set.of("runs", "subjects", "headgate-args", "variant", "out");

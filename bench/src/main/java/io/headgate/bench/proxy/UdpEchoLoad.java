@@ -9,9 +9,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * UDP through a proxy: {@code clients} with a socket each send 128 octets, one datagram at a time, and get them back.
- * The backend that sends them back is the same thread as the clients, so that nobody has to be woken. It is there only
- * during a turn.
+ * UDP echo load through a proxy: {@code clients} sockets each send 128 bytes, one datagram at a time, and receive them
+ * back. The echo backend runs on the clients' thread, so that no thread has to be woken, and exists only during a time
+ * slice.
  */
 public record UdpEchoLoad(int clients) implements ProxyLoad {
 

@@ -7,10 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 
-/**
- * What a node with so many hosts answers whoever watches over it: one answer of {@code /status}, one of {@code
- * /metrics}.
- */
+/** Measures one {@code /status} and one {@code /metrics} request on a node with a given number of hosts. */
 final class AdminTrial implements SizeTrial {
 
     @Override

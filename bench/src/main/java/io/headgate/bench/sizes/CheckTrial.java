@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * {@code headgate check} of a file that has so much of something.
+ * Measures {@code headgate check} on a generated configuration file of a given size.
  *
  * @param exitCode 0, or 1 for a file that is wrong
  */

@@ -13,9 +13,8 @@ import java.security.spec.ECGenParameterSpec;
 import java.util.Base64;
 
 /**
- * Certificates by the thousand, each for a name and with a key of its own: self-signed, ECDSA P-256, as RFC 5280 has
- * them. A program that is started for each would take longer than what they are for. The few elements of DER that they
- * consist of are written by hand.
+ * Generates certificates by the thousand, each with its own name and key: self-signed, ECDSA P-256, per RFC 5280.
+ * Starting a program for each would take longer than the trial itself, so the few DER elements are written by hand.
  */
 final class GeneratedCertificate {
     private static final int INTEGER = 0x02;

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Health checks of so many endpoints, each every two seconds, for six seconds. */
+/** Measures six seconds of health checks on a given number of endpoints, each checked every two seconds. */
 final class HealthTrial implements SizeTrial {
     private static final Duration MEASURED = Duration.ofSeconds(6);
 

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** So many connections on which little or nothing happens, opened and held for a while. */
+/** Measures opening and holding a given number of mostly idle connections. */
 record IdleConnectionsTrial(SizeScenario row, List<Integer> sizes, Client client) implements SizeTrial {
     private static final Duration HELD = Duration.ofSeconds(3);
     private static final byte[] HEAD = ascii("GET / HTTP/1.1\r\nHost: localhost\r\nX-Slow: yes\r\n");

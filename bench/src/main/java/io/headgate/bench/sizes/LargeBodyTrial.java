@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.List;
 
-/** One download and one upload of so many megabytes through a node with a heap of 64 MiB. */
+/** Measures one download and one upload of a given number of megabytes through a node with a 64 MiB heap. */
 final class LargeBodyTrial implements SizeTrial {
     private static final int MEGABYTE = 1_000_000;
     private static final byte[] PIECE = new byte[64 * 1024];

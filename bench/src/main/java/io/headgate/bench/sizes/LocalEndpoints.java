@@ -13,7 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Endpoints on loopback ports, in this process. Each connection has a virtual thread, and ends with its conversation.
+ * In-process upstream servers on loopback ports. Each connection has a virtual thread, and closes when its handler
+ * returns.
  */
 final class LocalEndpoints implements AutoCloseable {
     private static final int BACKLOG = 1_024;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** A Headgate that serves so much of something, and what it has taken. Confined to one thread. */
+/** A Headgate process in a scalability trial, and the resources that it has used. Confined to one thread. */
 record MeasuredServer(ServerProcess server, CpuClock clock) implements AutoCloseable {
     static final double MEBIBYTE = 1024 * 1024;
     private static final double NANOS_PER_SECOND = 1e9;

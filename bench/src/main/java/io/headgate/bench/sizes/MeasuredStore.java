@@ -4,7 +4,7 @@ import io.headgate.bench.process.BenchPorts;
 import io.headgate.bench.process.ServerProcess;
 import java.io.IOException;
 
-/** A store of one member with a folder of its own. */
+/** A single-member store in a scalability trial, with its own directory. */
 record MeasuredStore(MeasuredServer server, int clientPort, int metricsPort) implements AutoCloseable {
 
     /** Starts one, and waits until it answers. */

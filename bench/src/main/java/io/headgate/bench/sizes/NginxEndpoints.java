@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Endpoints on addresses of loopback that answer every request with 200. They are divided among several nginx, as a
- * process may have too few descriptors for all of them and a connection to each.
+ * Many upstream servers on loopback addresses that respond to every request with 200. They are divided among several
+ * nginx processes, because one may have too few descriptors for a socket and a connection per endpoint.
  */
 final class NginxEndpoints implements AutoCloseable {
     private static final int OF_ONE_SERVER = 2_000;

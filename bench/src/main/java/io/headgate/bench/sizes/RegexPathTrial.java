@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 
-/** A regular expression that takes other programs for ever, on a path of so many letters: what one request costs. */
+/**
+ * Measures one request whose path, of a given length, meets a regular expression that makes backtracking engines run
+ * practically forever.
+ */
 final class RegexPathTrial implements SizeTrial {
     private static final int REQUESTS = 1_000;
 

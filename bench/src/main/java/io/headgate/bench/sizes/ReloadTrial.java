@@ -11,8 +11,8 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /**
- * So many changes of a node's file, each with another pool, another address of a listener and another access log. What
- * a configuration had open has to go with it: heap that is in use, descriptors and threads level off.
+ * Checks for leaks over a given number of configuration reloads, each with a different pool, listener address and
+ * access log. Used heap, descriptors and threads must level off.
  */
 final class ReloadTrial implements SizeTrial {
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** What a thousand requests cost where there is so much of something else; they come one after the other. */
+/** Measures a thousand sequential requests against a configuration of a given size. */
 record RequestTrial(SizeScenario row, List<Integer> sizes, Growing growing) implements SizeTrial {
     private static final int REQUESTS = 1_000;
     private static final int WARM_UP_REQUESTS = 30_000;

@@ -12,8 +12,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * A configuration of so many hosts that nodes share: what its commands take, and what one changed host costs a node and
- * the store.
+ * Measures a shared configuration with a given number of hosts: the cost of its commands, and the cost of one changed
+ * host for a node and the store.
  */
 final class SharedConfigTrial implements SizeTrial {
     private static final String TOKEN = "a token of the benchmark";

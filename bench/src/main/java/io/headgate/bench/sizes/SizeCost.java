@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What something took at one size.
+ * The resources that a trial used at one input size.
  *
  * @param cpuSeconds user and system time
  * @param residentMebibytes the greatest resident memory

@@ -1,7 +1,7 @@
 package io.headgate.bench.sizes;
 
 /**
- * Something that is measured at each size.
+ * A quantity that the scalability benchmark measures at each input size.
  *
  * @param name in tables, with its unit
  * @param grain differences of so much say nothing

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A line of the table of sizes: something that users bring more or less of.
+ * One scenario of the scalability benchmark: an input that grows, such as the number of hosts.
  *
  * @param title its name, for {@code --rows}
  * @param counted what the sizes count, and what is done with it

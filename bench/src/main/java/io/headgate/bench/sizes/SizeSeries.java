@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * What a row took at each size, and how that grows.
+ * The costs of one scalability scenario at each input size, and the check of how fast they grow.
  *
  * <p>The growth of a figure is the exponent {@code e} of size^e between the two largest sizes, after what the smallest
  * took has been subtracted from both: 1 is linear, 2 quadratic. Smaller sizes would tell less, since a virtual machine

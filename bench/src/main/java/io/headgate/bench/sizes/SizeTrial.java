@@ -3,7 +3,7 @@ package io.headgate.bench.sizes;
 import java.io.IOException;
 import java.util.List;
 
-/** Brings so much of something to a Headgate, or to a command, and tells what that takes. */
+/** Runs a Headgate server or command on an input of a given size and returns the cost. */
 interface SizeTrial {
 
     /** The lines that it fills; several where they need the same servers. */

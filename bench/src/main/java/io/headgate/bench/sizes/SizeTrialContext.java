@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Where trials of sizes start Headgate, and where they learn what it took. Confined to one thread.
+ * Starts Headgate for the trials of the scalability benchmark and measures its resource use. Confined to one thread.
  *
  * @param headgate the launcher that is used; its arguments are for every process
  * @param folder for the files of all trials

@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What Headgate takes for little and for much of everything that users bring, and whether anything of that grows faster
- * than the work behind it. {@link SizeSeries} says how that is judged.
+ * Measures how Headgate's costs scale with the size of each kind of input, and whether any grows faster than the work
+ * behind it ({@code bench/sizes}). {@link SizeSeries} describes the criterion.
  */
 public final class SizesBenchmark {
     private static final Set<String> OPTIONS = Set.of("rows", "headgate-args", "folder", "out");

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** {@code headgate run} of a file that has so much of something, until the first request is answered. */
+/** Measures {@code headgate run} on a configuration file of a given size, until the first response. */
 record StartTrial(SizeScenario row, List<Integer> sizes, Content content) implements SizeTrial {
 
     /** Gives the file, with {@code PORT} for that of a listener that answers any host. */

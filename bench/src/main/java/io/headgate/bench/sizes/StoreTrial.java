@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-/** A store that holds, or is asked for, so much of something. */
+/** Measures a store with a given amount of data or number of requests. */
 record StoreTrial(List<SizeScenario> rows, List<Integer> sizes, Question question) implements SizeTrial {
     private static final int CLIENTS = 64;
     private static final Duration LIMIT = Duration.ofMinutes(3);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/** A client that asks one query after the other on a thread of its own, until it is told to end. */
+/** A client that runs queries one after another on its own thread until it is stopped. */
 final class BackgroundSqlClient implements AutoCloseable {
     private final Connection connection;
     private final FutureTask<Long> asking;

@@ -16,7 +16,10 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Headgate as one node that keeps the store alone, on the disk, and answers clients of PostgreSQL. */
+/**
+ * Starts Headgate as a database under test: one node with a single-member store on disk, serving the PostgreSQL
+ * protocol.
+ */
 record HeadgateSql(HeadgateBuild headgate) implements SqlSubject {
     /** Who may look only may not make tables. */
     private static final String TOKEN = "bench-sql";

@@ -14,7 +14,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** PostgreSQL as {@code initdb} makes it. It refuses to run as root, so root starts it as nobody. */
+/**
+ * Starts PostgreSQL as a database under test, with the defaults of {@code initdb}. It does not run as root, so root
+ * starts it as the user {@code nobody}.
+ */
 record PostgresSubject() implements SqlSubject {
     /** Debian has a folder for each version. */
     private static final Path VERSIONS = Path.of("/usr/lib/postgresql");

@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A database that runs.
+ * A running database under test.
  *
  * @param url where JDBC finds it, and as whom
  * @param server null: it lives in the program that asks, which is this one

@@ -21,8 +21,9 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * The comparison of databases: one of each, which share all cores with each other and with the load. All have the same
- * tables, and every commit waits for the disk. For each row all are warmed up, then rounds go A B C A B C.
+ * Compares SQL databases ({@code bench/sql}): one instance of each, sharing all cores with each other and the load
+ * generator. All have the same tables, and every commit waits for the disk. For each scenario all are warmed up, then
+ * rounds alternate A B C A B C.
  */
 public final class SqlBenchmark {
     private static final Set<String> OPTIONS = Set.of(

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The tables of one database. Their rows follow from their numbers, so whoever asks knows the answer.
+ * The benchmark tables of one database. Each row is derived from its number, so clients know the expected results.
  *
  * @param size rows of the large table, which has an index beside its primary key
  * @param made the number of the last row that a client has inserted

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** The heap that Headgate has taken from the system while it went through many rows. Confined to one thread. */
+/** Records the heap that Headgate has taken from the system while scanning many rows. Confined to one thread. */
 final class SqlHeapUsage {
     private static final double MEBIBYTE = 1024 * 1024;
 

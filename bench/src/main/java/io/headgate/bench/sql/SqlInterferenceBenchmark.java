@@ -28,8 +28,9 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
 /**
- * What queries cost those whom a node serves meanwhile: the latency of requests at half of what the node can take, in
- * rounds that take turns, one while nobody asks and one while clients count, filter and group a large table.
+ * Measures how SQL queries affect proxied requests on the same node ({@code bench/sql-beside}): request latency at half
+ * the node's capacity, in alternating rounds without queries and with clients that count, filter and group a large
+ * table.
  */
 public final class SqlInterferenceBenchmark {
     private static final Set<String> OPTIONS =

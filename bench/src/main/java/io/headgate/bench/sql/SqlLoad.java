@@ -11,8 +11,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Clients of a database, each with a connection and a thread of its own, that ask anew as soon as they are answered.
- * Confined to one thread, but for the clients'.
+ * Generates closed-loop SQL load from clients with one connection and one thread each. Confined to one thread, apart
+ * from the clients' own.
  */
 final class SqlLoad implements AutoCloseable {
     private static final double NANOS_PER_SECOND = 1e9;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/** The comparison of databases as tables: medians over the rounds that are figures, and Headgate's over each peer's. */
+/** Formats the SQL benchmark's results as tables: medians over the valid rounds, and Headgate's ratio to each peer. */
 record SqlReport(List<String> rows, List<? extends BenchSubject> subjects, List<RoundMeasurement> measurements) {
     private static final double MEBIBYTE = 1024 * 1024;
     private static final String NONE = "-";

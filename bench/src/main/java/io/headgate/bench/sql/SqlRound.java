@@ -9,9 +9,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Puts one load on one database and accounts for it. That every acknowledged row is there is part of being a figure.
- */
+/** Measures one round of load on one database. The round is valid only if every acknowledged row is present. */
 record SqlRound(CpuClock clock) {
 
     RoundMeasurement measure(

@@ -7,7 +7,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 /**
- * One line of the comparison of databases.
+ * One scenario of the SQL benchmark, shown as one row of its report.
  *
  * @param title its name in tables and on the command line
  * @param clients how many ask at a time, on a connection each

@@ -8,7 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** A database under measurement: how it is started, so that JDBC reaches it. */
+/** A database under test, which can be started so that JDBC reaches it. */
 sealed interface SqlSubject extends BenchSubject permits HeadgateSql, PostgresSubject, SqliteSubject {
 
     /** Starts it with an empty database, and waits until it answers. Every commit has to reach the disk. */

@@ -6,8 +6,8 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 
 /**
- * SQLite as a library in this program. Its clients have a connection each and wait for one another when they write;
- * with {@code synchronous=FULL} a commit in its log is on the disk before it is done.
+ * Runs SQLite in this process as a database under test. Its clients have one connection each and wait for one another
+ * when they write; with {@code synchronous=FULL}, a commit is on disk before it returns.
  */
 record SqliteSubject() implements SqlSubject {
 

@@ -13,8 +13,8 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
- * All members of a cluster are killed and started again at once: how long it takes until one takes a put, and what each
- * has spent on the CPU when all answer. One cluster runs at a time, on the whole machine.
+ * Kills and restarts all members of a store cluster at once. Measures the time until one accepts a put, and each
+ * member's CPU time when all respond. One cluster runs at a time, on the whole machine.
  */
 final class ClusterRestartScenario {
     static final String TITLE = "restart";

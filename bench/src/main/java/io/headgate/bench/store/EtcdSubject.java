@@ -6,7 +6,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * etcd with its own settings, but for the quota: the default of 2 GiB would stop long runs.
+ * Starts etcd as a store under test, with default settings except for the quota: the default of 2 GiB would stop long
+ * runs.
  *
  * @param isPeer false for a second etcd beside the first, whose ratios show the noise
  */

@@ -5,9 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The few messages of etcd's v3 API that the store's rows need, encoded and decoded by hand: a load generator on
- * generated stubs would cost as much CPU as the cluster. Field numbers are those of etcd's {@code rpc.proto} and
- * {@code kv.proto}.
+ * Encodes and decodes, by hand, the few etcd v3 messages that the store benchmark needs: a load generator on generated
+ * stubs would use as much CPU as the cluster. Field numbers are those of etcd's {@code rpc.proto} and {@code kv.proto}.
  */
 public final class EtcdWireMessages {
     public static final String PUT = "/etcdserverpb.KV/Put";

@@ -7,8 +7,8 @@ import java.util.Random;
 import java.util.stream.Collectors;
 
 /**
- * The keys of a store under load and what each must hold by what was acknowledged: 32 bytes of key, 256 bytes of value
- * that begin with a tag no other write has. Confined to one thread.
+ * The keys of a store under load, and the value that each must hold according to the acknowledged writes. Keys have 32
+ * bytes; values have 256 and begin with a tag unique to the write. Confined to one thread.
  */
 public final class ExpectedKeys {
     static final int KEY_BYTES = 32;

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The client's end of one HTTP/2 connection (RFC 9113) that calls one gRPC method. Sans-I/O; confined to one thread.
+ * The client side of one HTTP/2 connection (RFC 9113) that calls one gRPC method. Sans-I/O; confined to one thread.
  *
  * <p>It is made for load on loopback and leaves out what that does not need. Header blocks of answers are not decoded:
  * gRPC sends the message of a unary call only when it went well, so a stream that ends without one has failed. As all

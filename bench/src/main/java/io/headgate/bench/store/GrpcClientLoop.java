@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Connections that one thread serves. Confined to that thread; closing closes the connections. */
+/**
+ * A selector loop that drives the load generator's gRPC connections. Confined to one thread; closing it closes the
+ * connections.
+ */
 public final class GrpcClientLoop implements AutoCloseable {
     private static final long NANOS_PER_MILLI = 1_000_000;
 

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/** Headgate's store as its launcher starts it; the arguments are for the JVM of each member. */
+/** Starts Headgate's store as a store under test, through the launcher. The arguments go to each member's JVM. */
 record HeadgateStoreSubject(HeadgateBuild headgate) implements StoreSubject {
 
     @Override

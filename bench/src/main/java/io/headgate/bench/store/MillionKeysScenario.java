@@ -15,8 +15,8 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Many keys: how fast they come in, what they take in memory, and how long a cluster that is started with them needs
- * until one member answers a linearizable read. One cluster runs at a time, on the whole machine.
+ * Measures a store with many keys: the insert rate, the memory that they take, and the time from starting a cluster
+ * with them until a member serves a linearizable read. One cluster runs at a time, on the whole machine.
  */
 final class MillionKeysScenario {
     static final String TITLE = "load-1m";

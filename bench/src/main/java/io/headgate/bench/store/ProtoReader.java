@@ -4,8 +4,8 @@ import io.headgate.bench.process.BenchFailure;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads one protobuf message, field by field: {@link #next}, then {@link #field} and the value by its type. Values that
- * are not asked for cost nothing. Confined to one thread.
+ * Reads one protobuf message field by field: {@link #next}, then {@link #field} and the value by its type. Skipped
+ * values cost nothing. Confined to one thread.
  */
 final class ProtoReader {
     private final byte[] bytes;

@@ -23,9 +23,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The comparison of stores: clusters of three members each, which share both cores with each other and with the load.
- * For each row every subject gets a new cluster with the same keys, all are warmed up, then rounds go A B A B. So a row
- * does not depend on which rows were before it.
+ * Compares replicated stores ({@code bench/store}): three-member clusters that share both cores with each other and the
+ * load generator. For each scenario every subject gets a new cluster with the same keys, so scenarios are independent;
+ * all are warmed up, then rounds alternate A B A B.
  */
 public final class StoreBenchmark {
     private static final Set<String> OPTIONS = Set.of(

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Three members of a store on loopback, each a process. It can be stopped and started again with the data that it left.
+ * A three-member store cluster on loopback, one process per member. It can be stopped and restarted with its data.
  * Confined to one thread.
  */
 final class StoreCluster implements AutoCloseable {

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Looks at a cluster from outside whether it does the job: etcdctl is the judge beside our own client. Speed is not
- * compared between programs that do different jobs.
+ * Verifies from outside that a store cluster works correctly, with etcdctl as well as the benchmark's own client. This
+ * keeps the benchmark from comparing programs that do different jobs.
  */
 final class StoreClusterCheck {
     private static final Pattern REVISION = Pattern.compile("\"revision\":(\\d+)");

@@ -4,7 +4,7 @@ import io.headgate.bench.load.LoadPacing;
 import java.io.IOException;
 import java.util.List;
 
-/** What is done to a store in one row. */
+/** The kind of load that one scenario puts on a store. */
 sealed interface StoreLoad {
 
     /** Connects the clients to a cluster. */

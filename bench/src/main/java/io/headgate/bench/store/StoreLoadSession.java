@@ -3,7 +3,7 @@ package io.headgate.bench.store;
 import io.headgate.bench.load.LoadResult;
 import java.io.IOException;
 
-/** Clients of a store that are connected and wait for the start. Confined to one thread. */
+/** A set of connected store clients, ready to generate load. Confined to one thread. */
 interface StoreLoadSession extends AutoCloseable {
 
     /**

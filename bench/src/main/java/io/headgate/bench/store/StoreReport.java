@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/** The comparison of stores as a table: one line for each row and subject, medians over the rounds that are figures. */
+/**
+ * Formats the store benchmark's results as a table: one line per scenario and subject, with medians over the valid
+ * rounds.
+ */
 record StoreReport(List<String> rows, List<StoreSubject> subjects, List<RoundMeasurement> measurements) {
     private static final double MEBIBYTE = 1024 * 1024;
     private static final String NONE = "-";

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Puts one load on one cluster and accounts for it. Connecting is not part of the cost, reading back what was written
- * is not either; that every acknowledged write is there is part of being a figure.
+ * Measures one round of load on one store cluster. Connecting and reading back are not part of the cost. The round is
+ * valid only if every acknowledged write is present.
  */
 record StoreRound(CpuClock clock) {
 

@@ -6,7 +6,7 @@ import io.headgate.bench.store.StoreLoad.Unary.Place;
 import java.util.List;
 
 /**
- * One line of the comparison of stores.
+ * One scenario of the store benchmark, shown as one row of its report.
  *
  * @param title its name in tables and on the command line
  */

@@ -8,9 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/**
- * A replicated store under measurement: how one member of its cluster is started. It serves etcd's v3 API over gRPC.
- */
+/** A replicated store under test, which serves etcd's v3 API over gRPC. Provides the command that starts one member. */
 sealed interface StoreSubject extends BenchSubject permits EtcdSubject, HeadgateStoreSubject {
 
     /** How to start a member in the foreground, the first time or with the data that it left. */

@@ -5,8 +5,8 @@ import java.util.Iterator;
 import java.util.SplittableRandom;
 
 /**
- * What the clients of a run ask, and whether an answer is right. A client has one call at a time; each client that
- * writes has keys of its own, so that it knows what they hold. Confined to one thread.
+ * Generates the requests of a store benchmark and validates the responses. Each client has one call in flight; each
+ * writing client has its own keys, so it knows their values. Confined to one thread.
  */
 public sealed interface StoreWorkload {
 

@@ -8,8 +8,8 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * Unary calls by clients that have a connection each. A call that is answered wrongly, refused, or not answered within
- * ten seconds after the end is an error.
+ * Generates load of unary gRPC calls from clients with one connection each. A call is an error if its response is
+ * wrong, it is rejected, or it is unanswered ten seconds after the run ends.
  *
  * <p>At a fixed pace a call that no client was free for at its time counts from that time, not from when it was sent:
  * a server that stands still for a second must not hide the calls it kept from being made. When a client was free the

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Puts of one key at a fixed rate, and watchers that each must see every one of them, once and in order. Watchers are
- * spread over the members and share connections, a stream each. Latency is from the put's sending to the event's
- * arrival.
+ * Generates watch load: puts to one key at a fixed rate, which every watcher must see exactly once and in order.
+ * Watchers are spread over the members and share connections, with one stream each. Latency is measured from sending
+ * the put to receiving the event.
  */
 public final class WatchFanOutSession implements StoreLoadSession {
     private static final int WATCHERS_PER_CONNECTION = 10;

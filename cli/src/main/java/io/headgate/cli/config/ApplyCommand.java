@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code headgate apply}: puts objects into the configuration that nodes share. */
+/** {@code headgate apply}: creates or updates objects in the shared configuration. */
 @Command(
         name = "apply",
         description = {

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate check FILE...}. */
+/** {@code headgate check FILE...}: validates configuration files and reports every problem. */
 @Command(
         name = "check",
         description = "Check configuration files and print everything that is wrong with them.",

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code headgate diff}: what differs between revisions, or what files would change. */
+/** {@code headgate diff}: prints the differences between two revisions, or the changes that files would make. */
 @Command(
         name = "diff",
         description = {

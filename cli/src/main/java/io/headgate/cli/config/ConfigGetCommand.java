@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
-/** {@code headgate get}: the shared configuration as a file. */
+/** {@code headgate get}: prints the shared configuration as a file. */
 @Command(
         name = "get",
         description = "Print the configuration that nodes share, or some of its objects, as a file for headgate apply.",

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code headgate history}: who changed what the nodes share, when and why. */
+/** {@code headgate history}: lists the revisions of the shared configuration with their authors, times and reasons. */
 @Command(
         name = "history",
         description = "List who changed the configuration that nodes share, or their secret, newest first.",

@@ -25,7 +25,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code headgate nodes}: who shares the configuration, which revision each serves, and who is missing. */
+/**
+ * {@code headgate nodes}: lists the nodes that share the configuration, the revision that each serves, and those that
+ * are missing.
+ */
 @Command(
         name = "nodes",
         description = {

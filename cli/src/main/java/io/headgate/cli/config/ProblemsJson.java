@@ -8,7 +8,7 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** Problems as JSON, for programs. */
+/** Formats configuration problems as JSON. */
 final class ProblemsJson {
 
     private ProblemsJson() {}

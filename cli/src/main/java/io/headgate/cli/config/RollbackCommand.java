@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code headgate rollback}: makes a new revision that equals an old one. */
+/** {@code headgate rollback}: commits a new revision with the contents of an earlier one. */
 @Command(
         name = "rollback",
         description = "Make the shared configuration what it was at a revision. That is a new revision, too.",

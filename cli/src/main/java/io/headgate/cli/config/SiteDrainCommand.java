@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code headgate drain site} and {@code headgate undrain site}: take a site out of DNS, and bring it back, for all
- * nodes.
+ * {@code headgate drain site} and {@code headgate undrain site}: remove a site from DNS responses on all nodes, and
+ * restore it.
  */
 @Command(mixinStandardHelpOptions = true)
 public final class SiteDrainCommand implements Callable<Integer> {

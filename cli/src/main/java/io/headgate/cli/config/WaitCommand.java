@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code headgate wait}: until every node serves a revision. */
+/** {@code headgate wait}: waits until every node serves a revision. */
 @Command(
         name = "wait",
         description = "Wait until every node serves a revision of the shared configuration, or a newer one.",

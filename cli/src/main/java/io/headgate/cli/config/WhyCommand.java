@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code headgate why}: how an object of the shared configuration came to be as it is. */
+/** {@code headgate why}: shows the revisions that changed an object of the shared configuration. */
 @Command(
         name = "why",
         description =

@@ -1,3 +1,8 @@
+/**
+ * The commands that validate, read and change the configuration: {@code check}, {@code apply}, {@code diff},
+ * {@code get}, {@code history}, {@code why}, {@code rollback}, {@code drain}, {@code undrain}, {@code wait} and
+ * {@code nodes}.
+ */
 @NullMarked
 package io.headgate.cli.config;
 

@@ -25,7 +25,7 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** The commands of {@code headgate coordination} that look at a file of claims. */
+/** The subcommands of {@code headgate coordination} that analyse a file of claims. */
 abstract class ClaimCommands implements Callable<Integer> {
     @Spec
     CommandSpec spec = CommandSpec.create();

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * What was found of a claim.
+ * The result of checking one coordination claim.
  *
  * @param verdicts for each size that was searched, the largest last
  */

@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What somebody says of a design: that it needs coordination, or none.
+ * A user's claim, read from a file, that a design does or does not need coordination.
  *
  * @param size of the piece as its author has it, such as 100 seats; what is searched has {@link #searchedSizes}
  * @param expect null: he wants to know

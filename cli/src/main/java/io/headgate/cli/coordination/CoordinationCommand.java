@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate coordination}. */
+/** {@code headgate coordination}: prints which operations need coordination between nodes. */
 @Command(
         name = "coordination",
         description = {

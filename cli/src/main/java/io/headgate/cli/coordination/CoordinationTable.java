@@ -11,9 +11,9 @@ import io.headgate.coordination.StateGuarantee;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What needs coordination: one row for each operation that somebody outside can ask for, and what becomes of it when
- * nobody else can be reached. Whether it needs any is computed from what it promises. Printed by {@code headgate
- * coordination}; a test does each of them with every other process out of reach.
+ * Lists every external operation, whether it needs coordination, and how it behaves when no peer is reachable. The need
+ * is computed from the operation's specification. {@code headgate coordination} prints the table, and a test runs each
+ * operation with every other process unreachable.
  *
  * <p>Source: Hellerstein, "What Is Coordination, Really?". An operation needs coordination if there is an admissible
  * answer that something which happens elsewhere could contradict.

@@ -2,7 +2,7 @@ package io.headgate.cli.dns;
 
 import picocli.CommandLine.Command;
 
-/** {@code headgate dns}: what DNS answers, and why. */
+/** {@code headgate dns}: the commands that explain DNS responses and manage network maps. */
 @Command(
         name = "dns",
         description = "Say what DNS answers, and why.",

@@ -28,7 +28,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate dns diff NOW THEN}. */
+/** {@code headgate dns diff NOW THEN}: shows how another configuration would change clients' DNS responses. */
 @Command(
         name = "diff",
         description = "Say which clients another configuration would send to another site, before it is in force.",

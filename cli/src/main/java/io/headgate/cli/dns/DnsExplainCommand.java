@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate dns explain HOST CLIENT}. */
+/** {@code headgate dns explain HOST CLIENT}: explains the DNS response that a client would receive. */
 @Command(
         name = "explain",
         description = "Say what a client is answered for a host, and why.",

@@ -18,7 +18,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What another configuration would change for the clients of one host.
+ * The difference that another configuration would make to the DNS responses for one host.
  *
  * @param moves who would be answered another site; by demand if it is known, or else by network
  * @param movedPercent of the demand; null if none is known

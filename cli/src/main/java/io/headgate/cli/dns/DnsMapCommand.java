@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate dns map [HOST]}. */
+/** {@code headgate dns map [HOST]}: prints which client networks are sent to which sites. */
 @Command(
         name = "map",
         description = "Show which sites are answered to which networks.",

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the next map does, for people and programs.
+ * The result of solving a network-to-site map, for text and JSON output.
  *
  * @param networks in the map
  * @param connectionsPerSecond of all of them

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** The option with what nodes have measured. */
+/** The command-line option that names files of round-trip times measured by nodes. */
 final class DnsMeasurementOption {
     @Option(
             names = "--measured",

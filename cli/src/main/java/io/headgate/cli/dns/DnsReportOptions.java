@@ -20,7 +20,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** Whom {@code headgate dns} asks, a running node or a file, and how it prints the answer. */
+/**
+ * The options of {@code headgate dns} that select a running node or a file as the source of a report, and its output
+ * format.
+ */
 final class DnsReportOptions {
 
     @Mixin

@@ -40,7 +40,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate dns solve FILE MAP}. */
+/** {@code headgate dns solve FILE MAP}: computes a network-to-site map from measured round-trip times and demand. */
 @Command(
         name = "solve",
         description = "Make the next map of sites from what nodes have measured, and say what it would change.",

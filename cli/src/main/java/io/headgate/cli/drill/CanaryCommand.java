@@ -5,7 +5,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate canary}: what clients meet, measured from outside. */
+/** {@code headgate canary}: the commands that run synthetic checks against a service and report the results. */
 @Command(
         name = "canary",
         description = "Measure what the clients of a service meet: best at a site of which the service has nothing.",

@@ -26,7 +26,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate canary report}. */
+/** {@code headgate canary report}: summarises the recorded results of synthetic checks. */
 @Command(
         name = "report",
         description = "Say what a canary's log means, also while it is written: outages, and what a failover cost.",

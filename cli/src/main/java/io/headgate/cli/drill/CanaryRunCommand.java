@@ -39,7 +39,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate canary run}. */
+/** {@code headgate canary run}: runs synthetic checks against a service and records the results. */
 @Command(
         name = "run",
         description = {

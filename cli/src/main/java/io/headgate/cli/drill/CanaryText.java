@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What a canary has measured, for people. Stateless. */
+/** Formats the results of synthetic checks for the terminal. Stateless. */
 final class CanaryText {
     /** More ids than these are in the JSON. */
     private static final int SHOWN_IDS = 5;

@@ -8,7 +8,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate drill check}. */
+/** {@code headgate drill check}: validates a drill plan. */
 @Command(
         name = "check",
         description = {

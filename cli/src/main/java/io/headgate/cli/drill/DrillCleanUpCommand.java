@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate drill cleanup}. */
+/** {@code headgate drill cleanup}: removes what interrupted rehearsals left behind. */
 @Command(
         name = "cleanup",
         description = {

@@ -32,7 +32,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate drill}: failovers to another site, rehearsed and real. */
+/** {@code headgate drill}: the commands for rehearsed and real failovers to another site. */
 @Command(
         name = "drill",
         description = "Rehearse and carry out failovers to another site, as a plan says it.",

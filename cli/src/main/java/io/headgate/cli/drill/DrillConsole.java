@@ -21,7 +21,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What commands have in common that carry out a drill: options, questions, and what is printed at the end. */
+/** The options, prompts and final output shared by the commands that run a drill. */
 final class DrillConsole {
     @Mixin
     private StoreClientOptions client = new StoreClientOptions();

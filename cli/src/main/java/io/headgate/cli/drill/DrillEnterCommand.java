@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate drill enter}. */
+/** {@code headgate drill enter}: runs a command inside a rehearsal's sandbox. */
 @Command(
         name = "enter",
         description = "Look into a rehearsal that is under way on this machine: run a command inside, or a shell.",

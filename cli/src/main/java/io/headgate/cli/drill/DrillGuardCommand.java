@@ -17,7 +17,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code headgate drill guard}: a {@link PostgresFencingAgent} as a process, on the machine of its server. */
+/**
+ * {@code headgate drill guard}: runs the fencing agent, {@link PostgresFencingAgent}, on a PostgreSQL server's machine.
+ */
 @Command(
         name = "guard",
         description = {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code headgate drill new}. */
+/** {@code headgate drill new}: generates a drill plan to start from. */
 @Command(
         name = "new",
         description = {

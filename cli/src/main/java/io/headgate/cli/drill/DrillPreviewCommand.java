@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code headgate drill preview}. */
+/** {@code headgate drill preview}: prints the steps of a drill without running them. */
 @Command(
         name = "preview",
         description = {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code headgate drill ready}. */
+/** {@code headgate drill ready}: checks whether a site is ready to take over. */
 @Command(
         name = "ready",
         description = {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code headgate drill report}. */
+/** {@code headgate drill report}: prints or exports the report of a drill run. */
 @Command(name = "report", description = "Show a drill's verdict and report.", mixinStandardHelpOptions = true)
 final class DrillReportCommand implements Callable<Integer> {
     @Mixin

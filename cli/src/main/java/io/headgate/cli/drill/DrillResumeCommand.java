@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code headgate drill resume}. */
+/** {@code headgate drill resume}: continues an interrupted drill run. */
 @Command(
         name = "resume",
         description = {

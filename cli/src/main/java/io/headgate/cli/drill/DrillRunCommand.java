@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 
 /**
  * {@code headgate drill rehearse}, {@code failover}, {@code disaster}, {@code failback}, {@code rejoin} and {@code
- * practice}.
+ * practice}: start a drill run of that kind.
  */
 @Command(mixinStandardHelpOptions = true)
 final class DrillRunCommand implements Callable<Integer> {

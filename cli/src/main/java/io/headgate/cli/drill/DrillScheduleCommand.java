@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code headgate drill schedule}. */
+/** {@code headgate drill schedule}: runs a plan's scheduled drills. */
 @Command(
         name = "schedule",
         description = {

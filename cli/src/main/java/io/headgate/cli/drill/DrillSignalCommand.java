@@ -20,7 +20,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate drill confirm}, {@code deny}, {@code skip} and {@code stop}: say something to a drill elsewhere. */
+/**
+ * {@code headgate drill confirm}, {@code deny}, {@code skip} and {@code stop}: send an operator's decision to a drill
+ * that runs in another process.
+ */
 @Command(mixinStandardHelpOptions = true)
 final class DrillSignalCommand implements Callable<Integer> {
     private final String word;

@@ -15,7 +15,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code headgate drill status}. */
+/** {@code headgate drill status}: shows the state of drill runs. */
 @Command(
         name = "status",
         description = "Show how the drill stands that is under way, and the last ones.",

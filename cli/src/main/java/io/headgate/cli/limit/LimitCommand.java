@@ -23,7 +23,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate limit}: what a running node's limits let through, and whom they refuse. */
+/** {@code headgate limit}: shows the rate limits of a running node and the keys that they reject. */
 @Command(
         name = "limit",
         description = "Show what a node's limits let through and whom they refuse, and change them.",

@@ -13,7 +13,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate limit set}: changes how much a limit lets through, on all nodes. */
+/** {@code headgate limit set}: changes a limit's quota on all nodes. */
 @Command(
         name = "set",
         description = "Change how much a limit of the shared configuration lets through.",

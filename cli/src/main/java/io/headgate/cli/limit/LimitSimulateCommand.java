@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate limit simulate}. */
+/** {@code headgate limit simulate}: compares strategies for sharing a global limit on a simulated fleet. */
 @Command(
         name = "simulate",
         description = "Say what a load would get of a limit that all nodes keep together.",

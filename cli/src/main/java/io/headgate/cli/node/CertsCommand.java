@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate certs}: a working set of certificates for nodes and members. */
+/** {@code headgate certs}: generates a CA and certificates for nodes and store members. */
 @Command(
         name = "certs",
         description = "Make the certificates by which the nodes and members of one cluster know one another.",

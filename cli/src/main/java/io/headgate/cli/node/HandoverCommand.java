@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate handover PID}: a new process takes over from a running one. */
+/** {@code headgate handover PID}: replaces a running process with a new one without downtime. */
 @Command(
         name = "handover",
         description = {

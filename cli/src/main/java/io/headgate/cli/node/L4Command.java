@@ -2,7 +2,7 @@ package io.headgate.cli.node;
 
 import picocli.CommandLine.Command;
 
-/** {@code headgate l4}: listeners that the kernel forwards. */
+/** {@code headgate l4}: the commands for layer 4 listeners that the kernel forwards. */
 @Command(
         name = "l4",
         description = "Layer 4 in the kernel: listeners with data-plane nat, transparent-nat or direct.",

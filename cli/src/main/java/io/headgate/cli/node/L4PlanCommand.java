@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate l4 plan FILE}. */
+/** {@code headgate l4 plan FILE}: prints the nftables rules that a configuration would install. */
 @Command(
         name = "plan",
         description = "Print the rules that run would install for a configuration file, all endpoints being healthy."

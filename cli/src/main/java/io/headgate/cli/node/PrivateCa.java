@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A private authority that signs the certificates by which nodes and members of a store know one another.
+ * A private CA that signs the certificates with which nodes and store members authenticate one another.
  *
  * @param folder holds {@code ca.pem}, for everybody, and {@code authority.p12}, the key, for nobody
  */

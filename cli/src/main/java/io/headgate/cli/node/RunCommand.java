@@ -42,10 +42,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 /**
- * {@code headgate run FILE}: serves until SIGTERM or SIGINT, then drains. Re-reads the file when it, or a certificate
- * or key it names, changes and on SIGHUP: whole or not at all. A file with a {@code store} or a {@code member} in it
- * says only what is the node's own: its configuration is the one that all nodes of that store share. What the node does
- * from then on is {@link NodeRuntime}, or, where it only keeps the store, {@link WitnessNode}.
+ * {@code headgate run FILE}: serves until SIGTERM or SIGINT, then drains. It reloads the file atomically on SIGHUP and
+ * when the file, or a certificate or key that it names, changes. A file with a {@code store} or {@code member} section
+ * holds only local settings, and the rest comes from the shared configuration. {@link NodeRuntime} runs the node, or
+ * {@link WitnessNode} if it only hosts the store.
  */
 public final class RunCommand {
     private final CommandSpec spec;

@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate secret}: the secret by which nodes sign persistence cookies and seal what they tell one another. */
+/** {@code headgate secret}: manages the secret with which nodes sign persistence cookies and encrypt their gossip. */
 @Command(
         name = "secret",
         description = "Change the secret that signs persistence cookies and seals what nodes tell one another.",

@@ -33,9 +33,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/**
- * {@code headgate secret rotate}: has another secret used, of all nodes of a store or of a node with a file of its own.
- */
+/** {@code headgate secret rotate}: replaces the secret of all nodes of a store, or of one standalone node. */
 @Command(
         name = "rotate",
         description = {

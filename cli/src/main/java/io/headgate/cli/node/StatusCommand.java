@@ -18,10 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code headgate status}: what a running node says of itself. Exit code 1 when nobody answers or the node is not
- * ready.
- */
+/** {@code headgate status}: prints a running node's status. Exits with 1 if the node is unreachable or not ready. */
 @Command(
         name = "status",
         description = "Show what a running node serves. Exits with 1 when none answers, or it is not ready.",

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** What a node answers at {@code /status}, for people: a few lines and a table for each kind of object. Stateless. */
+/** Formats the response of {@code /status} for the terminal: a summary and one table per kind of object. Stateless. */
 public final class StatusText {
     private StatusText() {}
 

@@ -14,7 +14,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate token}: draws a token for the admin endpoint. */
+/** {@code headgate token}: generates a token for the admin endpoint. */
 @Command(
         name = "token",
         description =

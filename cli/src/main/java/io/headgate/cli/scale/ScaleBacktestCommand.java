@@ -34,7 +34,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate scale backtest}. */
+/** {@code headgate scale backtest}: replays recorded load against autoscaling policies and compares them. */
 @Command(
         name = "backtest",
         description = {

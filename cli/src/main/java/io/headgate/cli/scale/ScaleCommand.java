@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate scale}: how large services should be. */
+/** {@code headgate scale}: the commands for autoscaling and size recommendations. */
 @Command(
         name = "scale",
         description = "Say how large services should be, from what they have used.",

@@ -28,7 +28,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate scale recommend}. */
+/** {@code headgate scale recommend}: recommends service sizes from recorded usage. */
 @Command(
         name = "recommend",
         description = "Say which size a service should have at the end of its trace, and why.",

@@ -29,7 +29,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate scale record}. */
+/** {@code headgate scale record}: records the resource usage of services. */
 @Command(
         name = "record",
         description = {

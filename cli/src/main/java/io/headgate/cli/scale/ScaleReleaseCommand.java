@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate scale release}. */
+/** {@code headgate scale release}: ends a manual override of a pool's size. */
 @Command(
         name = "release",
         description = "Have the load decide again how many replicas a pool has, after scale set.",

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate scale set}. */
+/** {@code headgate scale set}: temporarily overrides a pool's size. */
 @Command(
         name = "set",
         description = "Have a pool have so many replicas for a while, whatever its load is.",

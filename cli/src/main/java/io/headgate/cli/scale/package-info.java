@@ -1,3 +1,7 @@
+/**
+ * {@code headgate scale}: records usage, recommends and backtests sizes, and sets or releases a manual override of a
+ * pool's size.
+ */
 @NullMarked
 package io.headgate.cli.scale;
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
 
-/** Runs statements one after another, and shows what comes of them. {@link #cancel} may be called by any thread. */
+/** Executes SQL statements in order and prints their results. Any thread may call {@link #cancel}. */
 final class SqlClient {
     private final Connection connection;
     private final SqlOutput output;

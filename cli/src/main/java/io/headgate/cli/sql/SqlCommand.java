@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate sql}: a shell for who has no psql. */
+/** {@code headgate sql}: a SQL shell for machines without psql. */
 @Command(
         name = "sql",
         description = {

@@ -18,7 +18,7 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
 
-/** {@code headgate sql} for somebody who types: with a history, and names of tables and columns by the tab key. */
+/** The interactive mode of {@code headgate sql}, with history and tab completion of table and column names. */
 final class SqlConsole {
     private static final List<String> WORDS = List.of(
             "select",

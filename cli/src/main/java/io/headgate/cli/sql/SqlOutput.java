@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** How {@code headgate sql} shows rows. */
+/** Formats result rows for {@code headgate sql}. */
 enum SqlOutput {
     /** For people: columns of a table, whose widths are those of its next rows. */
     TABLE {

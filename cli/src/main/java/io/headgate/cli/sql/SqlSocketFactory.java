@@ -9,7 +9,10 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ssl.WrappedFactory;
 
-/** TLS for PostgreSQL's driver, by files as all other commands take them. The driver makes it by its name. */
+/**
+ * Creates TLS sockets for the PostgreSQL driver from the same PEM files that other commands accept. The driver
+ * instantiates it by class name.
+ */
 public final class SqlSocketFactory extends WrappedFactory {
     static final String AUTHORITY = "headgate.cacert";
     static final String CERTIFICATE = "headgate.cert";

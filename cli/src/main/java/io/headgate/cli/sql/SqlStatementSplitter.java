@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a person types, divided into statements: up to each semicolon that is not part of a text, a name or a comment.
+ * Splits typed input into statements at each semicolon outside a string, an identifier or a comment.
  *
  * @param statements without their semicolons, none empty
  * @param rest what has no semicolon yet; empty if it says nothing

@@ -1,3 +1,7 @@
+/**
+ * {@code headgate sql}: a SQL shell that connects to a node through the PostgreSQL JDBC driver. {@code SqlClient}
+ * executes statements, and {@code SqlConsole} is the interactive mode.
+ */
 @NullMarked
 package io.headgate.cli.sql;
 

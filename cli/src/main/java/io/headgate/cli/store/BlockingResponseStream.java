@@ -7,8 +7,8 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
 /**
- * A call whose answers are taken one by one by a thread that waits. The next is asked for when one was taken, so that
- * what nobody takes stays with the server. Confined to one thread.
+ * A streaming gRPC call whose responses a blocking thread takes one by one. It requests the next only after one is
+ * taken, so that unread responses stay on the server. Confined to one thread.
  */
 public final class BlockingResponseStream<Q, R> implements AutoCloseable {
     /** What came. */

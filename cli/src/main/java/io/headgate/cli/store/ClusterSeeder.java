@@ -33,8 +33,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * Members whose cluster begins with what somebody has kept: what {@code restore} and {@code import} are told alike, and
- * how both end. Each member has a folder, whole or not at all.
+ * Creates the data directories of a new cluster from existing data, each atomically. Holds the options and final steps
+ * that {@code restore} and {@code import} share.
  */
 final class ClusterSeeder {
     /** A thousand years of a million revisions a second leave as many to come. */

@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Spec.Target;
 
-/** Which keys a command is about: one, those with a prefix, or those from one up to another. */
+/** The options that select a command's keys: one key, a prefix or a range. */
 public final class KeyRangeOptions {
     /** As the end of a range: no end. */
     private static final ByteString NO_END = ByteString.copyFrom(new byte[] {0});

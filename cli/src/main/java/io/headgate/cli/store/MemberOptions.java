@@ -17,8 +17,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * Which member of which cluster, and where its folder is: what {@code serve}, {@code restore} and {@code import} are
- * told alike.
+ * The options that identify a member, its cluster and its data directory, shared by {@code serve}, {@code restore} and
+ * {@code import}.
  */
 final class MemberOptions {
     private @Nullable String name;

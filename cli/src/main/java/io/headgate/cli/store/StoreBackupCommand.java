@@ -28,7 +28,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate store backup}: the whole state of a running member in a file. */
+/** {@code headgate store backup}: saves the whole state of a running member to a file. */
 @Command(
         name = "backup",
         description = {

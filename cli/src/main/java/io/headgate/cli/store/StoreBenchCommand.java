@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate store bench}: how fast a store is, from here. */
+/** {@code headgate store bench}: measures a store's throughput and latency from this machine. */
 @Command(
         name = "bench",
         description = {

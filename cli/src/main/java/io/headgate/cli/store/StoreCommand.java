@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 
-/** {@code headgate store}: the store as a product of its own. */
+/** {@code headgate store}: the commands that run, query and administer the replicated store. */
 public final class StoreCommand {
     /** As help lists them. */
     private static final List<Map.Entry<String, Supplier<CommandLine>>> COMMANDS = List.of(

@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code headgate store compact}: forgets what was superseded. */
+/** {@code headgate store compact}: discards superseded revisions. */
 @Command(
         name = "compact",
         description = "Forget all versions that were superseded at REVISION or before.",

@@ -15,7 +15,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code headgate store defrag}: lets members write checkpoints. */
+/** {@code headgate store defrag}: makes members write checkpoints. */
 @Command(
         name = "defrag",
         description = "Let every endpoint write a checkpoint, and drop the part of its log before it.",

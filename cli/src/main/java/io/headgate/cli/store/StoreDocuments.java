@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Answers of a store as documents, for JSON and YAML, and as lines for people. Stateless. */
+/** Formats store responses as JSON or YAML documents, or as text lines. Stateless. */
 final class StoreDocuments {
     private StoreDocuments() {}
 

@@ -26,7 +26,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code headgate store format}: what members write, which decides whether they can go back to an older release. */
+/**
+ * {@code headgate store format}: shows or changes the cluster's storage format, which determines whether members can be
+ * downgraded.
+ */
 @Command(
         name = "format",
         description = {

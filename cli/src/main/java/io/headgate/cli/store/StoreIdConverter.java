@@ -3,7 +3,7 @@ package io.headgate.cli.store;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads an id of a member or a lease: hexadecimal, as the commands print it. */
+/** Parses a member or lease ID in hexadecimal, as the commands print it. */
 final class StoreIdConverter implements ITypeConverter<Long> {
     @Override
     public Long convert(String value) {

@@ -29,7 +29,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate store import}: the folders of members whose cluster begins with what an etcd had. */
+/** {@code headgate store import}: creates the data directories of a new cluster from an etcd's data. */
 @Command(
         name = "import",
         description = {

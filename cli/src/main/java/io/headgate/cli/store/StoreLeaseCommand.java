@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code headgate store lease}: keys that go when nobody renews them. */
+/** {@code headgate store lease}: manages leases, whose keys are deleted when they expire. */
 @Command(
         name = "lease",
         description = "Grant, renew and revoke leases.",

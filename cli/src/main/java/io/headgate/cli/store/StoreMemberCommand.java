@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code headgate store member}: who is a member, and who leads. */
+/** {@code headgate store member}: lists and changes the cluster's members and its leader. */
 @Command(name = "member", description = "List and change the members.", mixinStandardHelpOptions = true)
 final class StoreMemberCommand {
     @Command(name = "list", description = "List the members.", mixinStandardHelpOptions = true)

@@ -20,7 +20,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate store restore}: the folders of members whose cluster begins with a backup. */
+/** {@code headgate store restore}: creates the data directories of a new cluster from a backup. */
 @Command(
         name = "restore",
         description = {

@@ -34,7 +34,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** {@code headgate store serve}: a member of a store, which may be alone, until SIGTERM. */
+/** {@code headgate store serve}: runs a store member, alone or in a cluster, until SIGTERM. */
 final class StoreServeCommand {
     private final CommandSpec spec;
     private final MemberOptions folder;

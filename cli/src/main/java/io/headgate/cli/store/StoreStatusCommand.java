@@ -16,7 +16,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code headgate store status}: how the members are. */
+/** {@code headgate store status}: prints the status of the store's members. */
 @Command(
         name = "status",
         description = "Show how each endpoint is. Exits with 1 if one does not answer, knows no leader, or has errors.",

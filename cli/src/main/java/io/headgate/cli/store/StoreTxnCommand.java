@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate store txn}: compares, then does one thing or the other, at one revision. */
+/** {@code headgate store txn}: runs a compare-then-act transaction at one revision. */
 @Command(
         name = "txn",
         description = {

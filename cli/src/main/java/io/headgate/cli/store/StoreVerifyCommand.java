@@ -25,7 +25,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate store verify}: reads every byte of a backup or of a stopped member's folder. */
+/** {@code headgate store verify}: checks the integrity of a backup or of a stopped member's data directory. */
 @Command(
         name = "verify",
         description = {

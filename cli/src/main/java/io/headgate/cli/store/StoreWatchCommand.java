@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate store watch}: follows changes. */
+/** {@code headgate store watch}: prints changes to keys as they happen. */
 @Command(
         name = "watch",
         description = {

@@ -15,9 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A transaction as text, in etcdctl's form: lines of compares, an empty line, what to do if all hold, an empty line,
- * what to do if not, up to an empty line or the end. Words stand in quotes if they have spaces, or none; {@code \"},
- * {@code \\} and {@code \n} are what they say.
+ * Parses a transaction in etcdctl's text format: comparisons, an empty line, the operations on success, an empty line,
+ * and the operations on failure up to an empty line or the end. Words that are empty or contain spaces are quoted, with
+ * the escapes {@code \"}, {@code \\} and {@code \n}.
  *
  * <pre>
  * value("stock") = "3"

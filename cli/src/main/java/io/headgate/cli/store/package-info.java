@@ -1,3 +1,7 @@
+/**
+ * {@code headgate store}: runs a store member ({@code serve}), reads and writes keys as etcdctl does, manages members
+ * and leases, and creates, verifies, restores and imports backups. {@code StoreCommand} lists the subcommands.
+ */
 @NullMarked
 package io.headgate.cli.store;
 

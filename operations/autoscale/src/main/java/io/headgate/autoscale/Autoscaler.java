@@ -55,8 +55,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's part in scaling. The thread that puts configurations in force calls {@link #prepare}, {@link #open} and
- * {@link #adopt}, in this order; any thread may look. Nothing runs before a configuration scales something.
+ * The autoscaling subsystem of a node: connects demand measurement, the control loop and the actuators. The thread that
+ * activates configurations calls {@link #prepare}, {@link #open} and {@link #adopt}, in that order; any thread may read
+ * the status. Nothing runs until a configuration has a scaling target.
  */
 public final class Autoscaler implements AutoCloseable {
     /** Other nodes hear at once that a replica leaves, and within two looks if they have missed it. */

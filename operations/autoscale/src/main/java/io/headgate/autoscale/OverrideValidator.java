@@ -4,7 +4,7 @@ import io.headgate.autoscale.control.ScalingPlan;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Finds the target that a person means, and checks what is wanted of it. Stateless. */
+/** Resolves the target named in a manual scaling request, and validates the requested size. Stateless. */
 final class OverrideValidator {
     private OverrideValidator() {}
 

@@ -23,7 +23,7 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Which endpoints pools have, by what is known of their replicas. */
+/** Computes the current endpoints of scaled pools from their known replicas. */
 @SuppressWarnings("ReferenceEquality") // a configuration that was read again is another one
 final class ScaledPoolEndpoints implements DynamicEndpoints {
     private final @Nullable String node;

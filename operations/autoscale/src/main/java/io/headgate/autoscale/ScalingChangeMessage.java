@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What has become of a target's size, in words for people. Stateless. */
+/** Describes the change between two scaling decisions of a target in one human-readable sentence. Stateless. */
 final class ScalingChangeMessage {
     private ScalingChangeMessage() {}
 

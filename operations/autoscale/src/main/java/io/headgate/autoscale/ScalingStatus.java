@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A target as a node knows it.
+ * The status of one scaling target on one node, as a row of the {@code scaling} relation.
  *
  * @param order null: nothing has been decided yet
  * @param serving replicas whose clients come by this node's pool

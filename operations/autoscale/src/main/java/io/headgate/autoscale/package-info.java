@@ -1,46 +1,51 @@
 /**
- * Capacity that follows demand: {@code scale} says how large a pool should be, and this module has it so.
- *
- * <pre>{@code
- * Autoscaler capacity = new Autoscaler(surroundings);
- * FilterProvider filters = capacity.filterProvider();    // holds requests for a pool at zero
- * capacity.connect(proxy);
- *
- * capacity.prepare(frontDoor);                           // before each swap of the proxy
- * proxy.swap(snapshot);
- * capacity.open(frontDoor);                              // right after it
- * capacity.adopt(frontDoor);                             // when nothing can go wrong any more
- * }</pre>
- *
- * <h2>How a size comes about</h2>
- *
- * <ol>
- *   <li>A {@code Door} counts the requests of each scaled pool, and a {@code PoolLoadMeter} makes averages of them.
- *       Each node tells the store.
- *   <li>One node has the turn of the {@link io.headgate.autoscale.control.ScalingController}. {@code TargetSizer} asks
- *       the recommender what all of that needs, with what replicas use, a person wants, and {@code SiteReserve} keeps.
- *   <li>{@code Steering} makes an {@link io.headgate.autoscale.control.ScalingDecision} of it, one after the other,
- *       which is written down.
- *   <li>An {@link io.headgate.autoscale.control.Actuator} carries the order out.
- *   <li>Every node reads which orders are in force and where replicas are, and fills its pools.
- * </ol>
- *
- * <h2>How a pool sleeps</h2>
- *
- * <p>Its last replica leaves the pool, and the door closes in the same moment. The first request that comes is held,
- * and calls whoever has the turn. The new replica is probed a hundred times a second, enters the pool when it answers,
- * and the door opens when the proxy's own check has passed.
- *
- * <h2>Why it is so</h2>
+ * Autoscaling: adjusts the replica count or the replica size of pools to their load. {@code Autoscaler} is the entry
+ * point of a node and connects the subpackages. It also supplies the endpoints of scaled pools
+ * ({@code ScaledPoolEndpoints}), their status ({@code ScalingStatus}), and manual overrides.
  *
  * <ul>
- *   <li><b>An order is written before it is carried out</b>, and says how many replicas there are to be, not how many
- *       more. Whoever has the turn next repeats it, and nothing is done twice.
- *   <li><b>Endpoints of replicas are no revisions of the configuration.</b> They stand under the lease of the node that
- *       runs them, and go with it. A history of every replica would push out what people have changed.
- *   <li><b>A node without a store runs the same loop</b>, in a store of its own in memory.
- *   <li><b>Requests in progress are the default measure.</b> The front door knows them without asking anybody, and they
- *       grow when a pool gets slow.
+ *   <li>{@code recommend}: the sans-I/O algorithm that turns usage into a size.
+ *   <li>{@code backtest}: replays recorded load against that algorithm and against HPA, VPA and others.
+ *   <li>{@code metrics}: usage samples from Prometheus and from local processes.
+ *   <li>{@code kubernetes}: a small client of the Kubernetes API.
+ *   <li>{@code activation}: counts the requests of scaled pools, and queues them while a pool is scaled to zero.
+ *   <li>{@code control}: the fleet-wide control loop and its state in the store.
+ *   <li>{@code actuator}: applies decisions to local processes, Kubernetes workloads or a user-defined command.
+ * </ul>
+ *
+ * <pre>{@code
+ * Autoscaler autoscaler = new Autoscaler(environment);
+ * FilterProvider filters = autoscaler.filterProvider(); // counts requests, and queues them at zero replicas
+ * autoscaler.connect(proxy);
+ *
+ * autoscaler.prepare(configuration);                    // before each swap of the proxy's snapshot
+ * proxy.swap(snapshot);
+ * autoscaler.open(configuration);                       // immediately after it
+ * autoscaler.adopt(configuration);                      // once the change can no longer fail
+ * }</pre>
+ *
+ * <h2>From load to replicas</h2>
+ *
+ * <ol>
+ *   <li>An {@code ActivationQueue} counts the requests of each scaled pool, and a {@code PoolLoadMeter} averages them.
+ *       Each node publishes the result to the store.
+ *   <li>One node holds the leader lease of the {@code ScalingController}. There, {@code TargetSizer} asks the
+ *       recommender for a size, given that load, the replicas' resource usage, any manual override and the
+ *       {@code SiteReserve}.
+ *   <li>{@code ScalingStateMachine} turns the size into a {@code ScalingDecision}, one at a time, which is written to
+ *       the store.
+ *   <li>An {@code Actuator} applies the decision.
+ *   <li>Every node reads the active decisions and the replicas' addresses, and updates its pools.
+ * </ol>
+ *
+ * <h2>Design notes</h2>
+ *
+ * <ul>
+ *   <li><b>Replica endpoints are not configuration revisions.</b> They are stored under the lease of the node that runs
+ *       them and disappear with it. A revision for every replica would push operators' changes out of the history.
+ *   <li><b>A node without a store runs the same control loop</b> on a private in-memory store.
+ *   <li><b>In-flight requests are the default metric.</b> The proxy knows them without querying another system, and
+ *       they rise when a pool slows down.
  * </ul>
  */
 @NullMarked

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a configuration file. Stateless; every method may be called from any thread.
+ * Reads and validates a configuration file. Stateless and thread-safe.
  *
  * <p>No exception leaves a reading for anything that is in the file or the file system, nor an error if it takes more
  * memory than there is; what the reading opened is closed. Relative names of other files are taken from the folder of

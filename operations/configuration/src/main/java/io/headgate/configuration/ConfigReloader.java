@@ -15,9 +15,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A configuration and what serves it: read, compiled and put in force whole or not at all, and again when its file, or
- * a certificate, key or authority file that it names, changes. Whatever is wrong with one, or with what it names, is a
- * reason to go on with what was in force. Confined to one thread at a time.
+ * Loads a node's configuration and reloads it when its file changes, or a certificate, key or CA file that it names. A
+ * configuration is read, compiled and activated completely or not at all; after any error the previous one stays
+ * active. Confined to one thread at a time.
  */
 public final class ConfigReloader {
     /**

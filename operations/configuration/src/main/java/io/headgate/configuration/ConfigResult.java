@@ -4,7 +4,7 @@ import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.yaml.ConfigProblem;
 import java.util.List;
 
-/** What came of reading a configuration: a whole model or none. */
+/** The result of reading a configuration: a complete model with its warnings, or the problems that make it invalid. */
 public sealed interface ConfigResult {
 
     /**

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Where a node's configuration comes from. Confined to one thread. */
+/** The source of a node's configuration, such as a file or the store. Confined to one thread. */
 public interface ConfigSource {
 
     /**

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Endpoints of scaled pools, which come and go while a configuration is in force. They are no part of it: no revision
- * says where a replica was, and no history grows with the load.
+ * Supplies the current endpoints of autoscaled pools, which change while a configuration is active. They are not part
+ * of the configuration, so no revision records a replica's address and the history does not grow with the load.
  */
 @FunctionalInterface
 public interface DynamicEndpoints {

@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A source whose first reading has begun, on a thread of its own: whoever is to serve the configuration is made
- * meanwhile. If a file has changed since then, all is read again. Confined to one thread, apart from that reading.
+ * A configuration source that starts its first read on a thread of its own while the rest of the node starts. If a file
+ * has changed since then, everything is read again. Confined to one thread, apart from that first read.
  */
 final class PrefetchingConfigSource implements ConfigSource {
     /** @param seen the files as they were before they were read */

@@ -3,7 +3,7 @@ package io.headgate.configuration;
 import io.headgate.configuration.yaml.ConfigProblem;
 import java.util.List;
 
-/** Whoever is told what is wrong with a file that is read while the node runs. */
+/** Receives the problems and the rejection of a file that is reloaded while the node runs. */
 public interface ReloadListener {
     /** Something is wrong in the file, or worth a look. */
     void report(ConfigProblem problem);

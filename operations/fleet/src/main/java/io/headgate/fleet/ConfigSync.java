@@ -25,9 +25,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node does at the store, again and again: takes the newest configuration over, says how it is, hears who the
- * others are, and takes part in the loops. Blocks; confined to one thread. Made anew for each connection; closing it
- * takes the node's report away.
+ * Synchronizes a node with the store: loads the latest configuration, publishes the node's report, reads the other
+ * nodes' reports and runs the controllers. Blocks; confined to one thread. Created for each connection; closing it
+ * deletes the node's report.
  */
 public final class ConfigSync implements AutoCloseable {
     /** A node that has ended is listed for so long. */

@@ -13,9 +13,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the shared configuration that is in force in a node's data folder. Not at each change, but a few seconds later,
- * and at the end: each time waits for the disk, which a member of the store on the same machine needs more. A node that
- * is killed in between starts with the one before, unless the store answers.
+ * Saves the active shared configuration in a node's data directory. It writes a few seconds after a change and at
+ * shutdown, not at every change, because each write waits for the disk, which a store member on the same machine needs
+ * more. A node that is killed in between starts with the previous configuration, unless the store is reachable.
  */
 final class LocalCopyWriter implements AutoCloseable {
     private final Path folder;

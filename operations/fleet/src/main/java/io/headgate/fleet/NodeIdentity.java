@@ -4,7 +4,7 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who a node is among those that share a configuration, from its start to its end.
+ * The name, site, gossip address and store address of a node in a fleet. Fixed for the life of the process.
  *
  * @param name no two that run have the same
  * @param site where it is; null: its configuration has no sites

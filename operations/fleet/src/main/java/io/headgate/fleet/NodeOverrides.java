@@ -4,7 +4,10 @@ import io.headgate.configuration.file.AllowedDirectories;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import org.jspecify.annotations.Nullable;
 
-/** What a node says itself of the configuration that it shares: what cannot be the same on all of them. */
+/**
+ * The node-local settings that are laid over the shared configuration because they cannot be the same on all nodes,
+ * such as addresses.
+ */
 public interface NodeOverrides {
     /** Where files are that the shared configuration names; null: anywhere. */
     @Nullable

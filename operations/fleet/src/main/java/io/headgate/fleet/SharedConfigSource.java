@@ -49,8 +49,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of a node that shares it with others. A {@link StoreFollower} follows the store; the command's
- * thread reads what that has found.
+ * The configuration source of a node in a fleet. A {@link StoreFollower} follows the store, and the node's main thread
+ * reads the latest result.
  *
  * <p>The store is never needed to serve. What came into force last is kept in the node's data folder: a node that
  * starts while the store does not answer serves that, and a node that loses the store goes on as it is. Both say so.

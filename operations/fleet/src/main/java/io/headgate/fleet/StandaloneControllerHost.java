@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs loops for a node that shares nothing with others. They find what they always do: a store, in which it is always
- * this node's turn. It is in memory, and what is to outlive the process is kept in a file.
+ * Runs the fleet's controllers on a standalone node, which has no shared store. They get an in-memory store in which
+ * this node is always the leader; state that must outlive the process is saved to a file.
  */
 public final class StandaloneControllerHost implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StandaloneControllerHost.class);

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Where a store is, and how to speak to it. {@code toString} says it to people. */
+/** The address of a store and the means to connect to it. {@code toString} describes it for operators. */
 public interface StoreAddress {
     /**
      * Connects, to whichever member answers.

@@ -30,8 +30,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the shared configuration in the store, tells the store how the node is, and the node who the others are. All
- * on a thread of its own, which outlives every failure of the store; others only look at what it has found.
+ * Follows the shared configuration in the store, publishes this node's status, and passes the list of the other nodes
+ * to its owner. Runs on a thread of its own that survives any failure of the store; other threads only read its
+ * results.
  */
 public final class StoreFollower implements AutoCloseable {
     /** How long the store may take for one answer. */

@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Quotas that are in no configuration: they come with each question. Any thread.
+ * Token buckets for quotas that a caller such as Envoy sends with each rate limit request, and that are not in the
+ * configuration. Thread-safe.
  *
  * <p>Buckets have one rate for all of their keys, and here each key has its own. So a bucket holds a whole period, and
  * a hit takes the part of it that the quota says: of 100 a minute, a hundredth. There is one table for each period,

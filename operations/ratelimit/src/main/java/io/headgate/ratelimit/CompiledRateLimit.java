@@ -21,8 +21,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A limit as one configuration has it, ready to decide. Immutable, but for the buckets; the next plan of the same limit
- * goes on with them as long as a key stands for the same.
+ * A rate limit compiled from one configuration, ready to evaluate requests. Immutable except for its buckets, which the
+ * next version of the limit inherits if its keys mean the same.
  */
 final class CompiledRateLimit {
     /** The keys of one request. Clients repeat a header or cookie by accident, but not more often than this. */

@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limits on live requests of one route and pool. A request enters all of them or none. Any event loop; a request
- * costs no allocation unless it has to wait.
+ * Enforces the concurrency limits of one route and pool. A request acquires a slot in all of them or in none. Used by
+ * any event loop; a request allocates nothing unless it has to wait.
  */
 final class ConcurrencyGate {
     private final RunningConcurrencyLimit[] limits;

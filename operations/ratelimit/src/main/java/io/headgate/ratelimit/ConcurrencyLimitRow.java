@@ -11,7 +11,7 @@ import static io.headgate.telemetry.StatusColumn.text;
 
 import io.headgate.telemetry.Relation;
 
-/** A limit on live requests, as operators see it at one moment. */
+/** The status and metrics that operators see of one concurrency limit. */
 public final class ConcurrencyLimitRow {
     private static final double NANOS_PER_MILLI = 1e6;
 

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Whether something may pass that is elsewhere, such as a request at another proxy: whoever has it says by values what
- * limits tell clients apart by. For one question; confined to one thread.
+ * Checks a request that another proxy is handling against this node's rate limits. The caller supplies the values of
+ * each limit's key. Used for one rate limit request; confined to one thread.
  *
  * <pre>{@code
  * ExternalLimitCheck inquiry = limits.inquire(nowNanos);

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One key of one limit, as an {@link ExternalLimitCheck} is about it. Confined to one thread. */
+/** The check of one key of one rate limit within an {@link ExternalLimitCheck}. Confined to one thread. */
 final class KeyCheck {
     /**
      * What it is in the configuration.

@@ -1,6 +1,6 @@
 package io.headgate.ratelimit;
 
-/** What people should know of a limit. */
+/** A notice to operators that a rate limit is saturated, has recovered, or has more keys than it can track. */
 public sealed interface LimitAlert {
     String limit();
 

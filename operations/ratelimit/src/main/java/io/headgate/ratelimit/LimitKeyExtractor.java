@@ -12,7 +12,8 @@ import java.net.InetAddress;
 import java.util.function.BiPredicate;
 
 /**
- * Finds one part of a key in a request. Immutable; allocates nothing for a request.
+ * Extracts one part of a rate limit key, such as the client address or a header, from a request. Immutable; allocates
+ * nothing per request.
  *
  * <p>What a client can write in several ways is one key: a host in capitals, a header name that some endpoints treat
  * as the configured one, a cookie in quotes. Otherwise a client would have a quota for each spelling.

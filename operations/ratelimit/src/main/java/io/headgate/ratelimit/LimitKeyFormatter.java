@@ -9,7 +9,8 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * Writes a key for operators. What may be a password or a token is cut: they see which one it is, and cannot use it.
+ * Formats a rate limit key for operators. Values that may be credentials are truncated, so that they can be recognised
+ * but not used.
  */
 final class LimitKeyFormatter implements LimitKeySink {
     private static final int MOST_CHARACTERS = 64;

@@ -2,7 +2,7 @@ package io.headgate.ratelimit;
 
 import io.headgate.limit.SecretHash;
 
-/** Takes the parts of a key, as octets of the request that belong to somebody else. */
+/** Receives the parts of a rate limit key, as bytes that still belong to the request. */
 interface LimitKeySink {
     /** A client's address: 4 octets, or the network that is the first 8 of 16. */
     void address(byte[] address, int length);

@@ -7,7 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a key of a limit stands after an {@link ExternalLimitCheck}.
+ * The result of an {@link ExternalLimitCheck} for one key of a rate limit: whether it is within its quota, and how much
+ * is left.
  *
  * @param isWithin whether the limit lets this pass; that of a shadow always does
  * @param isOverShadow whether it would not, were it no shadow

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains the rate limits of a node on a thread of its own, and keeps them across restarts and handovers. It exists
- * only once a configuration has had a limit. Guarded by its monitor.
+ * Runs the periodic maintenance of a node's rate limits on a thread of its own, and preserves their state across
+ * restarts and handovers. It is created only once a configuration has a limit. Guarded by its monitor.
  *
  * <p>During a handover two processes serve. The new one starts from the old one's snapshot, but without the tokens of
  * global limits, which the old one can still spend. It merges the old one's state again when that stops accepting

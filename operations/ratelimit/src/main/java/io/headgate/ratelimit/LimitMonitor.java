@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds the limits that people should look at: those that refuse somebody all the time, and those with more keys than
- * they tell apart. Sans-I/O; confined to one thread.
+ * Detects rate limits that need an operator's attention: those that reject requests continuously, and those with more
+ * keys than they can track. Sans-I/O; confined to one thread.
  */
 final class LimitMonitor {
     /** A burst of a few minutes is what a limit is for. */

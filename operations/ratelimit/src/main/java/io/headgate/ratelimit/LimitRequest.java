@@ -5,8 +5,8 @@ import io.headgate.http.RequestPath;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that limits are asked about, where it stands in its event loop's memory. Confined to one thread; used for
- * one request after the other.
+ * A view of the HTTP request that rate limits are evaluating, in place in its event loop's memory. Confined to one
+ * thread; reused for each request.
  */
 final class LimitRequest {
     private @Nullable RequestHead head;

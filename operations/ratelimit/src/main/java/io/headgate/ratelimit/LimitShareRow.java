@@ -11,7 +11,7 @@ import io.headgate.fleet.quota.GlobalLimit;
 import io.headgate.telemetry.Relation;
 import java.util.List;
 
-/** A node's part of a limit that all nodes keep together, as operators see it at one moment. */
+/** The status that operators see of this node's share of one global rate limit. */
 record LimitShareRow(String limit, double partPercent, long negotiated, List<Key> keys) {
     private static final int MOST_KEYS = 20;
 

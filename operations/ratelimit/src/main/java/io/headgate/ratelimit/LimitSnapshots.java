@@ -6,7 +6,7 @@ import io.headgate.limit.KeyBans;
 import io.headgate.limit.TokenAmounts;
 import java.util.stream.Collectors;
 
-/** Copies the state of running limits into a {@link LimitSnapshot} and back. */
+/** Saves the state of the running rate limits into a {@link LimitSnapshot}, and restores it. */
 final class LimitSnapshots {
     /** Whether the tokens of global limits are copied. Unlike used tokens and bans, they must have only one owner. */
     enum Ownership {

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files in which a node's rate limits outlive its process. The node's snapshot is {@code NAME.state}. A process
- * that has been replaced leaves what it has learned since in {@code NAME.handover}, which is read once.
+ * The files in which the state of a node's rate limits outlives its process. The node's snapshot is {@code NAME.state}.
+ * A process that has been replaced writes its later changes to {@code NAME.handover}, which is read once.
  */
 public final class LimitStateFiles {
     private final Path directory;

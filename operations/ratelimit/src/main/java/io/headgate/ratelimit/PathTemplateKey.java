@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Finds the segments of a path that a template such as {@code /users/{user}} names. What is behind the template does
- * not matter. Immutable.
+ * Extracts for a rate limit key the path segments that a template such as {@code /users/{user}} names. The rest of the
+ * path is ignored. Immutable.
  */
 final class PathTemplateKey {
     private final byte[][] template;

@@ -8,7 +8,8 @@ import io.headgate.limit.TokenClaim;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts, for each key, the checks that have passed and whose cost has not been reported yet. Any thread.
+ * Counts, for each key, the Envoy rate limit checks that have passed and whose cost has not been reported yet.
+ * Thread-safe.
  *
  * <p>Envoy sends the same message for a cost that it asks about in advance and for one that it reports after the
  * response. The first must take nothing if it is rejected, and the second must always be charged. A report follows a

@@ -7,8 +7,8 @@ import io.headgate.limit.TokenBuckets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who goes first where a limit by rate stands for what a pool can take, and what the others get in any case. Any
- * thread.
+ * Applies request priorities to a rate limit that represents a pool's capacity: higher priorities go first, and lower
+ * ones keep a guaranteed minimum share. Thread-safe.
  */
 final class PriorityShares {
     static final PriorityShares NONE = new PriorityShares(PriorityPolicy.NONE, 0, 0);

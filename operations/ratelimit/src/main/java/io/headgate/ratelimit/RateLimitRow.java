@@ -18,7 +18,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A limit, as operators see it at one moment. */
+/** The status and metrics that operators see of one rate limit. */
 public final class RateLimitRow {
     private static final int TOP = 20;
 

@@ -15,7 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The buckets and bans of a limit, which outlive its configurations. Any thread. */
+/** The token buckets and bans of a rate limit, which outlive configuration reloads. Thread-safe. */
 sealed interface RateLimitState {
     /** Returns the table with a key's bucket. */
     TokenBuckets buckets(long key);

@@ -31,7 +31,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limits of a node. The thread that puts configurations in force compiles and adopts; any thread may look.
+ * All rate limits and concurrency limits of a node. The thread that activates configurations compiles and adopts them;
+ * any thread may read their status.
  *
  * <p>What a key has used survives a change of the configuration. A configuration that is compiled and does not come
  * into force changes nothing: limits that are new in it wait for the next one.

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What refused clients of one quota are told. Any thread. Responses are made once for each second to wait, up to a
- * minute: whoever is refused most often costs the least.
+ * Builds the HTTP responses for clients that exceed one quota. Thread-safe. A response is cached for each whole second
+ * of waiting time up to a minute, so the clients that are rejected most often cost the least.
  *
  * <p>A client over its quota gets 429, {@code Retry-After} and the fields that the configuration wants; gRPC has a
  * status of its own. What a pool can take is nobody's quota, so its limit only says that there is too much to do.

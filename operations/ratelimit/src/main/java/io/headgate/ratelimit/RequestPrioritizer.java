@@ -18,8 +18,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * How important the requests of one route are: 0 for the most important ones. Immutable; allocates nothing for a
- * request.
+ * Determines the priority of a request on one route as a rank, where 0 is the most important. Immutable; allocates
+ * nothing per request.
  */
 final class RequestPrioritizer {
     private static final byte[][] WORDS = Arrays.stream(RequestPriority.values())

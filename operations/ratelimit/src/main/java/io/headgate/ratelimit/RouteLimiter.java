@@ -11,7 +11,7 @@ import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All limits of one route and one of its pools. Immutable.
+ * The rate limits and concurrency limits that apply to one route and one of its pools. Immutable.
  *
  * @param live null: any number of requests may be live
  */

@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /**
- * A limit on live requests at work, through all its configurations. Any thread asks it; the thread that puts
- * configurations in force changes it.
+ * The run-time state of one concurrency limit, which outlives configuration reloads. Any thread may query it; the
+ * thread that activates configurations changes it.
  */
 final class RunningConcurrencyLimit {
     /** What waiting requests may bring with them, all together. */

@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
- * A limit at work, through all its configurations. Any thread asks it; the thread that puts configurations in force
- * changes it.
+ * One rate limit at run time, with its counters and its current {@link CompiledRateLimit}. It outlives configuration
+ * reloads. Any thread may query it; the thread that activates configurations changes it.
  */
 final class RunningRateLimit {
     private final String name;

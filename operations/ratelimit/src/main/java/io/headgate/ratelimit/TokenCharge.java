@@ -6,7 +6,8 @@ import io.headgate.ratelimit.WorkerLimitContext.Applied;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One token that an admitted request has taken, kept until the request ends. Confined to the request's event loop.
+ * One rate limit token that an admitted request has taken, kept until the request ends. Confined to the request's event
+ * loop.
  *
  * <p>The token is returned if the request is never sent, or if the limit counts only other status codes. It stays
  * taken while the request is in flight, so that a client cannot make a hundred attempts at once.

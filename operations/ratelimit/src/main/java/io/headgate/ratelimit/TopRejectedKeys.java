@@ -9,7 +9,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
- * The keys that are refused most often, in bounded memory. Any thread; a count is left out rather than waited for.
+ * Tracks the rate limit keys that are rejected most often, in bounded memory. Thread-safe; under contention a count is
+ * dropped rather than waited for.
  *
  * <p>Source: Metwally, Agrawal and El Abbadi, "Efficient Computation of Frequent and Top-k Elements in Data Streams",
  * 2005 (Space-Saving). The idea: a key that has no place takes that of the key with the lowest count, and goes on from

@@ -13,8 +13,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where one event loop decides about its requests, one after the other. Confined to its thread. A request that passes
- * costs no allocation, unless its end has to be waited for or it is delayed.
+ * Evaluates the rate limits of one event loop's requests, one at a time. Confined to that loop. An admitted request
+ * allocates nothing, unless it is delayed or its end must be observed.
  */
 final class WorkerLimitContext {
     /**

@@ -1,41 +1,46 @@
 /**
- * Which requests get to their pools: the limits of a configuration at work. {@code limit} decides by numbers, {@code
- * proxy} asks about requests, and this module stands between them, since neither knows the other.
+ * Enforces the rate limits and concurrency limits of a configuration on HTTP requests. The module {@code limit} has the
+ * algorithms and {@code proxy} has the requests; neither depends on the other, and this package connects them.
+ * {@code ratelimit.envoy} offers the same limits to Envoy.
  *
  * <pre>{@code
  * RateLimits limits = new RateLimits(() -> secret, System::nanoTime);
  * SnapshotCompiler compiler = new SnapshotCompiler(site, persistenceSecret, List.of(limits));
  *
- * Snapshot snapshot = compiler.compile(frontDoor, revision);    // routes ask their limits from now on
+ * Snapshot snapshot = compiler.compile(configuration, revision);  // its routes refer to the limits
  * proxy.swap(snapshot);
- * limits.adopt(frontDoor);                                      // rates and keys are those of this configuration
+ * limits.adopt(configuration);                                    // activates the new rates and keys
  * }</pre>
  *
- * <h2>How a request is decided about</h2>
+ * <h2>The path of a request</h2>
  *
  * <ol>
- *   <li>The route's {@code HttpFilter} knows the limits of the route and of the chosen pool.
- *   <li>{@code RequestPrioritizer} says how important the request is.
- *   <li>It enters the {@code ConcurrencyGate} if there is room, so that it counts as live until it is over. Otherwise
- *       it is refused or held until others are done.
- *   <li>Each limit's {@code CompiledRateLimit} says whether the request counts, and makes its key with the {@code
- *       LimitKeyExtractor}s.
- *   <li>The {@code WorkerLimitContext} of the event loop claims one token of each key's bucket: of all of them or of
+ *   <li>The route's {@code HttpFilter} selects the {@code RouteLimiter} with the limits of the route and of the chosen
+ *       pool.
+ *   <li>{@code RequestPrioritizer} determines the request's priority.
+ *   <li>The request takes a slot in the {@code ConcurrencyGate} and counts as in flight until it ends. If no slot is
+ *       free, it is rejected or queued.
+ *   <li>Each {@code CompiledRateLimit} decides whether the request counts, and builds its key with
+ *       {@code LimitKeyExtractor}s.
+ *   <li>The event loop's {@code WorkerLimitContext} claims one token from each key's bucket: from all of them or from
  *       none.
- *   <li>A refused client is told by {@code RejectionResponses}. One that may wait is held until its tokens are there.
+ *   <li>A rejected client gets a response from {@code RejectionResponses}. A request that may wait is held until its
+ *       tokens are available.
  * </ol>
  *
- * <h2>Why it is so</h2>
+ * <h2>Design notes</h2>
  *
  * <ul>
- *   <li><b>A limit lives longer than its configuration.</b> Otherwise each change would give every client a new burst.
- *       So routes refer to a {@code RunningRateLimit}, whose {@code CompiledRateLimit} is replaced whole.
- *   <li><b>Room comes before tokens.</b> A request gives its place back as if it had never come; a token that is given
- *       back may have been missed by somebody meanwhile.
- *   <li><b>A {@code Retry-After} is the pool's, and no endpoint's.</b> One ill endpoint is ejected in any case. What a
- *       limit can do beyond that is to send less to all of them, which helps when most of them ask for it.
- *   <li><b>Clients do not choose their spelling.</b> Whatever endpoints may take for one another counts as one key.
- *   <li><b>Operators never see a whole header or cookie</b>: it may be what a client proves with who it is.
+ *   <li><b>A limit outlives its configuration.</b> Otherwise every reload would give every client a new burst. Routes
+ *       therefore refer to a {@code RunningRateLimit}, whose {@code CompiledRateLimit} is replaced as a whole.
+ *   <li><b>Concurrency is checked before rate.</b> A slot can be returned as if the request had never come, whereas
+ *       another request may have been rejected for want of a token that is later returned.
+ *   <li><b>An upstream's {@code Retry-After} applies to the pool, not to the endpoint.</b> A single unhealthy endpoint
+ *       is ejected anyway. What a limit can add is to send less to all endpoints, which helps when most of them ask for
+ *       it.
+ *   <li><b>Keys are normalized.</b> Spellings that an endpoint may treat as equal count as one key, so a client cannot
+ *       evade a limit by varying them.
+ *   <li><b>Operators never see a whole header or cookie value</b>, because it may contain credentials.
  * </ul>
  */
 @NullMarked

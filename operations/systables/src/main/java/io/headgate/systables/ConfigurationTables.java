@@ -12,7 +12,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The configuration as it was written: {@code configuration}, and of it {@code sites} and {@code hosts}. */
+/**
+ * The SQL system tables that show the configuration as it was written: {@code configuration}, {@code sites} and {@code
+ * hosts}.
+ */
 public final class ConfigurationTables {
     private static final SystemColumn CHANGED = new SystemColumn(
             "changed", SqlType.BIGINT, "The revision of the configuration since which it is so; null: it is a file.");

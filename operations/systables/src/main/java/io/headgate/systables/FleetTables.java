@@ -19,7 +19,10 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Tables of which each node has its own rows, as one table of all nodes: {@code node} says whose row it is. */
+/**
+ * Combines the per-node system tables of all nodes into fleet-wide tables, whose {@code node} column names the origin
+ * of each row.
+ */
 public final class FleetTables {
     private static final String SILENT = "silent_nodes";
 

@@ -7,8 +7,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Numbers as they were every ten seconds for {@link #KEPT}, in at most {@link #MOST_BYTES}. If that is not enough the
- * oldest go first, so what is there is complete. Time is an argument.
+ * An in-memory history of metric values at ten-second intervals, kept for {@link #KEPT} in at most {@link #MOST_BYTES}.
+ * When memory runs out the oldest values are dropped first, so the remainder has no gaps. Time is an argument.
  *
  * <p>One thread writes: {@link #take} for each number and then {@link #end}. Any thread may {@link #read}.
  */

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Numbers at up to {@value #FRAMES} moments, one after the other. A frame has only what differs from the one before,
- * so a number that stays costs nothing, and one that counts up costs two or three bytes.
+ * A delta-encoded block of up to {@value #FRAMES} consecutive snapshots (frames) of metric values. A frame stores only
+ * the differences from the previous one, so a constant value costs nothing and a rising counter costs two or three
+ * bytes.
  *
  * <pre>
  *   frame  = milliseconds since the last frame, how many numbers differ, numbers

@@ -5,7 +5,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * What somebody wants of a history: numbers of these names, and moments between these, both included.
+ * Selects the series and the inclusive time range to read from the metric history.
  *
  * @param series whether one is wanted
  */

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes down every ten seconds what a scrape would give then, on a thread of its own. Event loops have as much to do
- * with it as with a scrape: each adds up its counters once. Any thread may ask.
+ * Records a snapshot of all metrics every ten seconds, on its own thread, and exposes the history as system tables. For
+ * event loops a snapshot costs the same as a scrape: each sums its counters once. Thread-safe.
  */
 public final class MetricHistoryRecorder implements AutoCloseable {
     private static final long PERIOD_MILLIS = 10_000;

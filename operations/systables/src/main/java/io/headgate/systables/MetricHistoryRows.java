@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link MetricHistory} has, a row for each number at each moment, oldest first. Confined to one thread. */
+/**
+ * Iterates over a {@link MetricHistory} as table rows, one per series and timestamp, oldest first. Confined to one
+ * thread.
+ */
 final class MetricHistoryRows implements Iterator<List<@Nullable Object>> {
     private final Iterator<MetricHistoryBlock.View> blocks;
     private final List<String> labels;

@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a number is called: the metric, and what tells it from others of that.
+ * Identifies a time series in the metric history by its metric name and labels.
  *
  * @param labels in the order of {@code values}
  */

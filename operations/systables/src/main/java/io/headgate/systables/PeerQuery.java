@@ -14,8 +14,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node asks another one. It is sealed by the secret that nodes share, so that a certificate of the store's
- * authority alone, or a process on the same machine, gets no answer; and the answer begins with its id, sealed, too.
+ * A request from one node to another for rows of its system tables. It is sealed with the secret that nodes share, so
+ * neither a certificate from the store's CA nor a process on the same machine is enough to get a response. The response
+ * begins with the request's id, also sealed.
  *
  * @param id drawn at random
  * @param by the node that asks

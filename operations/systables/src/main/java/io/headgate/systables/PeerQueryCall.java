@@ -21,7 +21,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
-/** One question to one node, on a virtual thread. Whoever has begun it waits for what becomes of it. */
+/**
+ * Sends one system table query to another node, on a virtual thread. The caller that started it waits for the result.
+ */
 final class PeerQueryCall {
     private final String node;
     private final InetSocketAddress address;

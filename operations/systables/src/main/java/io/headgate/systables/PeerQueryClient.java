@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /**
- * Asks the other nodes of a store: each once, all at the same time, and whoever has not begun to answer after a
- * second is silent. Any thread but an event loop: it waits.
+ * Sends a system table query to all other nodes of a store, once each and concurrently. A node that has not started to
+ * respond within a second counts as silent. Blocking; may be called from any thread except an event loop.
  */
 public final class PeerQueryClient {
     /** All answers to one question, which are in memory: a hundred thousand endpoints are some thirty. */

@@ -2,7 +2,7 @@ package io.headgate.systables;
 
 import java.util.Map;
 
-/** What became of a question to another node. */
+/** The outcome of a system table query to another node: its rows, or the reason why it did not respond. */
 sealed interface PeerQueryResult {
     String node();
 

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers what other nodes ask of this one's tables. Each question has a connection of its own and a virtual thread;
- * nothing of TLS is loaded before the first one comes.
+ * Serves other nodes' queries of this node's system tables. Each query has its own connection and virtual thread. TLS
+ * classes are not loaded until the first query arrives.
  */
 public final class PeerQueryServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerQueryServer.class);

@@ -4,7 +4,10 @@ import java.io.IOException;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** How nodes speak with one another: by the certificates that they show to the store, too. Any thread. */
+/**
+ * Supplies the TLS context for system table queries between nodes, which use the same certificates as for the store.
+ * Thread-safe.
+ */
 @FunctionalInterface
 public interface PeerQueryTls {
     /** Plain text, which is for loopback only. */

@@ -7,10 +7,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * How often clients were refused or failed, by reason and minute, in bounded memory. Of each minute the first {@value
- * #MOST_PER_MINUTE} pairs of a client and a reason are counted by themselves, exactly; all others are counted together,
- * by reason. So every refusal is counted once, and a flood from forged addresses cannot take the memory, nor the
- * minutes before it: the oldest minute goes when there are more than {@value #MOST} counts.
+ * Counts rejected and failed requests by client, reason and minute, in bounded memory. In each minute the first {@value
+ * #MOST_PER_MINUTE} pairs of client and reason are counted exactly; the rest are aggregated by reason. Every rejection
+ * is therefore counted once, and a flood from forged addresses can neither exhaust memory nor flush the preceding
+ * minutes. The oldest minute is dropped when there are more than {@value #MOST} counts.
  *
  * <p>Rejected: a sketch, which would name the worst clients of a flood, but give each of them a count that may be too
  * high; limits keep their own {@code top_keys} of that kind. Confined to whoever guards it.

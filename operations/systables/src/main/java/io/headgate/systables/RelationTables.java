@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tables made of a relation. Nobody writes a column down twice: what {@code /status} has, these have.
+ * Derives SQL system tables from a status relation, so that they have the same columns as {@code /status} without a
+ * second definition.
  *
  * <ul>
  *   <li>A figure is a column of the same name, in lower case with underscores. So are the figures of an object inside

@@ -20,8 +20,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of requests: those that were refused or failed are counted, of the others there are samples. Each event
- * loop writes to a part of its own, whose monitor only a question ever contends for. Any thread.
+ * Counts rejected and failed requests and samples the others, for system tables. Each event loop writes to its own
+ * partition, whose monitor is contended only by a query. Thread-safe.
  */
 public final class RequestRecorder {
     /** On each event loop; one comes each second, so these are the last minutes. */

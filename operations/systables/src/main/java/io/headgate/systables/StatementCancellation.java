@@ -1,7 +1,8 @@
 package io.headgate.systables;
 
 /**
- * A client wants its statement to end, and has said so to another node than the one that runs it.
+ * A SQL client's request to cancel a statement, forwarded from the node that received it to the node that runs the
+ * statement.
  *
  * @param process names that node and, there, the client's connection
  * @param secret which only that client was told

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** A store as it was at a revision, for who only reads. */
+/** A read-only view of a store at a past revision. */
 record StoreAtRevision(Store store, long revision) implements Store {
     @Override
     public Optional<KeyValue> get(Bytes key) {

@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tables of what a store has: keys, leases, nodes, and the configuration with its history. All show what was there at
- * the revision that is asked for, as long as the store has not forgotten it.
+ * The SQL system tables that show a store's contents: keys, leases, nodes, and the configuration with its history. Each
+ * can be read at any revision that has not been compacted.
  */
 public final class StoreTables {
     /** Read at once: a value may have a megabyte. */

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A column of a table.
+ * The name, SQL type and description of a system table's column.
  *
  * @param name in lower case, and no word that SQL keeps for itself: nobody needs quotes
  * @param help what it says, for people

@@ -11,7 +11,7 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table of what this program knows.
+ * A SQL system table: its name, its documented columns, and the source that produces its rows when it is queried.
  *
  * @param told its columns, with what they say
  * @param soughtBy columns whose bounds {@code source} goes by

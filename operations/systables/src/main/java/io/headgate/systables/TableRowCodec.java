@@ -13,8 +13,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tables as nodes send them: a line with the names of the columns, then one for each row, all of JSON. Columns go by
- * their names, so that nodes of two releases understand each other: what the other does not have is null.
+ * Encodes and decodes system table rows between nodes as JSON lines: one line of column names, then one line per row.
+ * Columns are matched by name, so nodes of different releases interoperate; a column that the peer lacks is null.
  */
 final class TableRowCodec {
     /** Nothing follows: without it the answer was cut short. */

@@ -1,37 +1,39 @@
 /**
- * What nodes know, as tables that can be asked by SQL. Figures stand in {@link io.headgate.telemetry.Relation}s, and
- * nowhere else: {@link io.headgate.systables.RelationTables} makes tables of them.
+ * The SQL system tables: exposes the status, metrics and store contents of all nodes to SQL queries. Status values are
+ * defined once, in {@code Relation}s, from which {@code RelationTables} derives tables.
  *
  * {@snippet lang=java :
  * List<SystemTableDefinition> own = RelationTables.of("ships", "Ships.", SHIP, asked -> harbour.ships());
- * var server = PeerQueryServer.open(address, tls, seal, () -> own, sql::cancel);   // other nodes ask here
- * var others = new PeerQueryClient("a", shared::nodes, seal, tls);
- * var engine = new SqlEngine(store, () -> List.copyOf(new FleetTables("a", own, others).tables()));
+ * var server = PeerQueryServer.open(address, tls, seal, () -> own, sql::cancel);   // serves other nodes
+ * var peers = new PeerQueryClient("a", shared::nodes, seal, tls);
+ * var engine = new SqlEngine(store, () -> List.copyOf(new FleetTables("a", own, peers).tables()));
  * }
  *
  * <ul>
- *   <li>{@link io.headgate.systables.FleetTables}: tables of which each node has its own rows, as one of all nodes.
- *   <li>{@link io.headgate.systables.StoreTables}: what the store has, at any revision that it has not forgotten.
- *   <li>{@link io.headgate.systables.MetricHistoryRecorder}: all numbers of a scrape, every ten seconds.
- *   <li>{@link io.headgate.systables.RequestRecorder}: who was refused, and samples of the others.
+ *   <li>{@code FleetTables} combines the per-node tables of all nodes, using {@code PeerQueryClient}.
+ *   <li>{@code StoreTables} shows the store's contents at any revision that has not been compacted.
+ *   <li>{@code MetricHistoryRecorder} records all metrics every ten seconds.
+ *   <li>{@code RequestRecorder} counts rejected requests by client, and samples the others.
  * </ul>
  *
- * <h2>What must stay true</h2>
+ * <h2>Invariants</h2>
  *
  * <ul>
- *   <li>No event loop waits for a question. One that counts writes to a part of its own.
- *   <li>Whatever grows with time or with strangers has a bound: {@code MetricHistory}, {@code RejectedClientCounts}.
- *   <li>Nodes of two releases understand each other: columns go by their names, and what one does not know is null.
+ *   <li>No event loop waits for a query. An event loop that counts requests writes to its own partition.
+ *   <li>Everything that grows with time or with untrusted clients is bounded: {@code MetricHistory} and
+ *       {@code RejectedClientCounts}.
+ *   <li>Nodes of different releases interoperate: columns are matched by name, and a column that a node lacks is null.
  * </ul>
  *
- * <h2>Why it is so</h2>
+ * <h2>Design notes</h2>
  *
- * <p>Nodes have a port of their own for questions instead of asking one another's admin endpoints: those are mostly on
- * loopback, know people by tokens that no node has, and may show a certificate that other nodes do not trust. It takes
- * the address that is there already, that of gossip.
- *
- * <p>Nodes ask when somebody does. To collect everything at one place beforehand would cost all the time, and nobody
- * could ask while that place is away.
+ * <ul>
+ *   <li><b>Queries between nodes have their own port</b>, on the existing gossip address, instead of using the admin
+ *       API. Admin listeners are usually on loopback, authenticate operators with tokens that no node has, and may
+ *       present a certificate that other nodes do not trust.
+ *   <li><b>Rows are fetched on demand.</b> Collecting them centrally in advance would have a constant cost, and no
+ *       query would work while the collector was down.
+ * </ul>
  */
 @NullMarked
 package io.headgate.systables;

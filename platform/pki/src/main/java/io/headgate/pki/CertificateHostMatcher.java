@@ -12,8 +12,8 @@ import javax.naming.ldap.LdapName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a certificate is that of who is reached at an address, as who connects there checks it (RFC 9525, section
- * 6.3): by the names for servers that it has. Java does that for the side that connects only.
+ * Checks whether a certificate's subject alternative names match a host name or IP address, as a TLS client does (RFC
+ * 9525, section 6.3). The JDK performs this check on the client side only.
  */
 public final class CertificateHostMatcher {
     /** Of a DNS name and of an address among a certificate's names (RFC 5280, section 4.2.1.6). */

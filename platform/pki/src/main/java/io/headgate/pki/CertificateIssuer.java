@@ -23,8 +23,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * An authority that signs certificates (RFC 5280) for keys that it makes, within a millisecond each. All keys are ECDSA
- * P-256. Immutable.
+ * A certificate authority that generates keys and signs certificates (RFC 5280) for them, each within a millisecond.
+ * All keys are ECDSA P-256. Immutable.
  *
  * <p>No public class of the JDK makes certificates. Its program keytool does, in a process of its own for each step.
  */

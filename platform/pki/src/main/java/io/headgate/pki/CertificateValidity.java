@@ -6,7 +6,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For how long a certificate is valid, and when somebody has to be told that it ends. Immutable.
+ * The validity period of a certificate, and the time from which to warn of its expiry. Immutable.
  *
  * @param from its first moment
  * @param until its last one

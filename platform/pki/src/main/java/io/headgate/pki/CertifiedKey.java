@@ -21,7 +21,7 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A private key and the chain that certifies it, for either side of TLS. Immutable.
+ * A private key and its certificate chain, for a TLS client or server. Immutable.
  *
  * <p>The usual way, a key store in memory, encrypts the key with a password that protects nothing, through thousands of
  * rounds of a hash: 150 ms of every start.

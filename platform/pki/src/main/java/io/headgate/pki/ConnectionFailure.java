@@ -4,7 +4,7 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.regex.Pattern;
 
-/** Why a connection was not made, or has ended, in words for people. Stateless. */
+/** Describes in a readable message why a connection failed or was closed. Stateless. */
 public final class ConnectionFailure {
     /**
      * What libraries put around the words that matter: Netty the system call and the address, BoringSSL the number of

@@ -11,7 +11,7 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 
-/** Writes what certificates are made of (X.690, DER): each value behind its tag and its length. */
+/** Encodes the ASN.1 values of certificates in DER (X.690): tag, length, value. */
 final class DerEncoder {
     private static final int SEQUENCE = 0x30;
     private static final DateTimeFormatter SHORT = DateTimeFormatter.ofPattern("yyMMddHHmmss'Z'");

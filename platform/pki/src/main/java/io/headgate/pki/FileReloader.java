@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What was made of files, made anew when their content changes. Any thread may ask for it and never waits: a thread of
- * its own looks at the files.
+ * Holds a value built from files, and rebuilds it when their contents change. A background thread polls the files, so
+ * any thread can get the value without blocking.
  *
  * <p>A renewal writes one file after the other. What cannot be made of them in between leaves the last in force, and is
  * told only if the files stay like that until the next look.

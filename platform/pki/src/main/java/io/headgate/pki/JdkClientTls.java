@@ -9,7 +9,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** TLS for who asks by the JDK's own means. */
+/** Builds an {@code SSLContext} for clients that use the JDK's TLS implementation. */
 public final class JdkClientTls {
     /** Of a store that never leaves this memory. */
     private static final char[] PASSWORD = new char[0];

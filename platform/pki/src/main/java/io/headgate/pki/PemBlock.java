@@ -6,7 +6,7 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * What stands between a BEGIN and its END.
+ * One block of a PEM file, from its BEGIN line to its END line.
  *
  * @param label such as {@code CERTIFICATE}
  * @param headers lines before the content (RFC 1421), by which old encrypted keys say that they are

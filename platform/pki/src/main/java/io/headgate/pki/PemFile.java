@@ -21,9 +21,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of keys and certificates as it was at one moment. What it holds is looked at when it is asked for. Whatever is
- * wrong is an {@link IOException} whose message names the file and says what was expected. Two are equal when their
- * names and contents are.
+ * A snapshot of a PEM file with keys and certificates, parsed on demand. Every problem is an {@link IOException} whose
+ * message names the file and what was expected. Two instances are equal if their paths and contents are.
  *
  * @param text octet by octet
  */

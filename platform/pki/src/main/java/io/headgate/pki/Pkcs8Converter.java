@@ -8,9 +8,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Private keys in the forms that Java does not read, put into PKCS #8, which it does: that is the old form with the
- * kind of key written before it (RFC 5958, section 2). RSA keys come in PKCS #1 (RFC 8017, appendix A.1.2), elliptic
- * ones in SEC 1 (RFC 5915, section 3).
+ * Converts private keys from formats that the JDK cannot read to PKCS #8, which is the original encoding prefixed with
+ * the key's algorithm (RFC 5958, section 2). The inputs are RSA keys in PKCS #1 (RFC 8017, appendix A.1.2) and
+ * elliptic-curve keys in SEC 1 (RFC 5915, section 3).
  */
 final class Pkcs8Converter {
     private static final int OCTETS = 0x04;

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Files and folders that nobody but their owner may use: secrets are in them, as whoever keeps some in a store would
- * expect. Where files have neither owners nor permissions, the protection of the folder around them has to do.
+ * Creates files and directories that only their owner can access, because they may contain secrets. On file systems
+ * without owners and permissions, only the enclosing directory protects them.
  */
 public final class PrivateFiles {
     private static final Logger LOG = LoggerFactory.getLogger(PrivateFiles.class);

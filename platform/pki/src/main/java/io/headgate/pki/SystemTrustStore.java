@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a machine keeps the authorities that it trusts, and its administrators add their own. Java's runtime has a list
- * too, {@code cacerts}, but one that comes in a package is as old as the package.
+ * Locates the operating system's trusted CA certificates, including those added by administrators. The Java runtime has
+ * its own list, {@code cacerts}, but a bundled runtime's list is as old as the package.
  *
  * @param files the first that exists counts; empty where there is a key store
  * @param keyStore the type of Java's view of the system's store; null where there are files

@@ -6,9 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has to have signed a certificate: the authorities in a PEM file, or those that this machine trusts. Wherever
- * somebody names a file of authorities, the name {@code system} stands for the machine's; a file of that name is {@code
- * ./system}.
+ * Loads trusted CA certificates from a PEM file or from the system's trust store. Wherever a CA file can be configured,
+ * the name {@code system} selects the system's; a file of that name is written {@code ./system}.
  */
 public final class TrustedCas {
     /** Names those of the machine. */

@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Where a column appears. Unless told otherwise it is in JSON and nowhere else. Immutable. */
+/**
+ * An output in which a status column appears, such as a text table or a Prometheus metric. By default a column appears
+ * only in JSON. Immutable.
+ */
 public sealed interface ColumnOutput {
     /** In the table for people, under this heading; the unit is added to it. */
     static InText shown(String heading) {

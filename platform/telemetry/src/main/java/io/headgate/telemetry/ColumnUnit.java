@@ -1,6 +1,6 @@
 package io.headgate.telemetry;
 
-/** What a number counts, which decides how people read it and what a scrape makes of it. */
+/** The unit of a numeric status column, which determines how it is displayed and how it is scaled in metrics. */
 public enum ColumnUnit {
     /** Things. */
     NONE("", 1),

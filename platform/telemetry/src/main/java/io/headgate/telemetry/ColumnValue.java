@@ -10,7 +10,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stands in a column: its type, and how a live row gives it. {@link StatusColumn} has a method that makes each.
+ * The type of a status column and the function that reads its value from a live row. {@link StatusColumn} has a factory
+ * method for each type.
  *
  * @param <R> the objects that are rows
  */

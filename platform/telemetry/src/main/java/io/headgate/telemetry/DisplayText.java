@@ -1,9 +1,9 @@
 package io.headgate.telemetry;
 
 /**
- * Text that somebody has written, as others read it. A name, a path or the reason of a change may hold anything: a line
- * break would begin what looks like the program's next line, an escape sequence moves the reader's cursor, and a change
- * of direction puts words where they do not stand. Whatever a person reads goes through here, line by line.
+ * Escapes untrusted text for display in a terminal or a log. A name, a path or a change message may contain anything: a
+ * line break could forge a line of output, an escape sequence could move the cursor, and a bidirectional override could
+ * reorder words. Every line that a person reads passes through this class.
  */
 public final class DisplayText {
     private DisplayText() {}

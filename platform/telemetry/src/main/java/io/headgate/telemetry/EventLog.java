@@ -14,9 +14,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The last {@link #CAPACITY} events of a node. When there is no room left, the cause of the most events loses its
- * oldest one, so that what happens all the time, or somebody who wants it so, does not push out what others need to
- * see.
+ * The last {@link #CAPACITY} events of a node. When it is full, the cause with the most events loses its oldest one, so
+ * that a frequent or deliberately provoked event does not displace the others.
  *
  * <p>Guarded by {@code lock}; any thread may publish, event loops too: nothing is written and nobody is called under
  * the lock.

@@ -8,7 +8,10 @@ import static io.headgate.telemetry.StatusColumn.word;
 
 import java.util.Arrays;
 
-/** What operators see of a {@link NodeEvent}. Apart from it, as a start has events to tell and nobody who asks yet. */
+/**
+ * The columns that operators see of a {@link NodeEvent}. It is a separate class so that start-up, which publishes
+ * events before anything reads them, does not load it.
+ */
 public final class EventRow {
     public static final Relation<NodeEvent> RELATION = Relation.<NodeEvent>of("Event")
             .with(

@@ -1,7 +1,7 @@
 package io.headgate.telemetry;
 
 /**
- * Observations, counted in buckets.
+ * The value of a histogram metric: observations counted in buckets, and their sum.
  *
  * <p>Quantiles are interpolated inside a bucket, as Prometheus' {@code histogram_quantile} does it, so that the error
  * is at most the width of the bucket. Example: bounds 1, 2.5, 5 and counts 0, 10, 0, 0: all ten lie between 1 and 2.5,

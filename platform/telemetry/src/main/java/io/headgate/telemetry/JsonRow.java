@@ -9,8 +9,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A live row as maps and lists, which any JSON writer can write. A cell is computed when it is asked for and not kept,
- * so that a hundred thousand rows take no more memory than the objects that they are.
+ * Presents a live status row as maps and lists, which any JSON writer can serialize. Each cell is computed on demand
+ * and not cached, so a hundred thousand rows take no more memory than their underlying objects.
  */
 final class JsonRow<R> extends AbstractMap<String, @Nullable Object> {
     private final Relation<R> relation;

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * What a scrape says of a metric besides its values.
+ * The name, type, help text and label names of a Prometheus metric.
  *
  * @param name as it stands in a scrape, with the suffix that its type asks for
  * @param help one sentence or two, on one line

@@ -5,7 +5,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The labels of a metric's samples, sorted by name, with the values of the next sample. Confined to one thread.
+ * The labels of a metric's samples, sorted by name, with the label values of the next sample. Confined to one thread.
  *
  * <p>Metrics that have the same labels have the same text for a row. So a row's text can be taken from here and given
  * to the labels of the next metric: of an endpoint's fifteen metrics only the first has to write it.

@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A metric, and the columns of a relation that have values for it. A scrape has all samples of one metric before those
- * of the next, so rows are gone through once for each metric; no object is made for a sample.
+ * One metric and the columns of a relation that supply its samples. A scrape lists all samples of one metric before
+ * those of the next, so the rows are traversed once per metric. No object is allocated per sample.
  */
 record MetricSamples<R>(Relation<R> relation, MetricDescriptor metric, List<Source<R>> sources) {
     private static final double MILLIS_PER_SECOND = 1e3;

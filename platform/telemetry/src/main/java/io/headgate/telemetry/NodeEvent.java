@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 
 /**
- * Something that happened to a node, for people and programs to read later. Immutable.
+ * An entry in a node's event log, for operators and programs to read later. Immutable.
  *
  * @param id 1 for the first event of a process, then one more for each
  * @param message one sentence without the time and the kind

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
 /**
- * Something that somebody should know before it hurts, such as a standby that is behind.
+ * A problem that an operator should fix before it causes an outage, such as a lagging standby.
  *
  * @param id what is wrong, in a word or two with hyphens; the same for ever, so that it is known again: {@code
  *     replication-stopped}

@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What there is to see of one kind of object: a name and columns. Rows are live objects, which are only looked at when
- * somebody asks. Immutable; any thread.
+ * The schema of one kind of status row: a name and columns, from which JSON, text tables and metrics are derived. Rows
+ * are live objects that are read only on demand. Immutable and thread-safe.
  *
  * @param <R> the objects that are rows
  */

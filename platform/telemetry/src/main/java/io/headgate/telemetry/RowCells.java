@@ -10,8 +10,8 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row as JSON has it, asked for by the names of columns. What a node of another release leaves out is nothing: 0, an
- * empty text, null. Immutable, as long as the map that it was made of is.
+ * Typed access by column name to a status row in its JSON form. A column that a node of another release omits reads as
+ * 0, an empty string or null. Immutable, provided that the underlying map is.
  */
 public final class RowCells {
     private final Relation<?> relation;

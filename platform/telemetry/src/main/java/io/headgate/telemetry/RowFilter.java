@@ -3,7 +3,7 @@ package io.headgate.telemetry;
 import java.util.Set;
 
 /**
- * Some of a relation's rows, by what stands in one of its columns of text: listeners whose protocol is tcp or udp, say.
+ * Selects the rows of a relation by the value of one text column, such as the listeners whose protocol is tcp or udp.
  *
  * @param column the column's name
  * @param words what stands there in rows of this kind

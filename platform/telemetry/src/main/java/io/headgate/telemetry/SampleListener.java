@@ -2,7 +2,7 @@ package io.headgate.telemetry;
 
 import java.util.List;
 
-/** Hears numbers as scrapes have them. */
+/** Receives the metric samples of a scrape as numbers. */
 @FunctionalInterface
 public interface SampleListener {
     /**

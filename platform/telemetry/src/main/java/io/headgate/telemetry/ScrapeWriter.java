@@ -12,10 +12,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One scrape, written as its values come in: nothing of it is kept, so that a hundred thousand hosts take no memory and
- * a second or two. There is no registry: what is configured and what is counted decide anew at each scrape what there
- * is. All values of a metric come one after the other, before those of the next, as both formats want it. Confined to
- * one thread.
+ * Streams one metrics scrape in the Prometheus or OpenMetrics text format. Nothing is retained, so a hundred thousand
+ * hosts take no memory and a second or two. There is no registry: each scrape derives its metrics from the current
+ * configuration and counters. All samples of a metric are written together, as both formats require. Confined to one
+ * thread.
  */
 public final class ScrapeWriter {
     private static final int BUFFER_CHARACTERS = 1 << 16;

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A figure, written down once. Immutable.
+ * The single definition of one value that operators see: its name, help text, type and outputs. Immutable.
  *
  * @param <R> the objects that are rows
  * @param name its key in JSON, which never changes its meaning

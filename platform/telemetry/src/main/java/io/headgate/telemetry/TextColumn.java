@@ -5,7 +5,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** How a table for people shows a column: its head, and the words for a row. */
+/** The heading of one status column in a text table, and the function that formats its cells. */
 record TextColumn(TextTable.Column head, Function<RowCells, String> words) {
     /** Those of a relation's columns that are shown, in their order. */
     static <R> List<TextColumn> of(Relation<R> relation, Predicate<ColumnOutput.InText> isShown) {

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Rows of text with aligned columns. Confined to one thread. */
+/** Renders rows of text as a table with aligned columns. Confined to one thread. */
 public final class TextTable {
     private static final String GAP = "  ";
 

@@ -1,20 +1,19 @@
 /**
- * What operators see, written down once. A {@link io.headgate.telemetry.Relation} says what there is to see of one kind
- * of object: a name, and a {@link io.headgate.telemetry.StatusColumn} for each figure with its type, its unit and its
- * help. Text, JSON, metrics and the tables in docs/ are made of it. The module knows nothing of what the objects are:
- * the module that has the objects writes their relation.
+ * Status output, metrics and events, each value defined once. A {@code Relation} describes what operators can see of
+ * one kind of object: a name, and a {@code StatusColumn} for each value, with its type, unit and help text. Text
+ * tables, JSON, Prometheus metrics and the tables in docs/ are derived from it. This module does not know the objects:
+ * the module that owns them defines their relation.
  *
- * <p>{@link io.headgate.telemetry.EventLog} keeps what has happened lately, for people and programs to read. It is no
- * way by which parts of the program tell one another something: what has to be known in time has a listener.
+ * <p>{@code EventLog} keeps recent events for operators and programs to read. It is not a message bus: a component that
+ * must react to something in time gets a listener.
  *
- * <h2>How to add a figure</h2>
+ * <h2>Adding a metric or status field</h2>
  *
  * <ol>
- *   <li>Find the relation of its object, in the class whose name ends in {@code Row}.
- *   <li>Add a column there: its name in JSON, its help, and how an object gives it. Behind that say where it appears
- *       besides JSON: {@code shown} in the table of {@code headgate status}, {@code gauge} or {@code counter} in
- *       scrapes.
- *   <li>Run the test that writes the documents: {@code MetricsTest} with {@code -Dheadgate.rewrite=true}.
+ *   <li>Find the object's relation, in the class whose name ends in {@code Row}.
+ *   <li>Add a column with its JSON name, its help text and the function that reads it. Then list its outputs besides
+ *       JSON: {@code shown} for the table of {@code headgate status}, {@code gauge} or {@code counter} for metrics.
+ *   <li>Regenerate the documents: run {@code MetricsTest} with {@code -Dheadgate.rewrite=true}.
  * </ol>
  *
  * {@snippet lang=java :
@@ -24,28 +23,30 @@
  *                 text("name", "The name of the ship.", Ship::name, shown("NAME")),
  *                 count("crew", "Sailors on board.", Ship::crew, gauge("ship_crew"), shown("CREW")));
  *
- * Map<String, Object> json = RELATION.json(ship);          // {"name": "Tug", "crew": 3}
- * scrape.add(RELATION, ships);                             // ship_crew{ship="Tug"} 3.0
- * TextTable.of(List.of(Cells.of(RELATION, json))).render() // Tug      3
+ * Map<String, Object> json = RELATION.json(ship);              // {"name": "Tug", "crew": 3}
+ * scrape.add(RELATION, ships);                                 // ship_crew{ship="Tug"} 3.0
+ * TextTable.of(List.of(RowCells.of(RELATION, json))).render(); // Tug      3
  * }
  *
- * <h2>What must stay true</h2>
+ * <h2>Rules</h2>
  *
  * <ul>
- *   <li>Programs read the names of columns and metrics. So a name is never used for something else, and a figure that
- *       is of no use keeps its column.
- *   <li>Labels are names from the configuration and words from a fixed list, never anything that a client sends.
- *   <li>A row is looked at when somebody asks, by any thread, so its getters read immutable objects or counters.
+ *   <li>Programs depend on the names of columns and metrics. A name is never reused for something else, and an obsolete
+ *       value keeps its column.
+ *   <li>Label values come from the configuration or from a fixed list, never from a client.
+ *   <li>Any thread may read a row at any time, so its getters read only immutable objects or counters.
  * </ul>
  *
- * <h2>Why it is so</h2>
+ * <h2>Design notes</h2>
  *
- * <p>Rows are live objects, and a column is a function of them. A record for each kind of row, made for JSON, would
- * need a component, an argument and a column for each figure, and a scrape would make all of them for each of a hundred
- * thousand hosts.
- *
- * <p>People's tables are made of JSON, by {@link io.headgate.telemetry.RowCells}, and not of live rows: {@code headgate
- * status} asks a node that may be of another release. So what is computed for people alone is computed from cells.
+ * <ul>
+ *   <li><b>Rows are live objects, and a column is a function of them.</b> A record for each kind of row would need a
+ *       component, an argument and a column for each value, and a scrape would allocate one for each of a hundred
+ *       thousand hosts.
+ *   <li><b>Text tables are built from JSON</b>, through {@code RowCells}, and not from live rows, because
+ *       {@code headgate status} may query a node of another release. Values that appear only in text are therefore
+ *       computed from cells.
+ * </ul>
  */
 @NullMarked
 package io.headgate.telemetry;

@@ -1,7 +1,8 @@
 package io.headgate.coordination;
 
 /**
- * A completed operation, with the answer that it got. Sets of operations are bits by their number in the history.
+ * A completed operation in a history, with its response and the operations that it knew of. Sets of operations are bit
+ * sets, indexed by position in the history.
  *
  * @param process who asked, from 0 on; one operation after the other
  * @param operation what was asked and answered

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Completed operations and what each of them knew: a partial order. Immutable. Operations stand in the order in which
- * they ended, so that one never knows of a later one; that order means nothing beyond that.
+ * A partial order of completed operations, defined by which operations each one knew of. Immutable. Operations are
+ * listed in order of completion, so none knows of a later one; the order has no other meaning.
  *
  * @param events at most {@value #MOST}
  */

@@ -1,6 +1,6 @@
 package io.headgate.coordination;
 
-/** How much the answers of an object have to do with one another, strictest first. */
+/** The consistency models of a shared object, strictest first. */
 public enum ConsistencyModel {
     /** One order explains all answers, and what had ended before an operation began comes before it. */
     LINEARIZABLE("linearizable"),

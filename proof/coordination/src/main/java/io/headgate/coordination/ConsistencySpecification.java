@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 
-/** An object that promises nothing but its answers, which have as much to do with one another as is said. */
+/** The specification that an object's responses satisfy a given consistency model, with no further guarantee. */
 final class ConsistencySpecification<S, O> implements Specification<O, TrivialOutcome> {
     private final ConsistencyModel consistency;
     private final SequentialObject<S, O> object;

@@ -4,8 +4,8 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
- * Coordination that is there already: histories that it makes impossible. The question is then whether the rest needs
- * more.
+ * An existing coordination mechanism, such as a leader or a lease, modelled by the histories that it rules out. A
+ * search then determines whether the remaining histories need more coordination.
  *
  * <p>What is possible has to stay possible if later operations had not happened.
  *

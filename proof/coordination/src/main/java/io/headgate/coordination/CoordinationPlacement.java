@@ -7,8 +7,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Where coordination is enough: the smallest sets of actions that have to be ordered, each with everything else, so
- * that the others need none among themselves.
+ * Finds the smallest sets of actions that must be ordered against all others so that the remaining actions need no
+ * coordination among themselves.
  */
 public final class CoordinationPlacement {
     /** Of more actions than that, all sets are too many to try. */

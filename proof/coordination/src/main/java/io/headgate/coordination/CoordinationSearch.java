@@ -8,7 +8,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for the smallest reason why a specification needs coordination. Confined to one thread; used once.
+ * Searches for the smallest history that proves that a specification needs coordination. Confined to one thread; used
+ * once.
  *
  * <p>All histories of a length come before any longer one, so that the first reason found is one of the smallest. For
  * the plain question it is enough to look at each single step: if every outcome survives every step it survives every

@@ -1,6 +1,6 @@
 package io.headgate.coordination;
 
-/** What a search has found out. */
+/** The result of a search: coordination is needed, is not needed, or no witness was found within the bounds. */
 public sealed interface CoordinationVerdict<O, A> {
     /** How many histories were looked at; those that differ in names only count as one. */
     long histories();

@@ -1,7 +1,7 @@
 package io.headgate.coordination;
 
 /**
- * Why coordination is needed: an outcome that was right, and a future that contradicts it.
+ * A proof that coordination is needed: a correct outcome, and a continuation of its history that contradicts it.
  *
  * @param history all that has happened in the end; each answer was right by what its process knew
  * @param told events after which the outcome was right

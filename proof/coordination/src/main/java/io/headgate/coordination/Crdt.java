@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A data type whose copies are merged, in whatever order they meet (M. Shapiro et al., "Conflict-free Replicated Data
- * Types", SSS 2011). There are two things that somebody can be promised who reads one. That its state is {@linkplain
- * #atLeast part of every later one} is free. That what he read {@linkplain #exact stays so} is not.
+ * A conflict-free replicated data type, whose replicas can be merged in any order (M. Shapiro et al., "Conflict-free
+ * Replicated Data Types", SSS 2011). A reader can be given one of two guarantees. That the state read is {@linkplain
+ * #atLeast contained in every later one} needs no coordination. That it {@linkplain #exact stays exact} does.
  *
  * @param merged the state of somebody who knows a history
  * @param isIn whether the first is part of the second: merging them gives the second

@@ -7,7 +7,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * An object made of its parts.
+ * A {@link SequentialObject} defined by an initial state and functions.
  *
  * @param values that can take one another's places, the first letters of the alphabet; 0 for none
  */

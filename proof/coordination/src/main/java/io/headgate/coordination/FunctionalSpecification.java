@@ -7,7 +7,8 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /**
- * A specification of what people are told, made of its parts.
+ * A {@link Specification} defined by functions: the outcomes allowed after a history, and whether a later outcome is
+ * consistent with an earlier one.
  *
  * @param right what may be told after a history
  * @param kept whether the later one keeps to the earlier one; transitive

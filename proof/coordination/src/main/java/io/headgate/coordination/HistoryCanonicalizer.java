@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spells histories, so that two have the same least spelling exactly if they differ only in names and in the order in
- * which independent events are written down. Confined to one search.
+ * Computes the canonical form (the least spelling) of a history. Two histories have the same form exactly if they
+ * differ only in names and in the order of independent events. Confined to one search.
  *
  * <p>The events of one process have an order. Which events somebody knows is therefore said by how many of each
  * process: a number of four bits for each. A spelling goes through the processes in some order and through the events

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Meets every history of a length once, in which each answer is right by what its process knew. Histories that differ
- * only in the order in which independent events are written down, or in what processes and values are called, are one.
+ * Enumerates, once each, all histories of a given length in which every response is correct for what its process knew.
+ * Histories that differ only in the order of independent events, or in the names of processes and values, count as one.
  * Confined to one search.
  *
  * <p>Source: B. D. McKay, "Isomorph-free exhaustive generation" (Journal of Algorithms 26, 1998). A history with one

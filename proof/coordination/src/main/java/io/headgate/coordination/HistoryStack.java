@@ -1,8 +1,8 @@
 package io.headgate.coordination;
 
 /**
- * A history as numbers, to which events are appended and from which they are taken again. Operations go by their number
- * in the specification, sets of events are bits. Confined to one search.
+ * A compact, mutable history to which a search appends events and from which it removes them. Operations are identified
+ * by their index in the specification, and sets of events are bit sets. Confined to one search.
  */
 final class HistoryStack {
     int size;

@@ -7,8 +7,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Something that has to be true of an object's state at any time. Whoever changes the state sees to it by what it
- * knows, and changes that did not know of one another are put together.
+ * The specification that a predicate always holds for an object's state. Each process checks it against the state that
+ * it knows, and concurrent changes are merged.
  *
  * <p>After P. Bailis et al., "Coordination Avoidance in Database Systems" (VLDB 2015): no coordination is needed
  * exactly if putting together never breaks the invariant.

@@ -8,7 +8,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All ways to put some events of a history one after the other. Confined to one caller.
+ * Enumerates all sequential orders of a set of events in a history. Confined to one caller.
  *
  * <p>Orders that have the same events behind them in the same state go on as one, so it is the number of sets that
  * costs, not that of orders. As long as only one event can come next there is one set, and no book is kept.

@@ -1,6 +1,9 @@
 package io.headgate.coordination;
 
-/** What somebody may rely on who got an answer, by a name that can be written in a file. */
+/**
+ * The guarantees that a response can carry, such as linearizable or causal, under the names by which a design file
+ * refers to them.
+ */
 public enum NamedGuarantee {
     LINEARIZABLE("linearizable", "one order for all, which is also that of time"),
     SEQUENTIAL("sequential", "one order for all"),

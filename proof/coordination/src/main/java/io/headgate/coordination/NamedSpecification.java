@@ -3,7 +3,7 @@ package io.headgate.coordination;
 import java.util.List;
 import java.util.function.BiPredicate;
 
-/** Specifications by their names, for whoever writes a file and no Java. */
+/** The predefined specifications, under the names by which a design file refers to them. */
 public enum NamedSpecification {
     REGISTER("register", "one value that people write and read", 2),
     QUEUE("queue", "values that are taken in their order, each once", 1),

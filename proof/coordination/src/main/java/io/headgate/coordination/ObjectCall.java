@@ -3,7 +3,7 @@ package io.headgate.coordination;
 import java.util.Arrays;
 
 /**
- * An operation of the objects that are ready to use.
+ * An operation on one of the predefined objects, with its argument and response.
  *
  * @param action such as {@code write}
  * @param argument empty for none

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * A specification that is a condition on histories.
+ * A specification that is a predicate on histories.
  *
  * @param holds whether the answers of a history may be given together
  * @param freeByConstruction why it needs no coordination, if that is known

@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 
 /**
- * The states that an object can get into in as many operations as a search can look at.
+ * The states that an object can reach within the number of operations that a search can examine.
  *
  * @param all those that were found
  * @param areKnown whether there is no other within that many operations; an object can have too many to look at

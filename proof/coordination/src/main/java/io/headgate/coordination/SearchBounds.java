@@ -1,7 +1,7 @@
 package io.headgate.coordination;
 
 /**
- * How far a search goes.
+ * The maximum numbers of operations and processes in the histories that a search examines.
  *
  * @param operations the longest history
  * @param processes the most that do something in one

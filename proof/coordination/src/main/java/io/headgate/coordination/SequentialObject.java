@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * An object as somebody meets it who is alone with it.
+ * The behaviour of an object when a single process uses it, one operation at a time.
  *
  * @param <S> its state: immutable, with {@code equals}
  * @param <O> an operation with its answer

@@ -7,8 +7,8 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * What a system promises to whoever uses it, as far as coordination goes: which outcomes are right after which history,
- * and which outcomes keep to what was said before.
+ * The guarantees of a system, as far as they concern coordination: which outcomes are correct after a history, and
+ * which outcomes are consistent with earlier ones.
  *
  * <p>Coordination is needed exactly if the specification is not monotone: if there is a history, an outcome that is
  * right after it, and a future of that history after which no right outcome keeps to the first one (J. Hellerstein,

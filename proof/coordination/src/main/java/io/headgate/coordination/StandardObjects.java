@@ -7,7 +7,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Objects that are ready to use. Values are called a, b, c, ... */
+/** Predefined sequential objects, such as registers, counters and sets. Their values are named a, b, c, ... */
 public final class StandardObjects {
     static final int MOST_VALUES = 5;
 

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Specifications that are ready to use and are no objects. */
+/** Predefined specifications that are not sequential objects, such as unique ids, limits and agreement. */
 public final class StandardSpecifications {
     /** A name that is made of the process and its count, and so like no other. */
     private static final String OWN = "a new one";

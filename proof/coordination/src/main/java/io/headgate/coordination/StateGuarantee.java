@@ -6,7 +6,8 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 
 /**
- * What somebody is promised who is told the state of an object: that it stays so, that it only grows, and the like.
+ * The specification that an object's state, once observed, relates to all later states in a given way: it stays the
+ * same, it only grows, and so on.
  *
  * @param promise for people: "is exact", "is at least that"
  * @param kept whether a later state keeps the promise that an earlier one has made; transitive

@@ -2,7 +2,10 @@ package io.headgate.coordination;
 
 import java.util.Set;
 
-/** The one outcome of specifications that promise nothing but their answers: these do not contradict one another. */
+/**
+ * The only outcome of specifications that guarantee nothing except that their responses are consistent with one
+ * another.
+ */
 public enum TrivialOutcome {
     EXPLAINED;
 

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A transaction over two keys that begin with 0: what it has read, and what it wrote.
+ * A transaction over two keys that start at 0, with the values that it read and wrote.
  *
  * @param read by key; may be empty
  * @param written by key; may be empty

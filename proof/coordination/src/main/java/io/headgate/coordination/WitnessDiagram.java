@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A witness for people: who did what, in a line for each process, and what each knew of the others.
+ * Renders a witness as text or SVG, with one line per process, showing its operations and what each knew of the others.
  *
  * <pre>
  * p  1 write a ────────────── 3 read = b

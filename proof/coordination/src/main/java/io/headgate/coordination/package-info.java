@@ -1,32 +1,38 @@
 /**
- * Does a specification need coordination, or can every process just answer?
+ * Decides whether a specification requires coordination, or whether every process can respond from its local knowledge
+ * alone.
  *
- * <p>{@link io.headgate.coordination.CoordinationSearch} looks for the smallest history that says yes. {@link
- * io.headgate.coordination.Specification} is what it looks at; {@link io.headgate.coordination.StandardObjects} and
- * {@link io.headgate.coordination.ConsistencyModel} make most of them. Knows no network, no thread and no clock.
+ * <p>{@code CoordinationSearch} looks for the smallest history that proves that a {@code Specification} needs
+ * coordination. Most specifications combine one of the {@code StandardObjects} with a {@code ConsistencyModel}. The
+ * package uses no network, thread or clock.
  *
  * {@snippet :
- * var register = Objects.register(2);
- * Verdict<Call, ?> verdict = Search.of(Consistency.SEQUENTIAL.of(register), new Bounds(4, 3));
- * // Needed: two processes write, each reads the other's value, and no order explains both
- * verdict = Search.of(Consistency.CAUSAL.of(register), new Bounds(4, 3));
- * // Free: an answer depends on nothing but what its process knew
+ * var register = StandardObjects.register(2);
+ * var bounds = new SearchBounds(4, 3);
+ * // Needed: two processes write, each reads the other's value, and no single order explains both reads.
+ * var sequential = CoordinationSearch.of(ConsistencyModel.SEQUENTIAL.of(register), bounds);
+ * // Free: a response depends only on what its process knew.
+ * var causal = CoordinationSearch.of(ConsistencyModel.CAUSAL.of(register), bounds);
  * }
  *
- * <h2>What the answer means</h2>
+ * <h2>Interpreting a verdict</h2>
  *
- * <p>"Needed" is a proof: the witness is a history in which every process was right by what it knew, and which has no
- * outcome that keeps to what was said. "Free" is one, too, and says why. "Not found" holds up to the bounds only. Free
- * of coordination does not mean cheap, or that processes ever agree.
+ * <p>{@code Needed} is a proof: its witness is a history in which every response was correct for what its process knew,
+ * but which has no outcome consistent with the earlier ones. {@code Free} is a proof too, and gives its reason.
+ * {@code NotFound} holds only up to the search bounds. Coordination-free does not mean cheap, or that the processes
+ * ever agree.
  *
- * <h2>Where something new goes</h2>
+ * <h2>Adding a specification</h2>
  *
- * <p>An object that people use one after the other is a {@link io.headgate.coordination.SequentialObject} in {@link
- * io.headgate.coordination.StandardObjects}; a data type whose copies are merged is a {@link
- * io.headgate.coordination.Crdt}; something that has to be true at any time an {@link
- * io.headgate.coordination.InvariantSpecification}; the rest are {@link
- * io.headgate.coordination.StandardSpecifications}. {@link io.headgate.coordination.NamedSpecification} gives it a name
- * for files. Coordination that is there already is a {@link io.headgate.coordination.CoordinationMechanism}.
+ * <ul>
+ *   <li>An object with sequential semantics is a {@code SequentialObject} in {@code StandardObjects}.
+ *   <li>A data type whose replicas are merged is a {@code Crdt}.
+ *   <li>A predicate that must always hold is an {@code InvariantSpecification}.
+ *   <li>Anything else belongs in {@code StandardSpecifications}.
+ * </ul>
+ *
+ * <p>{@code NamedSpecification} gives a specification a name for use in files. Coordination that a system already has
+ * is a {@code CoordinationMechanism}.
  */
 @NullMarked
 package io.headgate.coordination;

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A folder on a disk, as a POSIX file system gives it. Everything but a sync takes effect at once, for whoever reads it
- * through this interface, and is <em>not durable</em>: after a power failure it may be gone.
+ * A directory on a disk, with the guarantees of a POSIX file system. Every operation except a sync takes effect
+ * immediately for readers of this interface, but is <em>not durable</em>: a power failure may undo it.
  *
  * <p>A name becomes durable by {@link #sync} of the folder, what is in a file by {@link DiskFile#sync} of the file.
  * Neither stands for the other: a file that was created, written and synced is gone after a power failure unless the

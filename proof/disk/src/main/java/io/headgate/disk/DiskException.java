@@ -2,7 +2,7 @@ package io.headgate.disk;
 
 import java.io.Serial;
 
-/** The disk could not do what it was asked to. What it had before is unchanged. */
+/** Thrown when a disk operation fails. The existing data is unchanged. */
 public final class DiskException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

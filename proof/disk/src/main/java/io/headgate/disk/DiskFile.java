@@ -3,9 +3,7 @@ package io.headgate.disk;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
-/**
- * An open file of a {@link Disk}. Stays with the file when its name changes. Confined to the node's thread.
- */
+/** An open file of a {@link Disk}. It stays valid when the file is renamed. Confined to the node's thread. */
 public interface DiskFile {
     /** The file's size in bytes. */
     long size();

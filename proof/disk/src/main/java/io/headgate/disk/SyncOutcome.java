@@ -1,6 +1,6 @@
 package io.headgate.disk;
 
-/** How a sync ended. */
+/** The result of a sync (fsync) of a file or directory. */
 public enum SyncOutcome {
     /** What was written before the sync began is durable. */
     DURABLE,

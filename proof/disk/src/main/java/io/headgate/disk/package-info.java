@@ -1,9 +1,10 @@
 /**
- * What code may expect of a disk: files and folders with exactly the promises that a POSIX file system gives, so that
- * the simulated disk of {@code proof/simulation}, which breaks every other expectation, and a real one serve the same
- * code.
+ * A disk abstraction: files and directories with exactly the guarantees of a POSIX file system. The same code therefore
+ * runs on a real disk and on the simulated disk of {@code proof/simulation}, which violates every assumption beyond
+ * those guarantees. {@code Disk} is a directory and {@code DiskFile} an open file.
  *
- * <p>Nothing here blocks but a read that is not cached. A sync takes long; it comes back as a call.
+ * <p>No operation blocks, except for a read that misses the cache. A sync is slow, and reports its result through a
+ * callback.
  */
 @NullMarked
 package io.headgate.disk;

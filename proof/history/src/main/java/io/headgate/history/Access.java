@@ -3,8 +3,8 @@ package io.headgate.history;
 import java.util.List;
 
 /**
- * One thing a transaction did to one key, with what it got back. A key holds either a list that grows at its end or one
- * value (a register), and is used in one of the two ways throughout a history.
+ * One read or write of one key by a transaction, with its result. A key holds either an append-only list or a single
+ * value (a register), and is used in the same way throughout a history.
  *
  * <p>Whoever generates the work gives every append and write of one key a value of its own, so that a value read says
  * who wrote it. Lists say more than registers: a read shows every append before it in order.

@@ -3,7 +3,10 @@ package io.headgate.history;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Something in a history that a store of some {@link Level} cannot have done. {@code toString} says it in words. */
+/**
+ * An isolation anomaly: a pattern in a history that a store of some {@link Level} cannot produce. {@code toString}
+ * describes it.
+ */
 public sealed interface Anomaly permits Anomaly.Observation, Cycle {
 
     /** Its name in the literature. */

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Transactions each of which comes before the next, and the last before the first.
+ * A dependency cycle: transactions of which each must precede the next, and the last the first.
  *
  * @param dependencies two or more; each begins where the one before ends, and the first where the last ends
  */

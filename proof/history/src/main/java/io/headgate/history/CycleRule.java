@@ -2,7 +2,10 @@ package io.headgate.history;
 
 import io.headgate.history.Dependency.Kind;
 
-/** Which cycles are ruled out; each rule rules out all that the one before does, so the order is that of severity. */
+/**
+ * The class of dependency cycles that an isolation level forbids. Each rule also forbids all that the previous one
+ * does, so the constants are ordered by strictness.
+ */
 enum CycleRule {
     /** G0: writes of two transactions replaced each other. */
     NO_WRITE_CYCLE,

@@ -7,7 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 
 /**
- * Looks for the cycles that a level rules out, and for the gravest explanation of each.
+ * Finds the dependency cycles that an isolation level forbids, and the most severe explanation of each.
  *
  * <p>One linear pass decides: is there a strongly connected component under the level's own rule and scope? Only if
  * there is, its members are searched again under every weaker rule and scope, weakest first, since whoever broke

@@ -3,7 +3,7 @@ package io.headgate.history;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why one transaction comes before another. {@code toString} says it in words.
+ * The reason why one transaction must precede another. {@code toString} describes it.
  *
  * <p>Source: Adya, "Weak Consistency" (MIT 1999), section 4.4, in the wording of Kingsbury and Alvaro, "Elle" (VLDB
  * 2020).

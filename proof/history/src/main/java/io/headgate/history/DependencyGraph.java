@@ -3,7 +3,7 @@ package io.headgate.history;
 import io.headgate.history.Dependency.Kind;
 import java.util.List;
 
-/** The transactions of a history by index, and the dependencies out of each. Immutable. */
+/** The transactions of a history by index, and the outgoing dependencies of each. Immutable. */
 final class DependencyGraph {
     private final int transactions;
 

@@ -4,10 +4,10 @@ import io.headgate.history.Dependency.Kind;
 import java.util.BitSet;
 
 /**
- * The walks through a graph that stay among some transactions and could be part of a cycle that a rule forbids. A place
- * of a walk is a transaction and whether the walk came to it by {@code rw}: the product of the graph with the automaton
- * that refuses two {@code rw} in a row. A walk that comes back to its place is a cycle under the rule, since what the
- * automaton knows of the first step is then what it knew before it.
+ * The walks through a subset of the dependency graph that could be part of a cycle which a rule forbids. A vertex (a
+ * place) is a transaction together with whether the walk reached it by an {@code rw} edge: the product of the graph
+ * with the automaton that rejects two consecutive {@code rw} edges. A walk that returns to its vertex is a cycle under
+ * the rule, because the automaton is then in the state that it had before the first step.
  */
 record ForbiddenWalkGraph(DependencyGraph graph, CycleRule rule, OrderingScope scope, BitSet members) {
     /** No place: this arc cannot be walked from here. */

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Transactions by index, keys by name, and which transactions count as committed. Refuses what no history can be: two
- * transactions of one id, a value written twice to a key, a key used both as list and as register.
+ * Indexes a history's transactions and keys, and determines which transactions count as committed. It rejects malformed
+ * histories: two transactions with one id, a value written twice to a key, or a key used both as a list and as a
+ * register.
  */
 final class HistoryIndex {
     private final List<Transaction> transactions;

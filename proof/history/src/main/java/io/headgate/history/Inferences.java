@@ -9,7 +9,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has been inferred so far: dependencies between committed transactions, and anomalies. Confined to its caller.
+ * Collects the dependencies between committed transactions, and the anomalies, inferred so far. Confined to its caller.
  */
 final class Inferences {
     private final HistoryIndex index;

@@ -9,9 +9,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one committed transaction must find in the keys it has touched, by what it did itself. Takes out of each read
- * what is the transaction's own, hands the rest to the {@link KeyAccessLog}, and reports where the transaction
- * disagrees with itself. Confined to its caller.
+ * Checks that one committed transaction's reads agree with its own earlier reads and writes. It removes the
+ * transaction's own writes from each read, passes the rest to the {@link KeyAccessLog}, and reports any disagreement.
+ * Confined to its caller.
  */
 final class InternalConsistencyCheck {
     private final HistoryIndex index;

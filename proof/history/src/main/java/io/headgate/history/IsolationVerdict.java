@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Whether a history may come from a store of some level, and if not, why. {@code toString} is for people.
+ * The result of checking a history against an isolation level, with the anomalies that violate it. {@code toString}
+ * gives a readable report.
  *
  * @param level what was asked for
  * @param anomalies what rules it out, the gravest first; empty if nothing was found. Of the cycles these are examples:

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** All that happened to one key. Filled by {@link HistoryIndex}, then only read. */
+/** All reads and writes of one key in a history. Filled by {@link HistoryIndex}, then read-only. */
 final class KeyAccessLog {
     /** How a key is used. */
     enum Kind {

@@ -1,9 +1,9 @@
 package io.headgate.history;
 
 /**
- * Something asked of one of many objects that have nothing to do with each other, such as the keys of a map. A history
- * of many objects is linearizable if and only if that of each object is (Herlihy and Wing 1990, theorem 1), and many
- * small searches are much cheaper than a large one.
+ * An input addressed to one of many independent objects, such as the keys of a map. A history of many objects is
+ * linearizable if and only if the history of each object is (Herlihy and Wing 1990, theorem 1), and many small searches
+ * are much cheaper than one large search.
  *
  * @param key which object
  * @param input what was asked of it

@@ -1,7 +1,7 @@
 package io.headgate.history;
 
 /**
- * What a store promises about the transactions of a history, as the dependency cycles that it rules out.
+ * A transaction isolation level, defined by the dependency cycles that it forbids.
  *
  * <p>Dependencies are {@link Dependency.Kind}: {@code ww} a version replaced another, {@code wr} a version was read,
  * {@code rw} a version was read and then replaced. The serializable levels say that no cycle exists at all. The

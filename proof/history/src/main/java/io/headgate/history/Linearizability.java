@@ -8,8 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 
 /**
- * Checks histories of an object against what it does one call at a time: each call must seem to take effect at one
- * moment between its invocation and its answer. Immutable; may be shared by threads.
+ * Checks whether the history of an object is linearizable with respect to its sequential specification: each call must
+ * appear to take effect at one instant between its invocation and its response. Immutable and thread-safe.
  *
  * @param specification what the object does
  * @param maxConfigurations after how many sets of operations with the state after them the search is given up, 1 or

@@ -3,7 +3,7 @@ package io.headgate.history;
 import java.util.List;
 
 /**
- * Whether a history is linearizable. {@code toString} is for people.
+ * The result of a linearizability check. {@code toString} gives a readable report.
  *
  * @param <I> what can be asked of the object
  * @param <R> what it can answer

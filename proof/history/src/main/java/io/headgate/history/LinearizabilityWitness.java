@@ -6,7 +6,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Tells why a search found no order: how far it got, what could not come next, and who ran at that time. */
+/**
+ * Explains why a search found no linearization: how far it got, which operation could not come next, and which
+ * operations were concurrent with it.
+ */
 final class LinearizabilityWitness<S, I, R> {
     /** Operations of the longest order that are told and drawn. */
     private static final int TOLD = 4;

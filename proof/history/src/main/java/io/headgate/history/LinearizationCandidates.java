@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The operations that have to be put in order, and which of them may be next: those that were invoked before the first
- * answer to one that is not placed yet. Confined to one search.
+ * The operations that a linearizability search must order, and the candidates for the next position: those invoked
+ * before the first response of an operation that is not yet placed. Confined to one search.
  *
  * <p>Invocations and answers stand in one doubly linked list in the order of time; an operation that is placed is taken
  * out and can be put back in constant time, as in Wing and Gong, "Testing and Verifying Concurrent Objects" (JPDC

@@ -8,7 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for an order of operations in which a specification gives every answer. Confined to one thread; runs once.
+ * Searches for an order of operations in which the specification produces every recorded response. Confined to one
+ * thread; runs once.
  *
  * <p>Source: Wing and Gong, "Testing and Verifying Concurrent Objects" (JPDC 1993), with the memory of Lowe, "Testing
  * for Linearizability" (2017). Place any answered operation that may be next and whose answer fits the state; go on;

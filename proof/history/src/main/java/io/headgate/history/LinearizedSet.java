@@ -3,10 +3,9 @@ package io.headgate.history;
 import java.util.Arrays;
 
 /**
- * Which operations have been placed, and a short form of that to remember. Nearly always all answered operations up to
- * some time are placed and only a few after it, so the form leaves out the full words at the beginning and the empty
- * ones at the end; those of unknown outcome, which may stay out for ever, have a form of their own. Confined to one
- * search.
+ * The set of operations that a search has placed, with a compact form for memoization. Nearly always, all completed
+ * operations up to some time are placed and only a few later ones, so the form omits leading full words and trailing
+ * empty ones. Operations of unknown outcome, which may never be placed, have a separate form. Confined to one search.
  */
 final class LinearizedSet {
     private final int answered;

@@ -10,7 +10,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The order of the versions of one list, and the dependencies that follow from it.
+ * Infers the version order of one list-valued key, and the dependencies that follow from it.
  *
  * <p>Source: Kingsbury and Alvaro, "Elle" (VLDB 2020), sections 3 and 4. A list shows its history, so the longest one
  * read is the order of all versions up to it, and every other read must be its beginning.

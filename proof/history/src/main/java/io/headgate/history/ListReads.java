@@ -10,8 +10,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lists read from one key: the longest that can be, which tells the order of the versions, and the others that are
- * beginnings of it. Reports all that cannot be. Linear in the values read.
+ * Analyses the lists read from one key: finds the longest valid one, which gives the version order, and the others that
+ * are its prefixes. It reports every impossible read. Linear in the number of values read.
  */
 final class ListReads {
     private final HistoryIndex index;

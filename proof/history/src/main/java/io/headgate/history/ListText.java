@@ -3,7 +3,7 @@ package io.headgate.history;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A list in brackets, a long one only around the place that matters. */
+/** Formats a list in brackets, abbreviating a long one to the part around the position of interest. */
 final class ListText {
     /** Elements shown on either side of the place. */
     private static final int NEIGHBOURS = 5;

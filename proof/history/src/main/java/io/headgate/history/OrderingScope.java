@@ -2,7 +2,10 @@ package io.headgate.history;
 
 import io.headgate.history.Dependency.Kind;
 
-/** Which orders besides that of the data a level obeys; each includes the one before. */
+/**
+ * The orders that an isolation level respects besides data dependencies, such as session order and real time. Each
+ * constant includes the previous one.
+ */
 enum OrderingScope {
     ANY,
     SESSION,

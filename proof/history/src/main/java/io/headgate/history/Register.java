@@ -8,8 +8,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One value, or none, that is read, written, and compared and set. A map of keys is a {@link Keyed} register per key,
- * checked by {@link Linearizability#checkPerKey}; deleting a key is writing null.
+ * The sequential specification of a register: one value, or none, with read, write and compare-and-set. A map is one
+ * {@link Keyed} register per key, checked by {@link Linearizability#checkPerKey}; deleting a key is writing null.
  *
  * @param initial what it holds at first
  * @param <V> the values, compared by {@code equals}

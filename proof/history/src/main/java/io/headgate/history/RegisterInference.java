@@ -13,7 +13,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What can be known of the order of the versions of one register, and the dependencies that follow from it.
+ * Infers as much as possible of the version order of one register, and the dependencies that follow from it.
  *
  * <p>Source: Kingsbury and Alvaro, "Elle" (VLDB 2020), section 5.2. A version is before another
  *

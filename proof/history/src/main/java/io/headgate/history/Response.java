@@ -1,7 +1,7 @@
 package io.headgate.history;
 
 /**
- * What became of an {@link Operation}.
+ * The outcome of an {@link Operation}: returned, failed or unknown.
  *
  * @param <R> what the object can answer
  */

@@ -3,7 +3,7 @@ package io.headgate.history;
 import java.util.List;
 
 /**
- * What an object does if it is asked one thing after another: the meaning that its concurrent form is held to.
+ * The behaviour of an object when it handles one call at a time, against which its concurrent histories are checked.
  *
  * @param <S> a state; immutable, with {@code equals} and {@code hashCode}, and a {@code toString} for witnesses
  * @param <I> what can be asked

@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shortest way from a place back to it, by breadth-first search from one place of a strongly connected component
- * after the other. A shortest closed walk visits no transaction twice: at a transaction visited twice it falls into two
- * closed walks, and at least one of them has no two {@code rw} in a row either, or the walk would have had them.
+ * Finds a shortest cycle by breadth-first search from each vertex of a strongly connected component in turn. A shortest
+ * closed walk visits no transaction twice: at a repeated transaction it would split into two closed walks, and at least
+ * one of them would also be free of consecutive {@code rw} edges, since the whole walk is.
  *
  * <p>A component of a badly broken store may be the whole history, and searching from each of its places would be
  * quadratic. So the search ends after {@link #MAX_ARCS} arcs with the best cycle found: a short one, if not the

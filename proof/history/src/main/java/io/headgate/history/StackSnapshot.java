@@ -3,7 +3,7 @@ package io.headgate.history;
 import java.util.Arrays;
 
 /**
- * A copy of a stack as it was once. Copying again costs what has changed since the last copy, so that a search may copy
+ * A snapshot of a stack. Updating it costs only what has changed since the last snapshot, so a search can take one
  * whenever it gets further. Confined to its owner.
  */
 final class StackSnapshot {

@@ -5,7 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The strongly connected components of more than one place: where walks can come back.
+ * Finds the strongly connected components with more than one vertex, which are the parts of a graph that contain
+ * cycles.
  *
  * <p>Source: Tarjan, "Depth-first search and linear graph algorithms" (SIAM J. Comput. 1972), with the recursion
  * unrolled onto a stack of our own: a history of a hundred thousand transactions may be one long chain. Linear in

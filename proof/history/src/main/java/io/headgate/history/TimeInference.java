@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The orders that follow from when transactions ran.
+ * Infers the session and real-time dependencies from when transactions ran.
  *
  * <p>Source of the real-time order: Kingsbury and Alvaro, "Elle" (VLDB 2020), section 5.1. All pairs would be
  * quadratic, so only the direct ones are given: those that have completed, and after whose completion nothing has begun

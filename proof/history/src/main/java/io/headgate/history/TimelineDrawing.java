@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Operations as bars, a lane per process, time to the right. Only the order of the events is to scale, so that a bar is
- * as long as its words.
+ * Draws operations as bars in text, with one lane per process and time running to the right. Only the order of events
+ * is to scale, so a bar is as long as its label.
  *
  * <pre>
  * process 1  |-write 1 -&gt; ok-|

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * What a client knows of one transaction.
+ * One transaction of a history, as its client observed it.
  *
  * @param id its name in a witness, unlike any other's of the history
  * @param process the client it ran in; a process runs one transaction after another

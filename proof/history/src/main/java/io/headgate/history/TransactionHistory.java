@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The transactions that a store was asked to run and what it answered, ready to be held against any {@link Level}.
- * Immutable; may be shared by threads.
+ * The recorded transactions of a store and their results, which can be checked against any {@link Level}. Immutable and
+ * thread-safe.
  */
 public final class TransactionHistory {
     private final List<Anomaly> observations;

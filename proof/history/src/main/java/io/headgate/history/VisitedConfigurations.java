@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Where a search has been: the answered operations placed, the state after them, and the operations of unknown outcome
- * that it took. To come to the same state with the same answers and more of the unknown is no use: whatever is possible
- * then was possible with those still to spare. So only the smallest sets of unknown operations are kept, which turns
- * the exponential search of a history with many lost answers into one that ends.
+ * The configurations that a linearizability search has visited: the completed operations placed, the resulting state,
+ * and the operations of unknown outcome used. Reaching the same state with the same completed operations and more
+ * unknown ones is useless, since every continuation was also possible with those to spare. Only the minimal sets of
+ * unknown operations are therefore kept, which makes the otherwise exponential search of a history with many lost
+ * responses tractable.
  */
 final class VisitedConfigurations<S> {
     private final Map<Configuration<S>, List<long[]>> smallestUnknown = new HashMap<>();

@@ -1,21 +1,19 @@
 /**
- * Checkers of recorded histories: is what clients saw possible for a store that keeps its promise? Knows no store and
- * no simulator; a history may come from a simulated run or from a real etcd or PostgreSQL. No I/O, no thread, no clock:
- * the same history always gets the same verdict.
- *
- * <p>Two questions, each with a class that answers it:
+ * Consistency checkers for recorded histories: they decide whether a store with a given guarantee could have produced
+ * what its clients observed. The package depends on no store or simulator, so a history may come from a simulated run
+ * or from a real etcd or PostgreSQL. It uses no I/O, thread or clock, and the same history always gets the same
+ * verdict.
  *
  * <ul>
- *   <li>Single calls to one object, or to one of many keys: {@link io.headgate.history.Linearizability}, against a
- *       {@link io.headgate.history.SequentialSpecification} such as {@link io.headgate.history.Register} or one of your
- *       own.
- *   <li>Transactions over many keys: {@link io.headgate.history.TransactionHistory}, against a
- *       {@link io.headgate.history.Level} from READ_COMMITTED to STRICT_SERIALIZABLE.
+ *   <li>{@code Linearizability} checks single calls to one object, or to one of many keys, against a
+ *       {@code SequentialSpecification}: {@code Register}, or your own.
+ *   <li>{@code TransactionHistory} checks multi-key transactions against an isolation {@code Level}, from
+ *       READ_COMMITTED to STRICT_SERIALIZABLE.
  * </ul>
  *
- * <h2>Transactions, an example</h2>
+ * <h2>Example: transactions</h2>
  *
- * <p>Two doctors are on call; each reads that the other is, and signs off.
+ * <p>Two doctors are on call. Each reads that the other is on call, and signs off.
  *
  * <pre>{@code
  * var history = TransactionHistory.of(List.of(
@@ -40,7 +38,7 @@
  *    Allowed by: READ_COMMITTED, SNAPSHOT, SESSION_SNAPSHOT, STRONG_SNAPSHOT.
  * </pre>
  *
- * <h2>Single calls, an example</h2>
+ * <h2>Example: single calls</h2>
  *
  * <pre>{@code
  * var checker = Linearizability.of(Register.holding(0));
@@ -50,7 +48,7 @@
  *         Operation.returned(3, new Register.Read<>(), 3, new Register.Value<>(0), 5))));
  * }</pre>
  *
- * <p>says that the second read cannot be next after the first, and draws who ran at that time:
+ * <p>The verdict reports that the second read cannot follow the first, and draws the concurrent calls:
  *
  * <pre>
  * process 1  |-write 1 -&gt; ok---------------|
@@ -61,29 +59,31 @@
  * <h2>The caller's duties</h2>
  *
  * <ol>
- *   <li>Take all times from one clock: nanoseconds, or a counter that goes up with every event. Note the invocation
- *       before the request leaves and the completion after the answer is there; only then may one be said to be before
- *       the other.
- *   <li>Give each write and append of a key a value of its own, so that a value read says who wrote it. Lists tell much
- *       more than registers: prefer them where the store can append. Where it tells versions, as etcd does, pass them.
- *   <li>Tell the outcome as it is. A timeout is unknown, not aborted: a refusal because of a transaction wrongly called
- *       aborted is worth nothing. A process that hears nothing goes on under a new number.
- *   <li>Read every key once at the end, in a transaction, so that no append stays unread.
- *   <li>Do not take {@link io.headgate.history.LinearizabilityVerdict.Undecided} for success. Shorten the history, or
- *       use fewer processes: what costs is how many calls overlap.
+ *   <li>Take all times from one clock: nanoseconds, or a counter that increases with every event. Record the invocation
+ *       before the request is sent and the completion after the response has arrived; only then is the real-time order
+ *       of two calls valid.
+ *   <li>Give each write or append to a key a unique value, so that a read identifies its writer. Lists reveal much more
+ *       than registers, so prefer them if the store can append. If it reports versions, as etcd does, pass them.
+ *   <li>Record outcomes accurately. A timeout is unknown, not aborted: a violation caused by a transaction wrongly
+ *       recorded as aborted is meaningless. A process that gets no response continues under a new process number.
+ *   <li>Read every key once at the end, in a transaction, so that every append is observed.
+ *   <li>Do not treat {@code LinearizabilityVerdict.Undecided} as success. Shorten the history or use fewer processes:
+ *       the cost depends on how many calls overlap.
  * </ol>
  *
- * <h2>What a verdict is worth</h2>
+ * <h2>Soundness and completeness</h2>
  *
- * <p>A refusal is always right. An approval of a list history is right for the serializable levels; for the snapshot
- * levels if no key has two appends that nobody read. An approval of registers means that nothing was found, since the
- * order of blind writes is not known, unless every version is. READ_COMMITTED is what the dependencies rule out and
- * nothing more. {@link io.headgate.history.Linearizability} is exact both ways, or undecided.
+ * <p>A reported violation is always real. Acceptance of a list history is exact for the serializable levels, and for
+ * the snapshot levels if no key has two unread appends. Acceptance of a register history means only that no violation
+ * was found, because the order of blind writes is unknown unless every version is reported. READ_COMMITTED checks only
+ * what the dependencies rule out. {@code Linearizability} is exact in both directions, or undecided.
  *
- * <p>Cost: transactions are checked in time linear in what was read and written. A hundred thousand of four accesses
- * each, ten at a time, which read ten million values in lists of up to a hundred, took 3 to 8 seconds on two cores that
- * others used too; with registers 1 to 4. A linearizable history of a hundred thousand calls to one register, four at a
- * time, took 1 to 2 seconds; a refusal looks at everything before it, and took 2 seconds for ten thousand calls.
+ * <h2>Cost</h2>
+ *
+ * <p>Transactions are checked in time linear in what was read and written. 100,000 transactions of four accesses each,
+ * ten at a time, which read ten million values in lists of up to a hundred, took 3 to 8 seconds on two shared cores;
+ * with registers, 1 to 4 seconds. A linearizable history of 100,000 calls to one register, four at a time, took 1 to 2
+ * seconds. Finding a violation explores everything before it, and took 2 seconds for 10,000 calls.
  */
 @NullMarked
 package io.headgate.history;

@@ -7,7 +7,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
- * A set of code points, kept as sorted ranges. Immutable, compared by value.
+ * A set of code points, stored as sorted ranges. Immutable; compared by value.
  *
  * <p>Independently of any alphabet, code points are ordered by {@link #rank}: digits, small letters, capitals, space,
  * the rest of ASCII that prints, its control characters, then everything else by number.

@@ -12,8 +12,8 @@ import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
- * Reads a {@link StateMachine} from annotated methods. Sorted by name, because reflection promises no order and the
- * same choices have to mean the same rules everywhere.
+ * Builds a {@link StateMachine} from annotated methods. It sorts them by name, because reflection guarantees no order
+ * and the same choices must select the same rules everywhere.
  */
 record AnnotatedMachine(Object machine) {
 

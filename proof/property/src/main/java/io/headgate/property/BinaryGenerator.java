@@ -1,6 +1,9 @@
 package io.headgate.property;
 
-/** Runs of bytes, of any length unless bounded; shorter is simpler, then smaller bytes are, read as unsigned. */
+/**
+ * Generates byte arrays, of any length unless bounded. Shrinks towards shorter arrays, then towards smaller unsigned
+ * bytes.
+ */
 public final class BinaryGenerator extends Generator<byte[]> {
     private final BytesChoice.Bounds bounds;
 

@@ -2,7 +2,7 @@ package io.headgate.property;
 
 import org.jspecify.annotations.Nullable;
 
-/** A yes or no; no is simplest. */
+/** A boolean choice of a test case; false is simplest. */
 record BooleanChoice(Bounds bounds, boolean value) implements Choice {
 
     @Override

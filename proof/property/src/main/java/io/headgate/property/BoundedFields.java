@@ -1,8 +1,8 @@
 package io.headgate.property;
 
 /**
- * Draws the fields of one value, the most significant first, so that the value stays between two bounds: a field is
- * bounded by that of a bound only while all fields before it were equal to that bound's.
+ * Draws the fields of a compound value, most significant first, so that the value stays between two bounds. A bound
+ * restricts a field only while all earlier fields equal those of that bound.
  *
  * <p>So each field shrinks by itself, and a date that has to be in a February becomes the 1st of February 2000.
  * Confined to the draw of one value.

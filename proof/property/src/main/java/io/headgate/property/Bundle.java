@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Values that rules of a {@linkplain StateMachine state machine} made and that later ones draw: a field of the machine.
- * A report names them by the bundle and a number, {@code account1}. While it is empty, a rule that draws from it gives
- * up. Confined to the test case it was made in.
+ * A pool of values that rules of a {@linkplain StateMachine state machine} produce and later rules draw from, held in a
+ * field of the machine. A report names each value by its bundle and a number, such as {@code account1}. A rule that
+ * draws from an empty bundle is skipped. Confined to the test case that created it.
  *
  * @param <T> the values
  */

@@ -3,7 +3,10 @@ package io.headgate.property;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A run of bytes; fewer are simpler, then the first smaller one decides. The array is never written to. */
+/**
+ * A byte array choice of a test case. Shorter is simpler, then the first smaller byte decides. The array is never
+ * modified.
+ */
 @SuppressWarnings("ArrayRecordComponent") // Compared by content below.
 record BytesChoice(Bounds bounds, byte[] value) implements Choice {
 

@@ -3,9 +3,10 @@ package io.headgate.property;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One typed decision of a test case and the bounds it was made within. A test case <em>is</em> the sequence of its
- * choices: generators are deterministic functions of them, so that to generate, mutate, replay and shrink any value is
- * to work on such sequences (D. MacIver and A. Donaldson, "Test-Case Reduction via Test-Case Generation", ECOOP 2020).
+ * One typed decision of a test case, with the bounds within which it was made. A test case <em>is</em> the sequence of
+ * its choices: generators are deterministic functions of them, so generating, mutating, replaying and shrinking any
+ * value are all operations on such sequences (D. MacIver and A. Donaldson, "Test-Case Reduction via Test-Case
+ * Generation", ECOOP 2020).
  *
  * <p>Choices are totally ordered by {@link #compare}: the simplest of all bounds come first and are equal.
  */

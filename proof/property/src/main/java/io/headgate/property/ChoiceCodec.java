@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.zip.CRC32;
 
 /**
- * Choice sequences as bytes, for the database, and as text, for people to paste. Only the values are kept: what they
- * were chosen from is asked anew when they are replayed, so that a property may change somewhat in between.
+ * Encodes choice sequences as bytes for the database, and as text for pasting into a test. Only the values are stored.
+ * Their bounds are requested again on replay, so a stored case survives small changes to the property.
  *
  * <p>Version 1, numbers being unsigned LEB128 unless said otherwise:
  * <pre>

@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for a simpler value of one choice. The question whether a value will do is the caller's, and is expensive: the
- * likely answers come first, and the way to the others is logarithmic.
+ * Searches for a simpler value of one choice. The caller's test of a candidate is expensive, so likely values are tried
+ * first and the others are reached in logarithmically many steps.
  */
 final class ChoiceMinimizer {
     private static final long LARGE = 255;

@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A test case while it runs: answers its choices and writes them down. The first ones come from a prefix, the others
- * from a {@link Continuation}.
+ * Supplies and records the choices of a running test case. The first ones come from a prefix, the rest from a {@link
+ * Continuation}.
  *
  * <p>A choice of the prefix that does not {@linkplain Choice#fit fit} what is asked for becomes the simplest that does.
  * So a shrinker can take choices out of the middle without knowing what they were for.

@@ -1,7 +1,7 @@
 package io.headgate.property;
 
 /**
- * A run of choices that belong together: what one generator, or one element of a collection, was made of.
+ * A run of related choices: those that produced one generator's value or one element of a collection.
  *
  * @param label equal for spans that are made alike
  * @param start the first choice

@@ -7,9 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every choice sequence that has run, as a tree: what is asked for after some choices is the same whenever those were
- * made, because a body is a function of its choices. So the tree tells what a sequence would come to without running
- * it, where something new is to be met, and when there is nothing new left. After Hypothesis' {@code DataTree}.
+ * A tree of all choice sequences that have been run. A body is a function of its choices, so the same prefix always
+ * leads to the same next request. The tree can therefore predict a sequence's result without running it, find
+ * unexplored prefixes, and detect that none are left. Modelled on Hypothesis's {@code DataTree}.
  *
  * <p>A sequence is kept as it came until another one parts from it; only up to there its choices become nodes. Memory
  * is bounded: what does not fit any more is not kept, and then nothing is known about it. Confined to one thread.

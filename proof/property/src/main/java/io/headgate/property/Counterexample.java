@@ -1,8 +1,8 @@
 package io.headgate.property;
 
 /**
- * The draws of a failure, hung on what the body threw: as a suppressed exception they are printed wherever the stack
- * trace is, and the exception itself stays what the body threw, by which tools show a difference. Never thrown.
+ * A suppressed exception that attaches the drawn values to a property's failure, so that they are printed with every
+ * stack trace. The original exception stays unchanged, so tools can still show an assertion's diff. Never thrown.
  */
 final class Counterexample extends Exception {
     private static final long serialVersionUID = 1;

@@ -4,8 +4,8 @@ import java.time.LocalDate;
 import java.time.YearMonth;
 
 /**
- * Dates, by default of the years 1 to 9999. The first of January 2000 is simplest, or the first day within the bounds
- * of the year nearest to that.
+ * Generates dates, by default in the years 1 to 9999. Shrinks towards 1 January 2000, or the first permitted day of the
+ * year nearest to it.
  */
 public final class DateGenerator extends Generator<LocalDate> {
     static final LocalDate FIRST = LocalDate.of(1, 1, 1);

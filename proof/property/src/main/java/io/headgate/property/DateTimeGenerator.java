@@ -8,7 +8,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 
-/** Dates with a time, by default of the years 1 to 9999; the first moment of the year 2000 is simplest. */
+/** Generates dates with a time, by default in the years 1 to 9999. Shrinks towards the start of the year 2000. */
 public final class DateTimeGenerator extends Generator<LocalDateTime> {
     private final LocalDateTime min;
     private final LocalDateTime max;

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Takes one of several siblings out and lowers by one the whole numbers that are greater than its place among them:
- * they may be indexes of those behind it, as a list's elements are referred to.
+ * A shrink pass that deletes one of several siblings and decrements the integers greater than its position, because
+ * they may be indexes of the later siblings.
  */
 final class DeleteAndRenumberPass implements ShrinkPass {
     @Override

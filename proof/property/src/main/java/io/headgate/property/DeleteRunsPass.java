@@ -1,8 +1,9 @@
 package io.headgate.property;
 
 /**
- * Takes out a run of choices, and as many runs after it as it can. Whole elements are taken out by
- * {@link DeleteSiblingsPass}; this finds the rest, such as what stands between two collections and joins them.
+ * A shrink pass that deletes a run of choices, and as many following runs as possible. {@link DeleteSiblingsPass}
+ * deletes whole elements; this pass finds the rest, such as the boundary between two collections, whose removal joins
+ * them.
  *
  * @param length choices in a run
  */

@@ -2,7 +2,7 @@ package io.headgate.property;
 
 import java.util.List;
 
-/** Takes out spans that stand side by side and are made alike, such as elements of a list: as many as it can. */
+/** A shrink pass that deletes as many adjacent spans of the same kind as possible, such as the elements of a list. */
 final class DeleteSiblingsPass implements ShrinkPass {
     @Override
     public int places(Trial target) {

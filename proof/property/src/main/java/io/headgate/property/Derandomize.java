@@ -1,6 +1,6 @@
 package io.headgate.property;
 
-/** When a run takes its seed from the property's name, so that it runs the same test cases each time. */
+/** Specifies when a run derives its seed from the property's name, so that it runs the same test cases every time. */
 public enum Derandomize {
     /** In continuous integration, so that a build's result depends on the commit alone. */
     IN_CI,

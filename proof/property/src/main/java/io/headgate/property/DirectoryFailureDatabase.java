@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A database of files: a folder per property, a file per test case, in the format of {@link ChoiceCodec}. A file is
- * named by its content and appears whole, by a rename, so any number of threads and processes may use one folder.
+ * Stores failing test cases in files: one directory per property and one file per case, in the format of {@link
+ * ChoiceCodec}. A file is named after its content and created atomically by a rename, so any number of threads and
+ * processes can share a directory.
  *
  * <p>What it holds can be lost without harm. So a file that cannot be read, damaged or of another version, is deleted,
  * and a folder that cannot be used is told on standard error, once, and fails no test.

@@ -7,9 +7,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Draws values of one generator that differ from each other. Where the generator has only a few, a choice is one of
- * them, or if that is taken the next one that is not: so it never fails, and a value stays what it is when those before
- * it are left out. Otherwise it draws, and looks whether the value is new.
+ * Draws distinct values from one generator. If the generator has only a few values, a choice selects one, or the next
+ * unused one if it is taken; this never fails, and a value stays the same when earlier ones are removed. Otherwise it
+ * draws a value and checks whether it is new.
  *
  * <p>Confined to the draw of one collection.
  */

@@ -3,8 +3,8 @@ package io.headgate.property;
 import java.util.List;
 
 /**
- * Names of hosts: labels of letters, digits and inner hyphens as RFC 1123 has them, of at most 63 characters each,
- * under a top-level domain. {@code a.com} is simplest.
+ * Generates host names: labels of letters, digits and inner hyphens (RFC 1123), of at most 63 characters each, under a
+ * top-level domain. Shrinks towards {@code a.com}.
  */
 public final class DomainGenerator extends Generator<String> {
     /** RFC 1035, section 2.3.4: 255 octets on the wire, of which the first length and the root take two. */

@@ -1,8 +1,8 @@
 package io.headgate.property;
 
 /**
- * Doubles; whole numbers are simplest, and small ones of those. {@code -0.0} counts as less than {@code 0.0}: who
- * allows a bound of zero says which.
+ * Generates doubles. Shrinks towards small whole numbers. {@code -0.0} counts as less than {@code 0.0}, so the sign of
+ * a zero bound matters.
  */
 public final class DoubleGenerator extends Generator<Double> {
     private final FloatRange range;

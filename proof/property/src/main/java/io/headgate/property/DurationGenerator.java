@@ -3,8 +3,8 @@ package io.headgate.property;
 import java.time.Duration;
 
 /**
- * Durations to the nanosecond, by default from zero to the longest that {@link Duration#toNanos} can tell, 292 years;
- * shorter is simpler.
+ * Generates durations with nanosecond precision, by default from zero to the 292 years that {@link Duration#toNanos}
+ * can represent. Shrinks towards shorter durations.
  */
 public final class DurationGenerator extends Generator<Duration> {
     private final IntegerChoice.Bounds nanos;

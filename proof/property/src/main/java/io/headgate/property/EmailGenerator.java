@@ -1,8 +1,8 @@
 package io.headgate.property;
 
 /**
- * Addresses of electronic mail: a dot-atom of RFC 5322, section 3.2.3, at a domain. Within the lengths of RFC 5321,
- * section 4.5.3.1: 64 before the at sign and 254 in all.
+ * Generates email addresses: a dot-atom (RFC 5322, section 3.2.3) at a domain, within the lengths of RFC 5321, section
+ * 4.5.3.1: 64 characters before the at sign and 254 in total.
  */
 final class EmailGenerator extends Generator<String> {
     private static final int MAX_LENGTH = 254;

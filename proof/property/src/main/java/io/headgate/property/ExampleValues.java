@@ -3,7 +3,7 @@ package io.headgate.property;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The values of an example, handed out one by one. Confined to one thread. */
+/** Supplies the values of an explicit example, one per draw. Confined to one thread. */
 final class ExampleValues {
     private final List<@Nullable Object> values;
     private int used;

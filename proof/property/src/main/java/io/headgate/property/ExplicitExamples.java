@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the examples that settings name, before anything is random. They are run as they are: one that fails is not made
- * smaller, because somebody chose it. Confined to one thread.
+ * Runs the explicit examples of a property's settings, before any random test case. A failing example is not shrunk,
+ * because the author chose it. Confined to one thread.
  */
 final class ExplicitExamples {
     private final Consumer<TestCase> body;

@@ -1,6 +1,6 @@
 package io.headgate.property;
 
-/** A property tests less than it seems to: see {@link HealthCheck}. */
+/** Thrown when a property tests less than it appears to; see {@link HealthCheck}. */
 public final class FailedHealthCheck extends AssertionError {
     private static final long serialVersionUID = 1;
 

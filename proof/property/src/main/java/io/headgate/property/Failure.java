@@ -3,7 +3,7 @@ package io.headgate.property;
 import java.util.List;
 import java.util.Optional;
 
-/** A defect that a run found, as its smallest test case shows it. Immutable but for what was thrown. */
+/** A defect that a run found, with its smallest test case. Immutable, except for the thrown exception. */
 public final class Failure {
     private final Trial minimal;
     private final TrialOutcome.Interesting first;

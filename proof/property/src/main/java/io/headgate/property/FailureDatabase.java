@@ -2,7 +2,7 @@ package io.headgate.property;
 
 import java.util.List;
 
-/** Keeps the choices of failing test cases from one run to the next, by the property's name. */
+/** Stores the choices of failing test cases between runs, keyed by the property's name. */
 interface FailureDatabase {
     /** A database that forgets. */
     FailureDatabase NONE = new FailureDatabase() {

@@ -1,8 +1,8 @@
 package io.headgate.property;
 
 /**
- * A test case failed, and not in the same way when it was run again. The body depends on more than what it draws: a
- * clock, threads, hash codes, or state that an earlier test case left behind. The cause is the failure.
+ * Thrown when a test case failed but did not fail in the same way on replay. The body depends on more than what it
+ * draws: a clock, threads, hash codes, or state left by an earlier test case. The cause is the original failure.
  */
 public final class FlakyFailure extends AssertionError {
     private static final long serialVersionUID = 1;

@@ -3,8 +3,9 @@ package io.headgate.property;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A floating-point number. Whole numbers are simplest, the smaller the simpler; then fractions, those with fewer binary
- * places first; then infinity, then NaN. Between two that differ in sign only the positive one is simpler.
+ * A floating-point choice of a test case. Whole numbers are simplest, smaller ones first; then fractions, those with
+ * fewer binary places first; then infinity, then NaN. Of two values that differ only in sign, the positive one is
+ * simpler.
  */
 record FloatChoice(Bounds bounds, double value) implements Choice {
 

@@ -1,8 +1,8 @@
 package io.headgate.property;
 
 /**
- * Floats; whole numbers are simplest, and small ones of those. {@code -0.0} counts as less than {@code 0.0}: who allows
- * a bound of zero says which.
+ * Generates floats. Shrinks towards small whole numbers. {@code -0.0} counts as less than {@code 0.0}, so the sign of a
+ * zero bound matters.
  */
 public final class FloatGenerator extends Generator<Float> {
     private final FloatRange range;

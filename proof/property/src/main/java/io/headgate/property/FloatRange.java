@@ -3,7 +3,7 @@ package io.headgate.property;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The range of a generator of floating-point numbers, as it was asked for.
+ * The requested range of a floating-point generator.
  *
  * @param single whether it is of {@code float}s
  * @param min the least, null for none

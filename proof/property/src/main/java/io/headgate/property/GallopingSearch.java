@@ -3,7 +3,7 @@ package io.headgate.property;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 
-/** Looks for the end of what is possible, asking few questions. */
+/** Finds where a predicate on integers stops holding, with few evaluations: doubling, then binary search. */
 final class GallopingSearch {
     private GallopingSearch() {}
 

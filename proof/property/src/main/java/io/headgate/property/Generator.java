@@ -6,7 +6,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A description of values, from which {@link TestCase#draw} draws one. Immutable; one may be used by many threads.
+ * Describes a set of values, from which {@link TestCase#draw} draws one. Immutable and thread-safe.
  *
  * <p>Generators are made by {@link Generators} and combined by the methods here. Own ones are written with
  * {@link Generators#composite}.

@@ -28,9 +28,9 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Finds the generator of a type. A type that holds itself, a tree, is looked up where it comes again; its values end,
- * because the branches of a sealed interface are ordered by height, of which the first is the likelier the deeper a
- * draw is, and because collections and optionals may be empty.
+ * Derives a generator from a Java type. A recursive type, such as a tree, is resolved lazily where it recurs. Its
+ * values are finite, because the branches of a sealed interface are ordered by height and the first becomes likelier
+ * with depth, and because collections and optionals may be empty.
  *
  * <p>Confined to one derivation.
  */

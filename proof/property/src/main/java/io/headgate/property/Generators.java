@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The generators to begin with. Bounds that cannot hold are refused at once, not when a value is drawn. */
+/** Factory methods for the standard generators. Invalid bounds are rejected immediately, not when a value is drawn. */
 public final class Generators {
     private static final Generator<Boolean> BOOLEANS = booleans(0.5);
 

@@ -1,6 +1,6 @@
 package io.headgate.property;
 
-/** Signs that a property tests less than it seems to. Each fails the test unless suppressed. */
+/** The signs that a property tests less than it appears to. Each fails the test unless suppressed. */
 public enum HealthCheck {
     /** More than nine of ten test cases were rejected by assumptions and filters. */
     FILTER_TOO_MUCH,

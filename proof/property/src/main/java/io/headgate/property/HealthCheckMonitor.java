@@ -2,7 +2,10 @@ package io.headgate.property;
 
 import java.util.concurrent.TimeUnit;
 
-/** Watches a run for what makes its result worth little. Confined to one thread. */
+/**
+ * Monitors a property run for the conditions in {@link HealthCheck} that make its result unreliable. Confined to one
+ * thread.
+ */
 final class HealthCheckMonitor {
     /** Rejected test cases before they are held against those that passed. */
     private static final int REJECTED = 50;

@@ -8,8 +8,8 @@ import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 
 /**
- * Runs properties where {@link HegelTest} does not fit: outside of JUnit, with settings that are computed, with
- * {@linkplain Settings#example examples}.
+ * Runs property tests where {@link HegelTest} does not fit: outside JUnit, with computed settings, or with {@linkplain
+ * Settings#example examples}.
  */
 public final class Hegel {
     private Hegel() {}

@@ -16,8 +16,8 @@ import org.junit.platform.commons.support.ReflectionSupport;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Runs {@link HegelTest} methods. To JUnit they are plain tests, so each is one entry in its tree; when it comes to
- * invoke one, the engine does so instead, as often as it needs.
+ * The JUnit extension that runs {@link HegelTest} methods. JUnit sees each as one ordinary test; the extension
+ * intercepts its invocation and runs it as often as the engine needs.
  */
 final class HegelExtension implements BeforeEachCallback, ParameterResolver, InvocationInterceptor {
 

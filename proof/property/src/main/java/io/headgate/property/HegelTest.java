@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A JUnit test that is a property: a method with one {@link TestCase} as its parameter, which runs with many test
- * cases. It is one test to JUnit: {@code @BeforeEach} and {@code @AfterEach} run once around all its test cases, which
- * share the instance of the test class, so whatever a test case changes it has to make itself.
+ * Marks a JUnit test as a property: a method with one {@link TestCase} parameter, which is run with many test cases.
+ * JUnit sees one test, so {@code @BeforeEach} and {@code @AfterEach} run once around all test cases. These share the
+ * instance of the test class, so each must create whatever it modifies.
  *
  * <p>A {@code @Timeout} ends the property, not a test case. An assumption of JUnit's or AssertJ's that does not hold
  * rejects the test case, as {@link TestCase#assume} does.

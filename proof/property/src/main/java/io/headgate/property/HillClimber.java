@@ -6,8 +6,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for a higher score from a good test case: moves one choice at a time, one step up or down, then two, four and
- * so on while the score rises.
+ * Searches for a higher target score, starting from a good test case. It moves one choice at a time, one step up or
+ * down, then two, four and so on while the score rises.
  */
 final class HillClimber {
     private final String label;

@@ -18,7 +18,7 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/** Java that is compiled while a program runs, on its class path. Nothing is written to a disk. */
+/** Compiles Java source at run time against the running program's class path. Nothing is written to disk. */
 final class InMemoryCompiler {
     private InMemoryCompiler() {}
 

@@ -2,7 +2,10 @@ package io.headgate.property;
 
 import org.jspecify.annotations.Nullable;
 
-/** A whole number; the nearer to {@link Bounds#towards()} the simpler, and above it before below. */
+/**
+ * An integer choice of a test case. The nearer to {@link Bounds#towards()} the simpler, and above it is simpler than
+ * below.
+ */
 record IntegerChoice(Bounds bounds, long value) implements Choice {
 
     @Override

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a whole number simpler while it changes another one nearby: for defects that depend on both. */
+/** A shrink pass that simplifies one integer while adjusting another nearby, for defects that depend on both. */
 abstract sealed class IntegerPairPass implements ShrinkPass {
     /** How many of the whole numbers after one are tried with it. */
     private static final int NEAR = 3;

@@ -6,7 +6,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The range of a generator of whole numbers.
+ * The range of an integer generator, and the value that it shrinks towards.
  *
  * @param min the least, inclusive
  * @param max the greatest, inclusive

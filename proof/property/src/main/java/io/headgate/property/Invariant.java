@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A method of a {@linkplain StateMachine state machine}, without parameters, that throws unless something holds: at the
- * beginning and after each step. It must not change anything.
+ * Marks a parameterless method of a {@linkplain StateMachine state machine} that throws unless an invariant holds. It
+ * runs at the start and after each step, and must not change any state.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -7,9 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * IP addresses of either version. Half of them are from the networks that programs treat in a special way: loopback,
- * private, link-local, multicast, documentation, IPv4 within IPv6. {@code 0.0.0.0} and {@code ::} are simplest. No name
- * is ever looked up.
+ * Generates IPv4 and IPv6 addresses. Half are from networks that programs treat specially: loopback, private,
+ * link-local, multicast, documentation and IPv4-in-IPv6. Shrinks towards {@code 0.0.0.0} and {@code ::}. It never
+ * resolves a name.
  */
 public final class IpAddressGenerator extends Generator<InetAddress> {
     private static final List<Network> V4 = List.of(

@@ -30,9 +30,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values written as Java one can paste: an expression that makes an equal value. Types are named without their package,
- * nested ones with the type around them. Characters outside of ASCII are escaped, as what looks alike may differ. What
- * this does not know is written as its own {@code toString}.
+ * Formats a value as a Java expression that creates an equal value, for pasting into a test. Types are named without
+ * their package, nested types with their enclosing type. Non-ASCII characters are escaped, because different characters
+ * may look alike. Values of unknown types use their {@code toString}.
  *
  * <p>Confined to one call of {@link #of}.
  */

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Lists of a generator's values, of any size unless bounded. The lists cannot be changed. */
+/** Generates unmodifiable lists of another generator's values, of any size unless bounded. */
 public final class ListGenerator<T> extends Generator<List<T>> {
     private final Generator<T> elements;
     private final Repetition repetition;

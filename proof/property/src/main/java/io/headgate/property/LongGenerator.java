@@ -3,7 +3,7 @@ package io.headgate.property;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Longs of a range; the nearer to zero, or to {@link #shrinkTowards}, the simpler. */
+/** Generates longs in a range. Shrinks towards zero, or towards {@link #shrinkTowards}. */
 public final class LongGenerator extends Generator<Long> {
     private final IntegerRange range;
     private final IntegerChoice.Bounds bounds;

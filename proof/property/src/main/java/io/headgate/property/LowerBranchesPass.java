@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Takes a simpler branch where one of several was taken, and draws anew what that needs: a coarse step, before the
- * others, out of what they could not leave because the branches have nothing in common.
+ * A shrink pass that switches to a simpler alternative and redraws the values that it needs. This coarse pass runs
+ * first, because the others cannot move between branches that have nothing in common.
  */
 final class LowerBranchesPass implements ShrinkPass {
     private static final int DRAWS = 2;

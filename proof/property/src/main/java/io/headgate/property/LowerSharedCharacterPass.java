@@ -3,7 +3,7 @@ package io.headgate.property;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes a character simpler that stands in two texts, in both at once. */
+/** A shrink pass that simplifies a character that occurs in two strings, in both at once. */
 final class LowerSharedCharacterPass implements ShrinkPass {
     @Override
     public int places(Trial target) {

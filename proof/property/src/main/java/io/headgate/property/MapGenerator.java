@@ -5,7 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Maps between two generators' values, of any size unless bounded. They keep the order of drawing; none can be changed.
+ * Generates unmodifiable maps from a key and a value generator, of any size unless bounded. They iterate in the order
+ * of drawing.
  */
 public final class MapGenerator<K, V> extends Generator<Map<K, V>> {
     private final Generator<K> keys;

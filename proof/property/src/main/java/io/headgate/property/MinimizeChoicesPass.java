@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Makes one choice simpler. Where less is drawn because of it, as with the length of a list, what is not needed any
- * more is taken out right behind it as well as at the end.
+ * A shrink pass that simplifies one choice. If fewer values are drawn as a result, as with the length of a list, it
+ * tries removing the surplus both directly after the choice and at the end.
  */
 final class MinimizeChoicesPass implements ShrinkPass {
     @Override

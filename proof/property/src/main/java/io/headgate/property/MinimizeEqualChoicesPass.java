@@ -3,7 +3,7 @@ package io.headgate.property;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes all choices simpler that are equal: for defects that need the same value several times. */
+/** A shrink pass that simplifies all equal choices together, for defects that need the same value several times. */
 final class MinimizeEqualChoicesPass implements ShrinkPass {
     @Override
     public int places(Trial target) {

@@ -1,6 +1,6 @@
 package io.headgate.property;
 
-/** What a run is. */
+/** The mode of a property run: a full run with shrinking, or a single test case. */
 public enum Mode {
     /** Many test cases, and what fails is made small. */
     TEST_RUN,

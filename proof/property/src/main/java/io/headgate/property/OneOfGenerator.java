@@ -2,7 +2,7 @@ package io.headgate.property;
 
 import java.util.List;
 
-/** A value of one of some generators. */
+/** Generates a value from one of several generators. */
 final class OneOfGenerator<T> extends Generator<T> {
     /** Marks the spans whose first choice is which branch to take: the shrinker lowers those first. */
     static final int LABEL = "one of".hashCode();

@@ -1,8 +1,8 @@
 package io.headgate.property;
 
 /**
- * Where a failure comes from: what was thrown and the line that threw it. Two failures of one origin are taken for one
- * defect, and shrinking keeps to it.
+ * Identifies a failure by its exception type and the line that threw it. Failures with the same origin count as one
+ * defect, and shrinking preserves the origin.
  *
  * @param exception the class of what was thrown
  * @param location {@code File.java:line} of the first frame that is neither the JDK's nor of an assertion library

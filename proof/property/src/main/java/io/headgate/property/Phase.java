@@ -1,6 +1,6 @@
 package io.headgate.property;
 
-/** The parts of a run, in their order. */
+/** The phases of a property run, in order. */
 public enum Phase {
     /** Examples that the settings name. */
     EXPLICIT,

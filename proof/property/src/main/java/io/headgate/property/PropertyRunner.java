@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of one property: replays what failed before, then runs random test cases, in between mutations of them and,
- * when half are done, those that climb towards the best scores; makes what fails small, and replays it. After
+ * Runs one property. It replays earlier failures, then runs random test cases interleaved with mutations of them and,
+ * in the second half, cases that climb towards the best scores. It shrinks each failure and replays it. Modelled on
  * Hypothesis and minithesis (D. MacIver). Confined to one thread.
  */
 final class PropertyRunner {

@@ -2,7 +2,10 @@ package io.headgate.property;
 
 import java.util.List;
 
-/** Puts a span within a span of the same label in its place: the part of a recursive value for the whole. */
+/**
+ * A shrink pass that replaces a span with a nested span of the same label, that is, a recursive value with one of its
+ * parts.
+ */
 final class RaiseDescendantsPass implements ShrinkPass {
     /** Parts tried for one whole: where the outer ones will not do, the others seldom do. */
     private static final int PARTS = 8;

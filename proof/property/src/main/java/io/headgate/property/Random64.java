@@ -2,8 +2,8 @@ package io.headgate.property;
 
 /**
  * The engine's only source of randomness: SplitMix64 (Steele, Lea and Flood, "Fast Splittable Pseudorandom Number
- * Generators", OOPSLA 2014). Integer arithmetic only, so one seed gives one sequence on every machine and JDK.
- * Confined to one thread.
+ * Generators", OOPSLA 2014). It uses integer arithmetic only, so a seed produces the same sequence on every machine and
+ * JDK. Confined to one thread.
  */
 final class Random64 {
     private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;

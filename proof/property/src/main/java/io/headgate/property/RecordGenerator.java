@@ -12,9 +12,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Records, each component drawn from a generator of its own: one named by {@link #with}, otherwise that of
- * {@link Generators#forType} for its type. The canonical constructor makes them; what it refuses is a defect of the
- * generators, which have to be narrowed to what it takes.
+ * Generates records, drawing each component from the generator given to {@link #with}, or else from that of {@link
+ * Generators#forType} for its type. It calls the canonical constructor. A value that the constructor rejects is a
+ * defect of the generators, which must be narrowed to valid values.
  */
 public final class RecordGenerator<T> extends Generator<T> {
     private final Class<?> type;

@@ -3,7 +3,7 @@ package io.headgate.property;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A part of a regular expression, as far as texts can be built from it. */
+/** A node in the syntax tree of a regular expression, from which matching strings are generated. */
 sealed interface RegexGeneratorNode {
 
     /** Exactly this text; empty for what takes no characters. */

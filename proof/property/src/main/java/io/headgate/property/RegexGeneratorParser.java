@@ -8,10 +8,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads a pattern of java.util.regex, by recursive descent, into parts that texts are built from. Which characters a
- * class such as {@code [a-z&&[^m]]} or {@code \p{Lu}} has is asked of {@link Pattern} itself, one code point after the
- * other, so that it means here what it means there, whatever the flags. The pattern has been compiled before: its
- * syntax is right.
+ * Parses a java.util.regex pattern, by recursive descent, into a tree from which matching strings are generated. The
+ * members of a character class such as {@code [a-z&&[^m]]} or {@code \p{Lu}} are determined by testing each code point
+ * with {@link Pattern}, so both agree under all flags. The pattern has already been compiled, so its syntax is valid.
  *
  * <p>Confined to the reading of one pattern.
  */

@@ -3,8 +3,8 @@ package io.headgate.property;
 import java.util.function.BooleanSupplier;
 
 /**
- * Draws the elements of a collection: before each one whether there is one more, so that any element can be taken out
- * of the choice sequence by itself. Each element is a span, with the answer that there is one.
+ * Draws the elements of a collection, preceding each with a choice of whether to continue, so that any element can be
+ * removed from the choice sequence on its own. Each element forms a span together with that choice.
  *
  * @param minSize elements at least
  * @param maxSize elements at most

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/** What a run found, as text for a terminal. */
+/** Formats the result of a property run for a terminal. */
 final class ReportText {
     /** Characters of a reproduction that anyone would paste. A longer one is left to the seed and the database. */
     private static final int LONGEST_REPRODUCTION = 4000;

@@ -7,9 +7,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Test cases that a {@link HegelTest} runs first, as reports print them. They are replayed by their choices, so they
- * mean something else once the property draws other things; a case to keep for good is better written as a test of its
- * own, with the values of the report.
+ * Lists test cases, as printed in reports, that a {@link HegelTest} runs first. They are replayed from their choices,
+ * so their meaning changes when the property draws other values. To keep a case permanently, write a separate test with
+ * the values from the report.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A type with its arguments filled in. {@link Type} says the same in five ways, which are not equal to each other.
+ * A Java type with its type arguments resolved. {@link Type} has five representations of the same information, which
+ * are not equal to one another.
  *
  * @param raw the class
  * @param arguments for its type parameters; an array has its component here

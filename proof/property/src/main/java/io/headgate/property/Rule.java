@@ -7,9 +7,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A method of a {@linkplain StateMachine state machine} that does one thing to what is tested, and checks what comes of
- * it. It takes a {@link TestCase} to draw from, or nothing. A rule that finds out that it cannot be used now gives up
- * by {@link TestCase#assume}, before it has changed anything; {@link Precondition} says so beforehand.
+ * Marks a method of a {@linkplain StateMachine state machine} that performs one action on the system under test and
+ * checks the result. It takes a {@link TestCase} to draw from, or no parameter. A rule that turns out not to apply
+ * calls {@link TestCase#assume} before it changes anything; {@link Precondition} declares that in advance.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -3,7 +3,7 @@ package io.headgate.property;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A call of a state machine's rule while it runs, and how it is told. Confined to one thread. */
+/** Records a running call of a state machine's rule, and formats it for the failure report. Confined to one thread. */
 final class RuleCallTranscript {
     private final String method;
     private final List<String> arguments = new ArrayList<>();

@@ -5,7 +5,7 @@ import java.util.OptionalLong;
 import org.opentest4j.MultipleFailuresError;
 
 /**
- * What a run found.
+ * The result of a property run: its seed, statistics and failures.
  *
  * @param name of the property; empty if it has none
  * @param seed what all its randomness came from; empty if an example failed before there was any

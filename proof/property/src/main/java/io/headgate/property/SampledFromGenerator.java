@@ -2,7 +2,7 @@ package io.headgate.property;
 
 import java.util.List;
 
-/** One of some values; the first is simplest. */
+/** Generates one of the given values. Shrinks towards the first. */
 final class SampledFromGenerator<T> extends Generator<T> {
     private final List<T> values;
     private final IntegerChoice.Bounds bounds;

@@ -5,7 +5,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Sets of a generator's values, of any size unless bounded. The sets keep the order of drawing; none can be changed.
+ * Generates unmodifiable sets of another generator's values, of any size unless bounded. They iterate in the order of
+ * drawing.
  */
 public final class SetGenerator<T> extends Generator<Set<T>> {
     private final Generator<T> elements;

@@ -13,8 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a property is run. Immutable: every method that changes something gives new settings. The same settings with the
- * same seed run the same test cases.
+ * The settings of a property run. Immutable: every modifying method returns a new instance. The same settings and seed
+ * run the same test cases.
  */
 public final class Settings {
     /** Value of {@link #database(String)} for none. */

@@ -1,8 +1,8 @@
 package io.headgate.property;
 
 /**
- * One way to make a failing test case smaller. A pass is tried from one place of the test case at a time, so that the
- * shrinker can take turns between passes, and leave one that gets nowhere.
+ * One strategy for shrinking a failing test case. A pass is tried at one position at a time, so that the shrinker can
+ * interleave passes and abandon one that makes no progress.
  */
 interface ShrinkPass {
     /** How many places there are to try it from in the shrinker's target. */

@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one failing test case as simple as it can, in the order of {@link Trial#compareChoices}, without leaving the
- * failures of its origin.
+ * Shrinks one failing test case as far as possible, in the order of {@link Trial#compareChoices}, while it keeps
+ * failing with the same origin.
  *
  * <p>After D. MacIver and A. Donaldson, "Test-Case Reduction via Test-Case Generation: Insights from the Hypothesis
  * Reducer" (ECOOP 2020), and Hypothesis' reducer since. It works on the choice sequence, whatever the values mean, by a

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Makes a run of choices the simplest, as long a run as will do, and leaves collections their elements: what few
- * choices of many matter remains after a number of attempts that grows with those few, and with the logarithm of the
- * many.
+ * A shrink pass that sets the longest possible run of choices to their simplest values, without removing elements from
+ * collections. It isolates the few choices that matter in a number of attempts that is linear in those few and
+ * logarithmic in the total.
  */
 final class SimplestRunsPass implements ShrinkPass {
     @Override

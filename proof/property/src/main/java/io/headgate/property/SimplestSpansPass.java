@@ -3,7 +3,7 @@ package io.headgate.property;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes every choice of a span the simplest, outer spans first. */
+/** A shrink pass that sets every choice of a span to its simplest value, outer spans first. */
 final class SimplestSpansPass implements ShrinkPass {
     @Override
     public int places(Trial target) {

@@ -1,6 +1,6 @@
 package io.headgate.property;
 
-/** Bounds on the number of elements of a list, text or run of bytes, and how their sizes are spread. */
+/** The bounds on the size of a generated list, string or byte array, and the distribution of sizes. */
 final class SizeBounds {
     private SizeBounds() {}
 

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Brings the children of a span that are made alike into order, simplest first. */
+/** A shrink pass that sorts the child spans of the same kind within a span, simplest first. */
 final class SortSiblingsPass implements ShrinkPass {
     private static final Comparator<List<Choice>> ORDER = Trial::compareChoices;
 

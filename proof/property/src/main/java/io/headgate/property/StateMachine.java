@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Something with a state, tested by using it: rules are applied in an order that is drawn, and after each of them the
- * invariants have to hold. A failure is told as the calls that lead to it.
+ * A stateful property test: applies rules in a generated order and checks the invariants after each. A failure is
+ * reported as the sequence of calls that leads to it.
  *
  * <pre>{@code
  * class QueueMachine {

@@ -3,7 +3,7 @@ package io.headgate.property;
 import java.util.Map;
 
 /**
- * How a run went, in test cases.
+ * The numbers of test cases in a property run, by outcome.
  *
  * @param valid those whose body returned
  * @param invalid those rejected

@@ -1,8 +1,8 @@
 package io.headgate.property;
 
 /**
- * Leaves the body of a test case that is over: rejected, or out of choices. An {@link Error}, so that a body which
- * catches exceptions does not catch it; without a stack trace, because it is thrown often.
+ * Aborts the body of a test case that was rejected or has run out of choices. It is an {@link Error} so that a body
+ * which catches exceptions does not catch it, and has no stack trace because it is thrown often.
  */
 final class StopTest extends Error {
     private static final long serialVersionUID = 1;

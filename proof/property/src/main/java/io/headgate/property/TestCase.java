@@ -6,7 +6,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a property's body: where it draws its values from. Confined to the thread that runs the body.
+ * One execution of a property's body, and the source from which the body draws its values. Confined to the thread that
+ * runs the body.
  *
  * <p>The body must be a function of what it draws: it draws again what it drew when a failure is replayed, and a
  * body that decides by a clock or a hash code finds failures that nobody can repeat.

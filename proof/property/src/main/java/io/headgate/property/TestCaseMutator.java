@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Makes new test cases of old ones by copying one part over another that was made alike: many defects need a value
- * twice, and two draws that agree by chance are rare. After Hypothesis' mutation of generated test cases.
+ * Derives new test cases from earlier ones by copying one span over another of the same kind. Many defects need the
+ * same value twice, and two draws rarely agree by chance. Modelled on Hypothesis's mutation of generated test cases.
  */
 final class TestCaseMutator {
     private TestCaseMutator() {}

@@ -3,7 +3,10 @@ package io.headgate.property;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A text; fewer code points are simpler, then the first of lower {@linkplain Alphabet#rank rank} decides. */
+/**
+ * A string choice of a test case. Fewer code points are simpler, then the first code point of lower {@linkplain
+ * Alphabet#rank rank} decides.
+ */
 record TextChoice(Bounds bounds, String value) implements Choice {
 
     @Override

@@ -7,9 +7,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Texts, of any character and length unless bounded. Sizes count code points. A surrogate is never drawn by itself,
- * only as half of a character outside of the basic plane. Shorter is simpler, then digits before letters before the
- * rest.
+ * Generates strings, of any characters and length unless bounded. Sizes count code points, and it never produces an
+ * unpaired surrogate. Shrinks towards shorter strings, then towards digits before letters before other characters.
  *
  * <p>What a text is made of is narrowed or widened step by step: each method changes what the ones before it left.
  */

@@ -2,7 +2,7 @@ package io.headgate.property;
 
 import java.time.LocalTime;
 
-/** Times of a day, to the nanosecond; earlier is simpler, and fields that are zero. */
+/** Generates times of day with nanosecond precision. Shrinks towards earlier times and fields that are zero. */
 public final class TimeGenerator extends Generator<LocalTime> {
     private final LocalTime min;
     private final LocalTime max;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A test case that has run: its choices and how it ended. Immutable; trials are ordered by {@link #compareChoices}.
+ * A completed test case: its choices and its outcome. Immutable; trials are ordered by {@link #compareChoices}.
  *
  * @param choices every choice, in order
  * @param spans in the order in which they began; the first is the whole test case

@@ -3,7 +3,7 @@ package io.headgate.property;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 
-/** How a test case ended. */
+/** The result of running one test case: valid, invalid, overrun, or interesting (failed). */
 sealed interface TrialOutcome {
 
     /**

@@ -3,7 +3,7 @@ package io.headgate.property;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The general categories of Unicode, by the names of its standard: two letters, or the first of them for a group. */
+/** The Unicode general categories, by their standard names: two letters, or the first letter for a group. */
 final class UnicodeCategory {
     // Bit n stands for the category that Character.getType calls n.
     private static final Map<String, Integer> TYPES = new HashMap<>();

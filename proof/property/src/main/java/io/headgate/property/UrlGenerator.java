@@ -5,8 +5,8 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 
 /**
- * URLs of http and https as RFC 3986 writes them: host names and addresses, ports, paths with any text percent-encoded,
- * queries and fragments. {@code http://a.com} is simplest.
+ * Generates http and https URLs (RFC 3986): host names and addresses, ports, paths with arbitrary percent-encoded text,
+ * queries and fragments. Shrinks towards {@code http://a.com}.
  */
 final class UrlGenerator extends Generator<String> {
     private static final Alphabet UNRESERVED =

@@ -3,8 +3,8 @@ package io.headgate.property;
 import java.util.UUID;
 
 /**
- * UUIDs; the smaller the number, the simpler. By default any 128 bits, the nil UUID and those of no known version
- * among them.
+ * Generates UUIDs, by default any 128 bits, including the nil UUID and those of no known version. Shrinks towards
+ * smaller numbers.
  */
 public final class UuidGenerator extends Generator<UUID> {
     private static final IntegerChoice.Bounds BITS = IntegerChoice.Bounds.of(Long.MIN_VALUE, Long.MAX_VALUE);

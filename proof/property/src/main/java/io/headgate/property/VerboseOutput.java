@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Tells on standard output what a run is doing, as far as its verbosity asks for that. Confined to one thread. */
+/** Prints the progress of a property run to standard output, according to its verbosity. Confined to one thread. */
 final class VerboseOutput {
     private final Verbosity verbosity;
     private final List<String> lines = new ArrayList<>();

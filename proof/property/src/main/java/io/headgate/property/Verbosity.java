@@ -1,6 +1,6 @@
 package io.headgate.property;
 
-/** How much a run prints. */
+/** The amount of output that a property run prints. */
 public enum Verbosity {
     /** Nothing; the exception says what failed. */
     QUIET,

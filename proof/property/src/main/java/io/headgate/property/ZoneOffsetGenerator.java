@@ -3,8 +3,8 @@ package io.headgate.property;
 import java.time.ZoneOffset;
 
 /**
- * Offsets from UTC, by default of the whole range, 18 hours to either side. UTC is simplest, then whole quarters of an
- * hour, as nearly every offset in use is; every other draw is to the second.
+ * Generates UTC offsets, by default in the whole range of 18 hours to either side. Shrinks towards UTC, then towards
+ * whole quarter hours, which nearly all real offsets are. Every other draw has a precision of one second.
  */
 public final class ZoneOffsetGenerator extends Generator<ZoneOffset> {
     private static final int QUARTER_SECONDS = 15 * 60;

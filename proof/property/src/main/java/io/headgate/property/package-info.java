@@ -1,7 +1,6 @@
 /**
- * Property-based testing: a test says what holds for all values, and this package looks for values for which it does
- * not, makes them as simple as it can, and prints them as Java. It knows nothing of what it tests; JUnit is all it
- * needs.
+ * Property-based testing. A test states what holds for all values; this package searches for a counterexample, shrinks
+ * it, and prints it as Java. It is independent of the code under test and depends only on JUnit.
  *
  * <pre>{@code
  * @HegelTest
@@ -12,39 +11,41 @@
  * }
  * }</pre>
  *
- * <h2>What it promises</h2>
+ * <p>Start with {@code HegelTest} on a JUnit test, or {@code Hegel} elsewhere. {@code Generators} provides values, and
+ * {@code StateMachine} tests stateful code.
  *
- * The same seed and settings run the same test cases, on every machine. What fails is run again before it is told; what
- * does not fail again is told as {@link io.headgate.property.FlakyFailure flaky}. What is drawn is within the bounds of
- * its generator, shrunk or not. What the body threw is thrown as it is, with the draws as a suppressed exception.
+ * <h2>Guarantees</h2>
  *
- * <h2>What the body of a property has to keep to</h2>
+ * <ul>
+ *   <li>The same seed and settings run the same test cases on every machine.
+ *   <li>A failing case is replayed before it is reported. If it does not fail again, it is reported as a
+ *       {@code FlakyFailure}.
+ *   <li>Every drawn value is within its generator's bounds, also after shrinking.
+ *   <li>The body's exception is rethrown unchanged, with the drawn values attached as a suppressed exception.
+ * </ul>
+ *
+ * <h2>Rules for the body of a property</h2>
  *
  * <ol>
- *   <li>Depend on nothing but what it {@linkplain io.headgate.property.TestCase#draw draws}: no clock, no randomness of
- *       its own, no threads that race, no order of a hash set, nothing an earlier test case left behind. It runs
- *       hundreds of times, on one instance of the test class.
- *   <li>Fail by throwing. What is thrown by one line is one defect.
- *   <li>Draw what it needs rather than {@linkplain io.headgate.property.TestCase#assume assume} it: a test case that is
- *       rejected has tested nothing.
- *   <li>Let pass the {@link java.lang.Error} by which a draw or an assumption leaves it, and draw on its own thread
- *       only.
+ *   <li>Depend only on the values from {@code TestCase.draw}: no clock, other randomness, racing threads, hash set
+ *       order, or state left by an earlier test case. The body runs hundreds of times on one instance of the test
+ *       class.
+ *   <li>Fail by throwing. Exceptions thrown by the same line count as one defect.
+ *   <li>Generate valid values rather than filtering with {@code TestCase.assume}, because a rejected test case tests
+ *       nothing.
+ *   <li>Do not catch the {@link java.lang.Error} with which a draw or an assumption aborts the body, and draw only on
+ *       the body's own thread.
  * </ol>
  *
- * <h2>Where to begin</h2>
+ * <h2>Design notes</h2>
  *
- * {@link io.headgate.property.HegelTest} on a JUnit test, {@link io.headgate.property.Hegel} elsewhere;
- * {@link io.headgate.property.Generators} for values; {@link io.headgate.property.StateMachine} for what has a state.
+ * <p>A test case is the sequence of typed choices behind its draws, and a generator is a function of such choices. One
+ * engine can therefore generate, mutate, optimize, replay, store and shrink sequences without knowing any value type,
+ * as in Hypothesis and Hegel (D. MacIver). {@code Shrinker} explains shrinking, and {@code ChoiceCodec} the format of
+ * stored test cases.
  *
- * <h2>How it works</h2>
- *
- * A test case is the sequence of typed choices that its draws were made of, and a generator a function of such choices.
- * So one engine generates, mutates, climbs, replays, keeps and shrinks sequences without knowing a single type of
- * value: after Hypothesis and Hegel (D. MacIver). The essay on shrinking is in {@code Shrinker}, the format of kept
- * test cases in {@code ChoiceCodec}.
- *
- * <p>The published Hegel binds a native engine. Here a simulator has to own the choice sequence, so that the failing
- * run of a whole cluster shrinks like any other value.
+ * <p>The published Hegel library binds a native engine. This package has its own engine because the simulator must own
+ * the choice sequence, so that the failing run of a whole cluster shrinks like any other value.
  */
 @NullMarked
 package io.headgate.property;

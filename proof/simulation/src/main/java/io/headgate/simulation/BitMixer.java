@@ -1,8 +1,8 @@
 package io.headgate.simulation;
 
 /**
- * Well-mixed 64-bit numbers: the finalizer of SplitMix64 (Steele, Lea and Flood, "Fast Splittable Pseudorandom Number
- * Generators", OOPSLA 2014). Integers only, so equal on every machine.
+ * Mixes the bits of 64-bit numbers with the finalizer of SplitMix64 (Steele, Lea and Flood, "Fast Splittable
+ * Pseudorandom Number Generators", OOPSLA 2014). It uses integers only, so results are the same on every machine.
  */
 final class BitMixer {
     static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;

@@ -1,8 +1,9 @@
 package io.headgate.simulation;
 
 /**
- * An operation of a client and how it ended. Seen from outside: the two ends are in true, simulated time. No two ends
- * in one run have the same order, so that what ended before another began is known even within a nanosecond.
+ * A client's operation and its outcome, as an outside observer records it, with invocation and completion in true
+ * simulated time. No two of these events in a run have the same order number, so their order is known even within one
+ * nanosecond.
  *
  * @param client its number
  * @param invokedNanos when it began, from the run's begin

@@ -26,8 +26,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a scenario under one seed after the other, on all cores, and keeps what fails: the command {@code campaign}.
- * Each run is confined to one thread and shares nothing with the others.
+ * The {@code campaign} command: runs a scenario with successive seeds on all cores, and saves the failures. Each run is
+ * confined to one thread and shares nothing with the others.
  */
 public final class Campaign {
     private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(2);

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a campaign was asked to do.
+ * The command-line options of a campaign.
  *
  * @param scenario name of a class
  * @param duration when to stop

@@ -7,7 +7,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What a campaign has met so far. Guarded by itself: its workers add to it, its main thread reads. */
+/**
+ * The failures and probe counts that a campaign has collected so far. Guarded by its own lock: workers add to it, and
+ * the main thread reads it.
+ */
 final class CampaignResults {
     private final ProbeCounts tally = new ProbeCounts(new TreeMap<>());
     private final Map<String, Found> failures = new LinkedHashMap<>();

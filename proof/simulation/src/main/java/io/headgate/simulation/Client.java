@@ -1,8 +1,8 @@
 package io.headgate.simulation;
 
 /**
- * A client: carries out operations by talking to nodes, one operation at a time. It never crashes. Like a node it sees
- * the world through its environment only.
+ * A simulated client, which performs one operation at a time by exchanging messages with nodes. It never crashes. Like
+ * a node, it accesses the outside world only through its environment.
  *
  * @param <M> the messages
  * @param <O> the operations

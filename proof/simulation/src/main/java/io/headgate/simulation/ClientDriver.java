@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client at work: tells it one operation after the other and takes down how they end. Confined to one run.
+ * Drives one simulated client: invokes its operations one at a time and records their outcomes. Confined to one run.
  *
  * @param <O> the operations
  * @param <R> what they return

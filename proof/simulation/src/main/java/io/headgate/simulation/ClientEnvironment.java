@@ -1,8 +1,8 @@
 package io.headgate.simulation;
 
 /**
- * What a client is given of the world. Each operation it was told to {@link Client#invoke} ends with exactly one of the
- * three calls below; then it is told the next one.
+ * The environment of a simulated client. The client completes each operation passed to {@link Client#invoke} with
+ * exactly one of the three methods below, and then receives the next.
  *
  * @param <M> the messages
  * @param <R> what operations return

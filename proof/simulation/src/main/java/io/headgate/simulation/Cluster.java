@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The whole cluster at one moment, seen from outside: for checks that no node could make by itself.
+ * A view of the whole simulated cluster at one moment, for checks that no single node could make.
  *
  * @param <M> the messages
  */

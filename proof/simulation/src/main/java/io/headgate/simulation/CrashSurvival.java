@@ -3,7 +3,7 @@ package io.headgate.simulation;
 import java.util.random.RandomGenerator;
 
 /**
- * Which unsynced changes outlive a failure. Confined to one run.
+ * Decides which unsynced disk changes survive a failure. Confined to one run.
  *
  * @param seed 0 or 1 lose all; otherwise what decides
  * @param random drawn from in the order of what is asked

@@ -2,7 +2,7 @@ package io.headgate.simulation;
 
 import java.util.function.BooleanSupplier;
 
-/** What a healed cluster must come to. */
+/** The liveness conditions that a cluster must eventually meet after it is healed. */
 @FunctionalInterface
 public interface Demands {
     /**

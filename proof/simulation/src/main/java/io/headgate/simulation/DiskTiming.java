@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Gives a machine's disk its time: how long syncs take. Confined to one run. */
+/** Schedules the completion of a simulated disk's syncs, which determines how long they take. Confined to one run. */
 final class DiskTiming<M> implements SimulatedDisk.Controller {
     private final SimulatedWorld<M> world;
     private final SimulatedHost<M> host;

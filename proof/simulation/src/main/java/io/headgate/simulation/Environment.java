@@ -3,8 +3,8 @@ package io.headgate.simulation;
 import java.util.random.RandomGenerator;
 
 /**
- * All that a node or a client is given of the world. The simulator implements it, and so does a production shell around
- * sockets and clocks; the code behind it does not know which.
+ * The clocks, timers, network and randomness available to a node or client. Both the simulator and a production shell
+ * with real sockets and clocks implement it, and the code that uses it cannot tell which.
  *
  * <p>Confined to the thread that calls the node, as are the callbacks made through it. Nothing here blocks.
  *

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What will happen, soonest first: a binary heap. Of events at the same time those that were added first come first,
- * or, with a seed, any order that the seed gives. Confined to one run.
+ * The pending events of a simulation, earliest first, in a binary heap. Simultaneous events run in insertion order or,
+ * given a seed, in an order derived from it. Confined to one run.
  */
 final class EventQueue<M> {
     private final long scheduleSeed;

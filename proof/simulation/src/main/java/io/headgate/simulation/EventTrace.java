@@ -1,8 +1,6 @@
 package io.headgate.simulation;
 
-/**
- * Takes down everything that happens in a run, in order. Confined to one run.
- */
+/** Receives every event of a simulation run, in order. Confined to one run. */
 interface EventTrace {
     /** For what has no participant or no number. */
     int NOBODY = -1;

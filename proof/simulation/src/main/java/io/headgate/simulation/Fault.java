@@ -1,8 +1,8 @@
 package io.headgate.simulation;
 
 /**
- * One thing that goes wrong in a run, planned before the run begins. Times are simulated nanoseconds from the run's
- * begin. Nodes and clients are numbered as in {@link Environment#self}.
+ * One fault to inject into a run, planned before the run starts. Times are simulated nanoseconds since the start of the
+ * run. Nodes and clients are numbered as in {@link Environment#self}.
  */
 public sealed interface Fault {
     /** Stands for every node and client at one end of a link. */

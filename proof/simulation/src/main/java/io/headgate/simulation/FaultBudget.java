@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a design must survive, and no more: a failure under faults that nothing could survive means nothing. A planned
- * fault that goes beyond is left out.
+ * The most severe combination of faults that a design must survive. A planned fault that would exceed it is skipped,
+ * because a failure under unsurvivable faults proves nothing.
  */
 @FunctionalInterface
 public interface FaultBudget {

@@ -2,7 +2,7 @@ package io.headgate.simulation;
 
 import java.util.List;
 
-/** Lets the faults of a plan happen, and stops them when the core is healed. Confined to one run. */
+/** Injects the faults of a plan, and ends them when the core is healed. Confined to one run. */
 final class FaultInjector<M> {
     private final SimulatedWorld<M> world;
     private final List<SimulatedHost<M>> hosts;

@@ -2,7 +2,9 @@ package io.headgate.simulation;
 
 import java.util.Locale;
 
-/** What can go wrong in a simulated world. Each run has about half of the kinds that its {@link Terms} allow. */
+/**
+ * The kinds of faults that the simulator can inject. Each run uses about half of those that its {@link Terms} allow.
+ */
 public enum FaultKind {
     /** A node's process ends and starts again later; with the power failing, unsynced writes are lost. */
     CRASH,

@@ -19,9 +19,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk in the hand of a test, with the promises of {@link Disk} and no other: the power can be cut before any
- * operation, sectors survive each by itself, and every byte can be changed. The simulator's disk does the same at times
- * that a plan chose.
+ * An in-memory {@link Disk} whose failures a test controls, with only the guarantees of that interface: power can be
+ * cut before any operation, sectors survive independently, and any byte can be corrupted. The simulator's disk does the
+ * same at the times that a plan chooses.
  */
 public final class FragileDisk implements Disk {
     /** Ends the process in the middle of whatever it does. */

@@ -1,6 +1,8 @@
 package io.headgate.simulation;
 
-/** Leaves the code of a node that ends its own process. An error, so that the node does not catch it. */
+/**
+ * Unwinds the stack of a simulated node that exits its own process. It is an error so that the node does not catch it.
+ */
 final class HaltError extends Error {
     private static final long serialVersionUID = 1;
 

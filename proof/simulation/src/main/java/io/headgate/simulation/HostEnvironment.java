@@ -3,8 +3,8 @@ package io.headgate.simulation;
 import java.util.random.RandomGenerator;
 
 /**
- * What every process sees of the world. When the process is over nothing it still asks for happens. Confined to one
- * run.
+ * The simulated {@link Environment} of one process. Once the process has exited, its requests have no effect. Confined
+ * to one run.
  */
 abstract class HostEnvironment<M> implements Environment<M> {
     private static final Timer NONE = () -> {};

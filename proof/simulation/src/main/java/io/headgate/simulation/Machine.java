@@ -3,7 +3,7 @@ package io.headgate.simulation;
 import java.util.List;
 
 /**
- * A state machine without I/O: the same inputs in the same state always give the same effects. {@link MachineNode} runs
+ * A sans-I/O state machine: the same inputs in the same state always produce the same effects. {@link MachineNode} runs
  * one as a node.
  *
  * @param <I> the inputs

@@ -1,9 +1,9 @@
 package io.headgate.simulation;
 
 /**
- * The shell around a {@link Machine}: makes an input of what happens, steps, and carries out the effects in order. A
- * subclass says what the inputs are and how an effect is carried out; an effect that is complete only later, such as a
- * sync, comes back by {@link #step} as another input.
+ * Runs a {@link Machine} as a node: turns each event into an input, steps the machine, and executes the effects in
+ * order. A subclass defines the inputs and how to execute an effect. An effect that completes later, such as a sync, is
+ * reported through {@link #step} as another input.
  *
  * @param <M> the messages
  * @param <I> the machine's inputs

@@ -3,8 +3,8 @@ package io.headgate.simulation;
 import io.headgate.disk.DiskException;
 
 /**
- * A node: user code that sees the world through its {@link NodeEnvironment} only. It is made anew for every start; what
- * is to outlive a crash is on its disk.
+ * A server under simulation: user code that accesses the outside world only through its {@link NodeEnvironment}. It is
+ * recreated at every start, so only what is on its disk survives a crash.
  *
  * <p>All calls come from one thread, one after the other. What a node throws fails the run, but for a
  * {@link DiskException}: that ends the process, as it would end a real one.

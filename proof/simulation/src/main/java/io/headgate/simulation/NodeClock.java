@@ -1,8 +1,8 @@
 package io.headgate.simulation;
 
 /**
- * The clocks of one machine as functions of true time. The monotonic one is linear between changes of rate, and a
- * change keeps what it shows, so it never goes back. Confined to one run.
+ * The monotonic and wall clocks of one simulated machine, as functions of true time. The monotonic clock is linear
+ * between rate changes and continuous across them, so it never goes back. Confined to one run.
  */
 final class NodeClock {
     /** 2026-01-01T00:00:00Z: when every run begins. */

@@ -3,7 +3,7 @@ package io.headgate.simulation;
 import io.headgate.disk.Disk;
 
 /**
- * What a node is given of the world.
+ * The environment of a node, which adds a disk and the ability to halt.
  *
  * @param <M> the messages
  */

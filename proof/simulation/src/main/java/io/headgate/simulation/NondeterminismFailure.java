@@ -3,8 +3,8 @@ package io.headgate.simulation;
 import java.io.Serial;
 
 /**
- * Two runs of one plan were not the same: some code under simulation depends on what is not simulated, such as the real
- * clock, a static field, threads, or the order of a hash table whose keys have no hash code of their own.
+ * Thrown when two runs of one plan differ. Some simulated code depends on something outside the simulation, such as the
+ * real clock, a static field, threads, or the iteration order of a hash table with identity hash codes.
  */
 public final class NondeterminismFailure extends AssertionError {
     @Serial

@@ -1,7 +1,7 @@
 package io.headgate.simulation;
 
 /**
- * How a client's operation ended.
+ * The result of a client's operation: returned, failed or unknown.
  *
  * @param <R> what operations return
  */

@@ -15,8 +15,8 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * Draws plans. The simplest value of every draw is the dull one: fewest nodes, no fault, first in order, now. Every
- * fault and every operation is drawn as an element of a list is, so that each can be taken out by itself.
+ * Generates simulation plans. The simplest value of every choice is the uneventful one: fewest nodes, no fault, first
+ * in order, no delay. Each fault and operation is generated like a list element, so shrinking can remove it on its own.
  *
  * <p>A fault is of a kind that was switched on, half of the time each, and how many there are of a kind is drawn per
  * kind from 1 to 16 on average, and how long they are at most from a 128th of the first phase to all of it, both evenly

@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
-/** How often the probes of some runs were asked, and how often their condition held. Confined to one thread. */
+/**
+ * Counts, over several runs, how often each probe was evaluated and how often its condition held. Confined to one
+ * thread.
+ */
 final class ProbeCounts {
     private final SortedMap<String, Count> counts;
 

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** What the probes of one run said. Confined to it. */
+/** Records the results of the probes of one run. Confined to that run. */
 final class ProbeResults implements Probes {
     /** Violations that are kept of one run; more say no more. */
     private static final int MOST_VIOLATIONS = 20;

@@ -3,8 +3,9 @@ package io.headgate.simulation;
 import java.util.function.Supplier;
 
 /**
- * What must hold, and what should come up at least sometimes, said where it happens. A probe has no effect on the code
- * around it. One name stands for one probe. In production an implementation counts, or does nothing.
+ * Assertions placed in simulated code: conditions that must always hold, and situations that must occur at least
+ * sometimes. A probe has no effect on the surrounding code. Each name identifies one probe. A production implementation
+ * counts them or does nothing.
  */
 public interface Probes {
     /** The condition holds every time. If it does not, the run has failed; it goes on nevertheless. */

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash over all events of a run, and the hash after each of them: so that two runs of one plan can be told to be the
- * same, or where they part. Eight bytes per event. Confined to one run.
+ * A running hash of a simulation's events, kept after each event, which shows whether two runs of a plan are identical
+ * or where they diverge. Eight bytes per event. Confined to one run.
  */
 final class RunFingerprint implements EventTrace {
     private final @Nullable RunFingerprint expected;

@@ -1,7 +1,7 @@
 package io.headgate.simulation;
 
 /**
- * What one run of a scenario was like.
+ * The summary of one simulation run: its number of events, simulated duration, hash and probe counts.
  *
  * @param events how many times a node or a client was called
  * @param simulatedNanos how long it was for those in it

@@ -4,10 +4,10 @@ import io.headgate.property.Generator;
 import java.util.List;
 
 /**
- * A system under test and what is asked of it. A scenario is made anew for every run and may keep state for its checks;
- * it is confined to the run's thread. A run has two phases: for {@link Terms#safety} operations and faults; then some
- * nodes, the core, are healed while the others stay as broken as they are, and within {@link Terms#liveness} the
- * {@link #demandedOperations} must be done and the {@link #demands} met.
+ * A simulation test: the system under test, its workload and its checks. A scenario is created for each run and may
+ * keep state for its checks; it is confined to the run's thread. A run has two phases. For {@link Terms#safety} it
+ * executes operations and faults. Then some nodes, the core, are healed while the others stay broken, and within {@link
+ * Terms#liveness} the {@link #demandedOperations} must complete and the {@link #demands} must be met.
  *
  * @param <M> the messages
  * @param <O> the clients' operations

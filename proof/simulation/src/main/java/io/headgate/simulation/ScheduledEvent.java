@@ -4,7 +4,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that will happen: a message arrives, or a task runs. Confined to one run.
+ * A future event of a simulation: a message delivery or a task. Confined to one run.
  *
  * <p>One class for all kinds, with fields that only some of them use: a run has up to millions of these, and the
  * queue's comparisons stay monomorphic.

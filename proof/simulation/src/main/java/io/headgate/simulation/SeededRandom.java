@@ -2,7 +2,7 @@ package io.headgate.simulation;
 
 import java.util.random.RandomGenerator;
 
-/** SplitMix64 from a given seed. Confined to one thread. */
+/** A SplitMix64 random number generator with a given seed. Confined to one thread. */
 final class SeededRandom implements RandomGenerator {
     private long state;
 

@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk of one node: names of files as they are seen, as they are durable, and the changes between. After a power
- * failure the first few of those changes have happened, in order, as with the journals of ext4 and XFS. Outlives the
- * node's processes. Confined to one run.
+ * The simulated disk of one node: the visible file names, the durable ones, and the unsynced changes between them.
+ * After a power failure some prefix of those changes has taken effect, as with the journals of ext4 and XFS. It
+ * outlives the node's processes. Confined to one run.
  */
 final class SimulatedDisk implements Disk {
     /** What a disk does not decide itself. */

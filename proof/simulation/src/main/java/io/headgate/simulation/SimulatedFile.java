@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
- * What a file holds: once as those who read it see it, once as it is on the disk, and the changes between the two.
- * Knows neither names nor time. Confined to one run.
+ * The contents of a simulated file: the visible bytes, the durable bytes, and the unsynced changes between them. It
+ * knows neither its name nor the time. Confined to one run.
  *
  * <p>The changes since the last sync may be on the disk or not, sector by sector: a page cache writes back pages, each
  * as it is at that moment. So after a power failure a sector holds what it held after the first few of the changes that

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** A machine of the world: what stays of a node or a client while its processes come and go. Confined to one run. */
+/** A simulated machine: the state of a node or client that outlives its processes. Confined to one run. */
 final class SimulatedHost<M> {
     /** Takes what arrives. */
     @FunctionalInterface

@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Where messages go: what is cut, slow or lost now. Knows no messages, only their numbers. Confined to one run.
+ * Decides whether each simulated message is delivered, delayed or lost, given the current network faults. It sees only
+ * message numbers, not contents. Confined to one run.
  *
  * <p>Every message takes the base delay, and up to the jitter more. What befalls it besides comes from the faults that
  * are active when it is sent; a link that is cut when it arrives loses it, too. All of it is a function of the plan,

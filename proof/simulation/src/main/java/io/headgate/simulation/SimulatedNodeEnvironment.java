@@ -2,7 +2,7 @@ package io.headgate.simulation;
 
 import io.headgate.disk.Disk;
 
-/** What a node's process sees of the world. Confined to one run. */
+/** The simulated {@link NodeEnvironment} of one node process. Confined to one run. */
 final class SimulatedNodeEnvironment<M> extends HostEnvironment<M> implements NodeEnvironment<M> {
     private final Disk disk;
 

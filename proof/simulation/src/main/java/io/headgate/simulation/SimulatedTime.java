@@ -2,7 +2,7 @@ package io.headgate.simulation;
 
 import java.util.Locale;
 
-/** Simulated times as people read them. */
+/** Formats simulated times for reports. */
 final class SimulatedTime {
     static final long NANOS_PER_MICRO = 1_000;
     static final long NANOS_PER_MILLI = 1_000_000;

@@ -4,8 +4,8 @@ import io.headgate.disk.DiskException;
 import java.util.List;
 
 /**
- * Machines, time and network: takes the events one by one and lets them happen. Knows neither phases nor faults nor
- * what the nodes are for. Confined to one run.
+ * The simulator's event loop: holds the machines, the time and the network, and executes events one at a time. It knows
+ * nothing of phases, faults or the purpose of the nodes. Confined to one run.
  */
 final class SimulatedWorld<M> {
     /** After this a process that ended by itself is started again. */

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Runs scenarios: within a property, so that what fails is made small. */
+/** Runs a scenario inside a property test, so that a failing run is shrunk. */
 public final class Simulation {
     private Simulation() {}
 

@@ -3,8 +3,8 @@ package io.headgate.simulation;
 import java.io.Serial;
 
 /**
- * A run in which something was that must not be. The stack trace is that of the first probe or check that failed, so
- * that two runs with the same defect are known to have the same.
+ * Thrown when a run violates a probe or check. The stack trace is that of the first violation, so two runs with the
+ * same defect are recognized as such.
  */
 public final class SimulationFailure extends AssertionError {
     @Serial

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * All that is left to chance in a run, decided before it begins. A run is a function of its plan and its scenario:
- * nothing is drawn while it is under way, so taking a fault or an operation out of a plan leaves the rest what it was,
- * however much more or less happens then. That is what makes plans shrink well.
+ * All random decisions of a run, made before it starts. A run is a function of its plan and scenario, and nothing is
+ * generated while it executes. Removing a fault or an operation therefore leaves the rest of the plan unchanged,
+ * however differently the run then goes, which is why plans shrink well.
  *
  * @param nodes how many nodes
  * @param clients how many clients

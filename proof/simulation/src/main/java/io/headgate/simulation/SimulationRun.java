@@ -7,8 +7,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a scenario under a plan: puts the world together, lets it happen in two phases, and asks the scenario what
- * it thinks of it. Confined to one thread.
+ * One run of a scenario under a plan: builds the simulated world, runs the safety and liveness phases, and has the
+ * scenario check the result. Confined to one thread.
  */
 final class SimulationRun<M, O, R> implements Cluster<M> {
     private final Scenario<M, O, R> scenario;

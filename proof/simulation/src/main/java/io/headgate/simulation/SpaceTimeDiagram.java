@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run as a space-time diagram in text: a lane per node and client, time going down, a line per event with an arrow
- * for a message that arrives. Lines have at most 100 columns. Confined to one thread.
+ * Renders a run as a space-time diagram in text: one lane per node and client, time running down, and one line per
+ * event, with an arrow for a delivered message. Lines have at most 100 columns. Confined to one thread.
  *
  * <pre>
  *     1.000  │────>│     │     write 3

@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.function.IntUnaryOperator;
 
 /**
- * How large a scenario's world is, how long it lasts, and what may go wrong in it. Immutable: every method that changes
- * something gives new terms.
+ * The parameters of a scenario: cluster size, durations and permitted faults. Immutable: every modifying method returns
+ * a new instance.
  */
 public final class Terms {
     /** More participants than this have no bit in {@link Fault.Partition#side}. */

@@ -1,6 +1,6 @@
 package io.headgate.simulation;
 
-/** What a line of a trace is about. */
+/** The type of an event in a simulation trace. */
 enum TraceKind {
     SEND,
     DELIVER,

@@ -3,7 +3,7 @@ package io.headgate.simulation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Keeps the events of a run themselves, for telling it. Confined to one run. */
+/** Stores the events of a run for its failure report. Confined to one run. */
 final class TraceRecorder implements EventTrace {
     /** A run longer than this is told up to here. */
     static final int MOST_EVENTS = 200_000;

@@ -1,20 +1,23 @@
 /**
- * Deterministic simulation: one thread runs a whole cluster, its clocks, network and disks, and whatever goes wrong
- * with them.
+ * Deterministic simulation testing: one thread runs a whole cluster with its clocks, network and disks, and injects
+ * faults into them.
  *
- * <p>A {@link io.headgate.simulation.Scenario} says what the nodes and clients are, what may go wrong and what must
- * hold. {@link io.headgate.simulation.Simulation#run} runs it under a plan drawn from a property's test case, twice,
- * and fails if something did not hold or if the two runs were not the same; the property then makes the plan small.
- * {@link io.headgate.simulation.Campaign} does that for hours on all cores.
+ * <p>A {@code Scenario} defines the nodes and clients, the permitted faults and the checks. {@code Simulation.run}
+ * generates a plan from a property's test case and runs the scenario twice under it. It fails if a check fails or the
+ * two runs differ, and the property then shrinks the plan. {@code Campaign} does the same for hours on all cores.
  *
- * <p>Code under simulation sees the world through {@link io.headgate.simulation.NodeEnvironment} and its
- * {@link io.headgate.disk.Disk} only, and these are meant to be implemented over real sockets and files just so. It
+ * <h2>Rules for simulated code</h2>
+ *
+ * <p>Simulated code accesses the outside world only through {@code NodeEnvironment} and its {@link
+ * io.headgate.disk.Disk}. Both interfaces are designed to be implemented on real sockets and files as well. The code
+ * must:
+ *
  * <ol>
- *   <li>starts no thread and waits for nothing: what takes time comes back as a call;
- *   <li>asks no clock, random source or hash code of its own, and keeps nothing in static fields;
- *   <li>goes through collections in an order of their own: lists, tree maps, linked hash maps. The order of
- *       {@code Map.of} and {@code Set.of} is another one in every JVM, which two runs in one JVM do not show;
- *   <li>sends immutable messages whose {@code toString} says what they are: records.
+ *   <li>Start no thread and never block. Slow operations complete through callbacks.
+ *   <li>Use no other clock or random source, depend on no identity hash code, and keep no state in static fields.
+ *   <li>Iterate only over collections with a defined order: lists, tree maps, linked hash maps. The order of
+ *       {@code Map.of} and {@code Set.of} differs between JVMs, which two runs in one JVM do not reveal.
+ *   <li>Send immutable messages with a descriptive {@code toString}, such as records.
  * </ol>
  */
 @NullMarked

@@ -4,8 +4,9 @@ import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * The real programs that tests start. {@code ./verify} installs them with {@code tools/counterparts}, puts them on the
- * {@code PATH}, and lists those that it could not install in {@code HEADGATE_SKIP_MISSING}.
+ * Skips tests whose external programs, such as etcd or nginx, are not installed. {@code ./verify} installs the programs
+ * with {@code tools/counterparts}, puts them on the {@code PATH}, and lists those that it could not install in {@code
+ * HEADGATE_SKIP_MISSING}.
  */
 public final class Counterparts {
     private Counterparts() {}

@@ -8,9 +8,9 @@ import java.net.ServerSocket;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Ports of loopback for servers that are told theirs: a configuration file has no way to say "any". Each is given once,
- * as it is free until its server has begun, which may be after the next one was looked for. None is one of those that
- * the kernel gives to outgoing connections, which could take it while its server is down. Thread-safe.
+ * Allocates loopback ports for test servers whose configuration must name a specific port. Each port is handed out
+ * once, because it stays free until its server starts, which may be after the next allocation. None is in the kernel's
+ * ephemeral range, where an outgoing connection could take it while its server is down. Thread-safe.
  */
 public final class FreePorts {
     /** None is lower. */

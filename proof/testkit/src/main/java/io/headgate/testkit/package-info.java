@@ -1,7 +1,7 @@
 /**
- * Support for the tests of all modules: ports that no concurrent test takes ({@link io.headgate.testkit.FreePorts}),
- * the real programs that tests start ({@link io.headgate.testkit.Counterparts}), and the size and seed of searches at
- * the current level of {@code ./verify} ({@link io.headgate.testkit.TestLevel}).
+ * Support for the tests of all modules: ports that no concurrent test takes ({@code FreePorts}), skipping of tests
+ * whose external programs are not installed ({@code Counterparts}), and the size and seed of searches at the current
+ * level of {@code ./verify} ({@code TestLevel}).
  */
 @NullMarked
 package io.headgate.testkit;

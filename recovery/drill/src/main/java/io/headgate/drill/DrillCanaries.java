@@ -29,8 +29,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the services of a plan from where this program runs, while one of its runs goes on: best at a third site.
- * Confined to one thread.
+ * Runs a canary for each service of a plan during a drill, from the machine that runs this program, ideally at a third
+ * site. Confined to one thread.
  */
 final class DrillCanaries implements AutoCloseable {
     /** Probes that clients may take before a run until they are served. */

@@ -54,8 +54,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Begins runs, goes on with them, and says what came of them: for commands, demos and tests. Confined to one thread,
- * which may be interrupted: then nothing new begins, and somebody can {@link #resume} the run.
+ * Starts and resumes drill runs and produces their reports; the entry point for commands, demos and tests. Confined to
+ * one thread. If that thread is interrupted, no new step starts, and another process can {@link #resume} the run.
  */
 public final class DrillCoordinator {
     private final Environment around;

@@ -3,7 +3,7 @@ package io.headgate.drill;
 import io.headgate.configuration.error.Attempt;
 import io.headgate.fleet.leader.LeaderLease;
 
-/** Interrupts the thread that has made it when the thread's turn is taken away. Confined to that thread. */
+/** Interrupts the thread that created it when that thread's drill lease is revoked. Confined to that thread. */
 public final class LeaseLossInterrupter implements AutoCloseable {
     private final LeaderLease turn;
     private final Thread evicted = Thread.currentThread();

@@ -30,9 +30,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Practises the plans that somebody has {@linkplain DrillStore#schedule scheduled}: moves a small share of the clients
- * at the time that the plan says, and has them back when a journey fails. When every node dies they come back, too: the
- * configuration itself says how long they are away.
+ * Runs the partial failovers of {@linkplain DrillStore#schedule scheduled} plans: moves a small share of clients at the
+ * planned time, and moves them back if a synthetic check fails. The clients also return if every node dies, because the
+ * configuration itself limits how long they are away.
  */
 public final class PracticeController implements SingletonController<PracticeController.Decision> {
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(10);

@@ -19,7 +19,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a run would do, without doing it.
+ * A dry run of a drill: the steps in the order in which they would start, and the expected duration.
  *
  * @param lines in the order in which steps begin; those of one group may run at once
  * @param expectedMillis the whole of it, from earlier runs; null: some steps have never been done

@@ -7,7 +7,7 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an action has done.
+ * The result of a successful data store action, such as a fence or a promotion, with its evidence.
  *
  * @param wasDone whether it was found done, by an earlier call, so that this one changed nothing
  * @param position how far the site has come; what that means, each action says. Null where it is not known

@@ -11,7 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How programs are run where a server is, as the user that the server runs as.
+ * Runs programs on a database server's machine as the server's user, through a command prefix such as {@code ssh} or
+ * {@code runuser}.
  *
  * @param by words before each command: none where this process has the right machine and user already, {@code runuser
  *     -u postgres --}, or {@code ssh postgres@db-east}. After {@code ssh} the command is quoted for the shell that

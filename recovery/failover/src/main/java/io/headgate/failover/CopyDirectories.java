@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The folders in which copies of a data store live, each with the process that made it in its name: so what a crash has
- * left is told from what is in use.
+ * Creates and removes the directories that hold copies of a data store. Each name contains the process that created it,
+ * which distinguishes the leftovers of a crash from copies in use.
  *
  * @param name the data store's
  * @param folder where they are

@@ -3,7 +3,7 @@ package io.headgate.failover;
 import java.time.Duration;
 
 /**
- * What a copy would take.
+ * The estimated size and duration of copying a data store for a rehearsal, and the free disk space for it.
  *
  * @param bytes its size
  * @param freeBytes room where it would go

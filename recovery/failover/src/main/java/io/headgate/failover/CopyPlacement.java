@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Where a copy lives, and who can reach it.
+ * The directory, network namespace and listen address for a copy of a data store.
  *
  * @param folder for its files; the copy makes a folder of its own there
  * @param within words before a command that run it in a network namespace, such as {@code ip netns exec drill}; none

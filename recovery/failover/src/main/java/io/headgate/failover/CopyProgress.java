@@ -1,7 +1,7 @@
 package io.headgate.failover;
 
 /**
- * How far a copy is.
+ * The progress of copying a data store, in bytes.
  *
  * @param totalBytes as estimated; {@code bytes} may become more than that
  */

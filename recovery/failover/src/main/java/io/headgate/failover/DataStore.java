@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Something that keeps a service's data at several sites, of which one takes the writes. Blocking, for virtual threads;
- * may be called from any thread.
+ * A database or other store that is replicated across sites, of which one accepts writes, and the operations that fail
+ * it over. Blocking, for virtual threads; thread-safe.
  *
  * <p>Whoever fails over may die at any point, and another process goes on. So each action may be repeated, by whomever:
  * {@link ActionResult#wasDone} says that there was nothing left to do. Actions that decide who writes carry an

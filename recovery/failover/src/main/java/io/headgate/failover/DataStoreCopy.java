@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.UnaryOperator;
 
-/** A writable copy of a site's data, which is served until it is closed. May be used from any thread. */
+/** A disposable, writable copy of a site's data, which is served until it is closed. Thread-safe. */
 public interface DataStoreCopy extends AutoCloseable {
     /** What the site had come to when it was copied. */
     ReplicationPosition position();

@@ -12,7 +12,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** How a data store is reached, at each of its sites. Immutable; valid once it is made. */
+/** Specifies the kind of a data store and how to reach it at each site. Immutable; validated on construction. */
 public sealed interface DataStoreSpec {
     /** Where the data store is. */
     List<String> sites();

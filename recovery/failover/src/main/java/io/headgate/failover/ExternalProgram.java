@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A program that is run to its end. No shell reads its words.
+ * An external program to run to completion, with its input and time limit. No shell interprets its arguments.
  *
  * @param what it does, for people: {@code east: stopping PostgreSQL}
  * @param environment variables besides those of this process

@@ -20,7 +20,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Headgate's store knows of one data store, below {@code /headgate/datastore/NAME/}. May be used from any thread.
+ * Keeps the failover state of one data store in Headgate's store, below {@code /headgate/datastore/NAME/}: the writing
+ * site, its epoch and the fencing agents' leases. Thread-safe.
  *
  * <ul>
  *   <li>{@code writer}: a {@link WriterAssignment}.

@@ -3,7 +3,7 @@ package io.headgate.failover;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@code PostgresFencingAgent} does next, from what it sees. Stateless; time is an argument.
+ * Decides the next action of a PostgreSQL fencing agent from its observations. Stateless; time is an argument.
  *
  * <p>What must hold: a server takes writes only while its site's key is in the store, and there is one such key at
  * most. The right to write ends on the server's machine, by {@link WritePermit#untilNanos}, before it ends in the

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A PgBouncerSpec instance in front of a data store.
+ * The address, admin login and configuration file of a PgBouncerSpec instance in front of a data store.
  *
  * @param login a user in {@code admin_users}; its database is {@code pgbouncer}
  * @param databases the entries of {@code [databases]} that lead to the data store; may include {@code *}

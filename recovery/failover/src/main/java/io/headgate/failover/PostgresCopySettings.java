@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * How copies of a PostgreSQL are made on this machine.
+ * Configures how rehearsal copies of a PostgreSQL server are made on this machine.
  *
  * @param programs the folder with {@code pg_basebackup} and {@code postgres} here, of the servers' major version
  * @param machine how programs are run here; PostgreSQL refuses to run as root

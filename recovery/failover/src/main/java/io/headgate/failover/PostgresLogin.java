@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A role of a PostgreSQL.
+ * The role, database, password file and CA for connections to a PostgreSQL server.
  *
  * <p>Who only looks needs a member of {@code pg_monitor}. Who fails over has to be a superuser, or needs {@code
  * pg_checkpoint} (from PostgreSQL 15 on) and the right to execute {@code pg_promote}. Who copies needs {@code

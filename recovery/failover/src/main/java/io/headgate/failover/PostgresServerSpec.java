@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A PostgreSQL server, version 13 or later.
+ * The addresses, directories and control commands of a PostgreSQL server, version 13 or later.
  *
  * @param host the address that Headgate connects to
  * @param internalHost the address that other servers and PgBouncerSpec connect to; usually {@code host}

@@ -1,8 +1,8 @@
 package io.headgate.failover;
 
 /**
- * How far a data store has come, in its own words, such as {@code 1:0/3000148:757}. Only the store that has given it
- * can compare it. May be kept as text and used by another process.
+ * An opaque replication position of a data store, such as {@code 1:0/3000148:757}. Only the data store that returned it
+ * can compare it. It may be stored as text and used by another process.
  */
 public record ReplicationPosition(String text) {
     /** Longer than any store needs; it is kept in journals. */

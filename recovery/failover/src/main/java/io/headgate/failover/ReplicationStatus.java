@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a data store stands at a site.
+ * The role, replication position and lag of a data store at one site.
  *
  * @param position how far it has come; null if it cannot be asked
  * @param lag how far it is behind the site that takes writes; null where that is not known, or makes no sense

@@ -3,7 +3,8 @@ package io.headgate.failover;
 import java.util.Locale;
 
 /**
- * What a data store of {@link DataStoreSpec.Commands} does, by a command for each.
+ * The operations of a {@link DataStoreSpec.Commands} data store, each of which is implemented by a user-defined
+ * command.
  *
  * <p>A command is told what to do by variables: {@code HEADGATE_STORE} is the data store's name, {@code
  * HEADGATE_ACTION} the {@link #word}, {@code HEADGATE_SITE} the site; the others stand with each action. It answers by

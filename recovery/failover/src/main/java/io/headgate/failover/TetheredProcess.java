@@ -12,8 +12,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A program that serves for as long as this process keeps its input open. When the process dies, however that happens,
- * the system closes the input, and the program ends and cleans up. May be used from any thread.
+ * A child process that runs as long as this process keeps its standard input open. When this process dies, for any
+ * reason, the operating system closes the pipe, and the child cleans up and exits. Thread-safe.
  */
 public final class TetheredProcess implements AutoCloseable {
     /** Of what a program says, this many lines wait to be read; it has a few to say at the beginning. */

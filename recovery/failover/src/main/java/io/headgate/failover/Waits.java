@@ -7,7 +7,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Waits for what only shows when it is looked at. Stateless. */
+/**
+ * Blocking helpers of data store actions: polls a condition until a timeout, pauses, and runs tasks concurrently.
+ * Stateless.
+ */
 public final class Waits {
     private static final Duration MIN_PAUSE = Duration.ofMillis(50);
     private static final Duration MAX_PAUSE = Duration.ofSeconds(1);

@@ -4,7 +4,7 @@ import io.headgate.failover.DataStoreException.Kind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who takes the writes of a data store, by decision of whoever fails over. Immutable.
+ * Records which site of a data store accepts writes, and the epoch of the failover that decided it. Immutable.
  *
  * <p>In one epoch writes end once and begin once. So a process that was stopped in the middle of a failover, and wakes
  * up when all is over, cannot take anything back.

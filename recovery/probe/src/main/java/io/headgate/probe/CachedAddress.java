@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client believes of a name, as operating systems and browsers do: an answer of DNS holds for its time to live,
- * whether or not anybody answers there. Immutable.
+ * A canary client's cached DNS answer. As in operating systems and browsers, it is used until its TTL expires, even if
+ * the address does not respond. Immutable.
  *
  * @param found null: nothing yet
  * @param untilNanos monotonic; of no meaning without an answer

@@ -28,8 +28,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that write and read through a service's front door, and a file that says what they met. Any thread may use
- * it.
+ * Runs synthetic clients that periodically write and read through a service's proxy, and logs each result to a file.
+ * Thread-safe.
  *
  * <p>A probe begins when its time has come, whether or not the one before it is over: a service that hangs for ten
  * seconds has ten probes waiting, as it has clients.

@@ -19,7 +19,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What a canary has written down. Immutable.
+ * The parsed contents of a canary's log file: its probes and audits. Immutable.
  *
  * @param service its name
  * @param startedAt the wall time of the log's beginning, from which the probes count

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The canary's log as a file: one object of JSON a line, each written at once, so that a reader sees whole lines and a
- * process that dies leaves all but its last one. Guarded by itself.
+ * Appends to the canary's log file, one JSON object per line. Each line is written in one call, so readers see complete
+ * lines and a crash loses at most the last one. Guarded by this object's lock.
  *
  * <p>There are three kinds of lines. One with {@code version} begins what one process has written, and whoever goes on
  * with the file begins with another; those with {@code probe} and {@code audit} count their milliseconds from it.

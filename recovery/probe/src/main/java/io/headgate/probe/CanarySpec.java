@@ -5,8 +5,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a canary does each time. In {@code write} and {@code read}, {@code ${id}} stands for the id of what is written,
- * which nobody has used before: letters, digits and hyphens.
+ * Configures a canary: its write and read requests, the probe interval and the number of clients. In {@code write} and
+ * {@code read}, {@code ${id}} is replaced by a unique id of letters, digits and hyphens.
  *
  * @param name the service's, for the log; {@code [A-Za-z0-9_.-]{1,64}}
  * @param write leaves the id in the service; it is acknowledged when the answer is as expected; within 30 s at most

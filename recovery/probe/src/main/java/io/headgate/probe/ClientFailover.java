@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one client got from the old site to the new one. A success counts when the client has its answer: one that the
- * front door held for ten seconds made it wait for ten. Immutable.
+ * The transition of one canary client from the old site to the new one. A success is timed when the client receives the
+ * response, so a request that the proxy held for ten seconds counts as ten seconds of waiting. Immutable.
  *
  * @param lastAtOld its last success at the old site; null if it had none
  * @param steadyAtNew the first of a row of successes at the new site behind that; null if there is none

@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How long clients had errors, slow answers, or could only read. Time is counted in the intervals of probes, and the
- * worst that any client met in one is what that one was like.
+ * The time during which canary clients saw errors, slow responses or read-only service. Time is counted in probe
+ * intervals, and each interval is classified by the worst result of any client.
  */
 record DegradedSeconds(double failed, double slow, double readOnly) {
     private enum Service {

@@ -8,7 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What a drill knows of a service's move from one site to another, and a log of the canary does not.
+ * The facts about a failover that a canary log lacks and the drill supplies: the two sites, their addresses and the end
+ * time of each phase.
  *
  * @param from the old site
  * @param to the new one

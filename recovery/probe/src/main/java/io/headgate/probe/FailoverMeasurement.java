@@ -10,7 +10,8 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a service's move to another site cost its clients, as a canary's log has it.
+ * The impact of a failover on a service's clients, computed from a canary log: recovery time (RTO), lost writes and
+ * outages.
  *
  * @param clients how each fared
  * @param rtoMillis of the client that waited longest, from its last success at the old site to the first steady one at

@@ -1,6 +1,6 @@
 package io.headgate.probe;
 
-/** What a failover's time is spent on, in this order. */
+/** The phases into which a failover's recovery time is divided, in order. */
 public enum FailoverPhase {
     /** Until somebody, or something, knew. */
     DETECT,

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Where the host of a URL is, asked anew each time. Any thread. */
+/** Resolves the host of a probe's URL to addresses, without caching. Thread-safe. */
 final class HostResolver {
     /** About what resolvers wait before they ask the next server. */
     private static final Duration SERVER_PATIENCE = Duration.ofMillis(500);

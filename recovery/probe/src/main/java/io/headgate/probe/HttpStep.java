@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.SequencedMap;
 
 /**
- * One request, and what is expected of its answer. In the URL, the fields, the body and the expectations {@code
- * ${name}} stands for a value: one that an earlier step took, or one that the journey is given. With two dollar signs
- * it stands for itself, with one. Redirects are answers as any other: a step says where it goes.
+ * One request of a synthetic check, and the expectations for its response. In the URL, headers, body and expectations,
+ * {@code ${name}} refers to a value that an earlier step extracted or that was passed to the journey. A doubled dollar
+ * sign escapes the reference. Redirects are not followed: each step names its own URL.
  *
  * @param name for people, such as "log in"
  * @param url with {@code http://} or {@code https://}, and a host that is written out: no value says who is asked

@@ -3,8 +3,8 @@ package io.headgate.probe;
 import java.util.List;
 
 /**
- * What came of one step, for people. Values that the journey was given are hidden in it, and so are cookies and
- * Authorization.
+ * The human-readable result of one step of a synthetic check. The values passed to the journey, cookies and the
+ * Authorization header are redacted.
  *
  * @param name the step's
  * @param outcome whether it went as expected

@@ -24,7 +24,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** One user: takes steps, and remembers what their answers say, cookies too. Confined to one thread. */
+/**
+ * Runs HTTP steps as one user session, keeping cookies and the values extracted from responses. Confined to one thread.
+ */
 final class HttpStepRunner {
     /** Enough to see what is wrong, and small enough for a report. */
     private static final int MAX_SHOWN = 1_000;

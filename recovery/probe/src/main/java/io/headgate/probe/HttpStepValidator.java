@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a step may have written in it. Stateless. */
+/** Validates the method, URL, headers and value references of an HTTP step. Stateless. */
 final class HttpStepValidator {
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9!#$%&'*+.^_`|~-]{1,256}");
     private static final Pattern URL = Pattern.compile("(?<origin>https?://[^/?#]+)[^#]*");

@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a user does with a service, as steps of HTTP that go on from one another.
+ * A synthetic check: a sequence of HTTP steps that imitates a user, in which later steps use values from earlier
+ * responses.
  *
  * @param name for people
  * @param given names of values that whoever runs it has to know, such as a password; results do not show them

@@ -3,7 +3,7 @@ package io.headgate.probe;
 import java.util.List;
 
 /**
- * What came of a journey.
+ * The result of running a synthetic check ({@link Journey}), with one entry per step.
  *
  * @param journey its name
  * @param steps one for each of its steps, in their order

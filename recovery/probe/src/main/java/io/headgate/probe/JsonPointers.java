@@ -6,7 +6,7 @@ import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Values in JSON by their place (RFC 6901). Stateless. */
+/** Validates and evaluates JSON Pointers (RFC 6901). Stateless. */
 final class JsonPointers {
     static final JsonMapper JSON = new JsonMapper();
 

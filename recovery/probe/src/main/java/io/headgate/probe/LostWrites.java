@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Finds the writes that were acknowledged and did not come along. Stateless. */
+/** Finds the acknowledged writes in a canary log that are missing after a failover. Stateless. */
 final class LostWrites {
     private LostWrites() {}
 

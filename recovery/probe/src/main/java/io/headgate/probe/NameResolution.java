@@ -3,7 +3,9 @@ package io.headgate.probe;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/** Who says where a name is. */
+/**
+ * Selects how probes resolve host names: with the system resolver, with specific name servers, or to one fixed address.
+ */
 public sealed interface NameResolution {
     /** This machine's hosts file and name servers. */
     record OfMachine() implements NameResolution {}

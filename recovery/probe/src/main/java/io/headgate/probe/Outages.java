@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the times in which a client was not served. Stateless. */
+/** Finds the periods in a canary log during which all probes of a client failed. Stateless. */
 final class Outages {
     private Outages() {}
 

@@ -28,8 +28,8 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request on a connection of its own, to an address that is given and by the name that the URL has, and its whole
- * answer. Confined to one thread, which it blocks until the deadline at most: then the connection is closed under it.
+ * Sends one HTTP request on a new connection to a given address, using the URL's host name, and reads the complete
+ * response. Confined to one thread, which it blocks until the deadline at most; the connection is then closed.
  */
 final class PinnedHttpExchange {
     /** A page of a shop has less; who answers with more is not to fill the memory of a canary. */

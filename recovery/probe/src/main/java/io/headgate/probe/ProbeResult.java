@@ -3,7 +3,7 @@ package io.headgate.probe;
 import io.headgate.pki.AddressText;
 
 /**
- * One probe of a client: a write and a read.
+ * The logged result of one probe by a canary client, which consists of a write and a read.
  *
  * @param client who: {@code asking} asks DNS each time, {@code keeping-1} and so on keep an address
  * @param id what was written, whether or not anybody got it

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** Whom a client trusts, read when it first speaks TLS. Guarded by itself. */
+/** Lazily loads the CAs that a probe trusts, when it first uses TLS. Guarded by this object's lock. */
 final class ProbeTrust {
     private final Path authority;
     private @Nullable SSLContext context;

@@ -1,6 +1,9 @@
 package io.headgate.probe;
 
-/** What an answer has to be like. Texts may have {@code ${name}} in them, and are compared as they are. */
+/**
+ * An assertion about the status, a header or the body of an HTTP step's response. Texts may contain {@code ${name}} and
+ * are compared literally.
+ */
 public sealed interface ResponseExpectation {
     /**
      * The status is within these, both included. A step without such an expectation wants 200 to 399.

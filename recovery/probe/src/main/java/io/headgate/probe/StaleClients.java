@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds clients that go to an address when DNS has given it up for longer than its time to live. The client that asks
- * each time says when that was. Stateless.
+ * Finds canary clients that still use an address more than one TTL after DNS stopped returning it. The client that
+ * resolves the name for every probe shows when that happened. Stateless.
  */
 final class StaleClients {
     private StaleClients() {}

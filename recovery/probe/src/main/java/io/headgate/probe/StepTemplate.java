@@ -7,7 +7,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Text in which {@code ${name}} stands for a value. Stateless. */
+/** Substitutes values for the {@code ${name}} references in the text of an HTTP step. Stateless. */
 final class StepTemplate {
     /** What names of values look like. */
     static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,63}");

@@ -1,6 +1,6 @@
 package io.headgate.probe;
 
-/** Where a value stands in an answer. */
+/** Specifies where to extract a value from an HTTP response: a header, the body text or a JSON Pointer. */
 public sealed interface ValueExtractor {
     /**
      * In a field.

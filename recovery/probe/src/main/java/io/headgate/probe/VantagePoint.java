@@ -4,7 +4,7 @@ import io.headgate.pki.TrustedCas;
 import java.nio.file.Path;
 
 /**
- * Where a client stands.
+ * The network view of a probing client: how it resolves names and which CAs it trusts.
  *
  * @param names whom it asks where a name is
  * @param authority a PEM file of whom it trusts, or {@link TrustedCas#SYSTEM}; read at the first use of https

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.OptionalInt;
 
 /**
- * What became of an application.
+ * The start-up result of a sandboxed application: whether it became ready, its exit code and the end of its log.
  *
  * @param name the application's
  * @param ready whether its check has succeeded

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What an application said last, and what it says that it lacks.
+ * The last lines of a sandboxed application's log, and the environment variables that they report as missing.
  *
  * @param text whole lines
  */

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Where a file system is seen, by {@code /proc/self/mountinfo}. */
+/** A mounted file system, as listed in {@code /proc/self/mountinfo}. */
 record MountPoint(Path path, String type) {
     /** Those on which an overlay can stand, and that hold files of people. What the kernel makes up is none. */
     private static final Set<String> OF_FILES = Set.of(

@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * How the files of this machine look in a bubble: all are there, and what is written to them stays there. Each folder
- * is the lower layer of an overlay whose upper one is the bubble's. An overlay has inodes of its own, so that sockets
- * and pipes below it lead to nobody: a database that listens at {@code /run/postgresql} is not reached.
+ * Builds a sandbox's file system, in which all of this machine's files are visible and writes stay in the sandbox. Each
+ * directory is the lower layer of an overlay whose upper layer belongs to the sandbox. An overlay has its own inodes,
+ * so sockets and pipes below it are disconnected: a database that listens in {@code /run/postgresql} is unreachable.
  *
  * <p>The folders and links that lead to overlays are made here, in {@link SandboxDirectory#root}; what is mounted there
  * is a table in the form of fstab, for one call of {@code mount} in the bubble. Where a file system is mounted

@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names that this machine's {@code /etc/hosts} binds to other addresses than they have after the failover. In a bubble
- * that file is another one, so the rehearsal would not meet them, and the failover would.
+ * Finds names that this machine's {@code /etc/hosts} pins to addresses other than those they have after the failover. A
+ * sandbox has its own hosts file, so these entries would affect the failover but not the rehearsal.
  */
 final class PinnedNames {
     private PinnedNames() {}

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** How names are looked up in the bubble: by its own resolver, whatever this machine does. */
+/**
+ * Writes the files that make programs in a sandbox use its own DNS resolver, whatever this machine is configured to
+ * use.
+ */
 final class ResolverFiles {
     private static final Path RESOLVER = Path.of("/etc/resolv.conf");
     static final Path HOSTS = Path.of("/etc/hosts");

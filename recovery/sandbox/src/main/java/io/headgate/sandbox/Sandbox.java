@@ -41,8 +41,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * A machine of its own on this machine: processes, files and a network that end with it. Safe for use by several
- * threads.
+ * An isolated environment on this machine, built from Linux namespaces, whose processes, files and network end when it
+ * is closed. Thread-safe.
  */
 public final class Sandbox implements AutoCloseable {
     /** Names of sockets are short: 107 octets, of which the bubble's own folder needs some. */

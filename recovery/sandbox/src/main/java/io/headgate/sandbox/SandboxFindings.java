@@ -20,8 +20,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * What should be looked at before a failover, by what was seen in a bubble. The same thing done many times by one
- * application is one finding; {@code to} in its evidence tells it from others of that application.
+ * Derives the findings to review before a failover from what was observed in a sandbox. Repetitions by one application
+ * are merged into one finding; {@code to} in its evidence distinguishes it from the application's other findings.
  */
 final class SandboxFindings {
     /** Methods that change nothing, by RFC 9110. */

@@ -22,9 +22,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
 /**
- * The process that holds a bubble open: the first in its namespaces, with which the kernel ends all others. It reads
- * from the owner until there is nothing more to read, and that is so too when the owner was killed. Nothing of a bubble
- * has a name on the machine, so nothing but its folder can be left behind.
+ * The init process (PID 1) of a sandbox's namespaces; when it exits, the kernel kills all other processes in them. It
+ * reads from the owner until end of input, which also occurs when the owner is killed. A sandbox has no named kernel
+ * objects, so only its directory can be left behind.
  */
 final class SandboxInit {
     static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How commands of an application run in a bubble.
+ * Builds the commands that run inside a sandbox with an application's user, environment and working directory.
  *
  * @param prefix that leads them there, as its user
  * @param environment all that they find

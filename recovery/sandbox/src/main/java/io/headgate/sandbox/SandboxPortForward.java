@@ -8,7 +8,7 @@ import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 
-/** A port of this machine's loopback behind which lies an address of a bubble. */
+/** Forwards a loopback port of this machine to an address inside a sandbox. */
 final class SandboxPortForward implements AutoCloseable {
     private final ServerSocketChannel server;
 

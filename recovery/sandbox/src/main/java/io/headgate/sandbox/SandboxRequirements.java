@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 
-/** What a bubble is made with. */
+/** Checks that this machine has the programs and kernel features that a sandbox needs. */
 final class SandboxRequirements {
     private static final String SUBJECT = "bubble";
 

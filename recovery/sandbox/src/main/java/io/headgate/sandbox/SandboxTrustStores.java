@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Whom programs trust in the bubble: those whom they trust on this machine, and the sink's authority. The files in
- * which a system and its Javas keep their authorities are replaced by ones that have one more, so that a program does
- * as it always does. Variables are for those that bring a list of their own.
+ * Makes programs in a sandbox trust the egress stub's CA in addition to this machine's CAs. The trust stores of the
+ * system and of its Java installations are replaced by copies with that CA added, so programs need no special
+ * configuration. Environment variables cover programs that bundle their own CA list.
  *
  * @param replaced the files of this machine, without links, and what stands for them
  * @param environment for who runs inside

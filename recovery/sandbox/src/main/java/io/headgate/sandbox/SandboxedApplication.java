@@ -11,7 +11,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** An application that runs in a bubble, or has ended there. Guarded by itself. */
+/** An application that is running in a sandbox, or has exited there. Guarded by this object's lock. */
 final class SandboxedApplication {
     private static final long PAUSE_MILLIS = 50;
 

@@ -18,8 +18,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificate that the admin endpoint shows. The JDK's server takes its TLS once, so what changes is the
- * certificate behind that. Any thread may ask.
+ * The replaceable TLS certificate of the admin endpoint. The JDK's server accepts its TLS context only once, so the
+ * certificate is swapped behind that context. Thread-safe.
  */
 public final class AdminCertificate extends X509ExtendedKeyManager {
     private volatile Supplier<CertifiedKey> shown;

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The page at {@code /}: where an operator finds the others, with links for a browser and as lines for a terminal. It
- * says nothing of the node, so that nobody needs a token for it.
+ * The admin endpoint's index page at {@code /}: links for a browser, plain lines for a terminal. It reveals nothing
+ * about the node and so needs no token.
  */
 final class AdminIndex {
     /** A list item of admin-index.html. */

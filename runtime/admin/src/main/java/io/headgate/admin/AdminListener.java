@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a process answers its operators, which may be another place from one configuration to the next. Confined to one
- * thread at a time.
+ * The listening admin server of a process, rebound when a new configuration changes its address. Confined to one thread
+ * at a time.
  *
  * <p>The order of a change: {@link #prepare}, then whatever else may fail, then {@link Move#commit}.
  */

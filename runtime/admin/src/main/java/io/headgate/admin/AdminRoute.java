@@ -11,8 +11,8 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something the admin endpoint answers: who may ask for it and how, what comes back, and what does it. {@link OpenApi}
- * describes it from this.
+ * One route of the admin API: its method, required role, parameters, response type and handler. {@link OpenApi}
+ * generates its description from this.
  *
  * @param role needed where there are tokens; null: none, as for those who only ask whether the process lives
  * @param summary a sentence without its full stop

@@ -44,8 +44,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An HTTP server for whoever administers a node. Each request has a virtual thread. To be configured, started and
- * closed by one thread.
+ * The HTTP server of the admin endpoint, with one virtual thread per request. One thread configures, starts and closes
+ * it.
  *
  * <p>Without tokens it is on loopback, and whoever can open a socket on this machine may look; a web page that the
  * operator's browser has open may not. Such a page reaches loopback by a DNS name of its own that resolves there, so a

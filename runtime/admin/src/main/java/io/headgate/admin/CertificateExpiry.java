@@ -23,7 +23,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Until when a certificate can be used that a node shows, or by which it knows others.
+ * The expiry time of a certificate that a node presents or trusts.
  *
  * @param use who needs it first, such as {@code listener web}
  * @param due from when on it should have been renewed

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Knows until when the certificates of a process can be used, and says so in events before they end. Any thread may ask
- * and tell; files are read on a thread of its own.
+ * Tracks the expiry times of a process's certificates and logs warning events before they expire. Thread-safe; it reads
+ * the files on its own thread.
  */
 public final class CertificateMonitor implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofHours(1);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides when somebody is told that a certificate ends. Sans-I/O; confined to one thread.
+ * Decides when to warn that a certificate is about to expire. Sans-I/O; confined to one thread.
  *
  * <p>Once when it is due for renewal, again whenever half of the time that was left then is over, and when it has
  * ended: few words for who renews in time, and more the closer the end comes.

@@ -3,8 +3,8 @@ package io.headgate.admin;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Requests of somebody that were not allowed, of which a few are told at once and the others with the next one that is:
- * whoever tries again and again cannot push everything else out of the event log. Any thread.
+ * Throttles the events about one client's denied requests: a few are logged at once, and the rest are counted in the
+ * next event. A client that keeps trying cannot flood the event log. Thread-safe.
  */
 public final class DenialThrottle {
     /** As many as a person may cause by mistake. */

@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes the admin endpoint in OpenAPI 3.1. It is made of the routes themselves, and of the records that they answer
- * with, so that it says what the node does. Stateless; reflects, and is asked for by people and generators only.
+ * Generates the OpenAPI 3.1 description of the admin API from the routes and their response records, so that it cannot
+ * drift from them. Stateless; it uses reflection and is never on a hot path.
  */
 public final class OpenApi {
     private OpenApi() {}

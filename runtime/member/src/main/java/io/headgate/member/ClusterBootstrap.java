@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How a cluster begins: the same on every founder, so that they agree without asking one another. Members' ids go by
- * the order of names, the cluster's comes of everything.
+ * The initial membership of a store cluster. Every founding member derives the same value without communicating: member
+ * IDs follow the order of the names, and the cluster ID is derived from the whole.
  *
  * @param founders all members and their peer URLs
  * @param token tells this cluster from another one with the same members

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** How a member that was added finds out who it is: it asks the cluster, and finds itself by its peer URL. */
+/** Discovers the identity of a newly added member by finding its peer URL in the cluster's member list. */
 public final class ClusterJoin {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 

@@ -18,7 +18,7 @@ import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a member of a store says of itself over HTTP: metrics, whether it is alive, whether it can serve. */
+/** Serves a store member's metrics, liveness and readiness over HTTP. */
 public final class MemberAdmin implements AutoCloseable, AdminEndpoint {
     private final AdminListener place;
     private final CertificateMonitor certificates;

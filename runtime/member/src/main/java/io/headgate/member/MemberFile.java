@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who the member of a folder is, written before anything else is: JSON in {@value #NAME}. Later starts go by it, so
- * that flags that have changed meanwhile cannot make it another member, with the other's promises.
+ * The identity of the store member that owns a data directory: JSON in {@value #NAME}, written before anything else.
+ * Later starts use it, so that changed flags cannot turn the directory into another member with this one's promises.
  *
  * @param format {@value #FORMAT}
  * @param cluster the cluster's id, hexadecimal

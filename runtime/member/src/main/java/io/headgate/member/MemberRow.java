@@ -17,7 +17,7 @@ import io.headgate.telemetry.Histogram;
 import io.headgate.telemetry.MetricDescriptor;
 import io.headgate.telemetry.Relation;
 
-/** A member of a store at one moment, as its metrics show it. docs/store.md lists them. */
+/** A snapshot of a store member's metrics, which docs/store.md lists. */
 public record MemberRow(
         StoreMember member, MemberStatus status, Keyspace keyspace, MemberCounters counters, EtcdServer server) {
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which member of which cluster somebody means. What is null was not said, and agrees with any member.
+ * The member and cluster that the user specified. A null field was not specified and matches any member.
  *
  * @param name of the member
  * @param cluster all members that the cluster began with, and their peer URLs; null for this one alone

@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a member of a store is started, by whom ever.
+ * The settings with which a store member starts, whether from flags or from a node's file.
  *
  * @param client where it serves clients
  * @param advertised where clients are told to connect

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Why a store has no leader: which of its members are missing. Stateless. */
+/** Explains why a store has no leader by listing its unreachable members. Stateless. */
 public final class QuorumDiagnosis {
     /** For one member's answer, which needs no others. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);

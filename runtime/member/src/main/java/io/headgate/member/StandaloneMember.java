@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The member of {@code headgate store serve}, and where it says how it is. Both can be closed for another process, and
- * opened again. Used by one thread at a time.
+ * The store member of {@code headgate store serve} and its admin endpoint. Both can be closed for a handover and
+ * reopened. Confined to one thread at a time.
  */
 public final class StandaloneMember implements HandoverCoordinator.Node, AutoCloseable {
     /** Starts the member of a folder. */

@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a store is, Headgate's or etcd's, and how to speak to it.
+ * The endpoints and TLS settings for connecting to a store, Headgate's or etcd's.
  *
  * @param endpoints where its members serve clients; at least one
  * @param tls null: plain text, unless an endpoint says otherwise

@@ -11,7 +11,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Where a member of a store serves clients.
+ * The client URL of a store member.
  *
  * @param isTls whether it was written as {@code https://}
  */

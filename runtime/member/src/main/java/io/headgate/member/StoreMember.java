@@ -30,10 +30,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A member of a store and what it needs: a folder, an event loop for its peers and the first of its clients, and the
- * etcd API in front of it.
- */
+/** A running store member with its data directory, its etcd API, and an event loop for its peers and first clients. */
 public final class StoreMember implements AutoCloseable {
     /**
      * How a member is started.

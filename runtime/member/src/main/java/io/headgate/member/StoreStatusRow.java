@@ -26,7 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a member of a store says of itself when a client asks it, Headgate's or an etcd's.
+ * The status that a store member, Headgate's or etcd's, reports to clients.
  *
  * @param alarms that are raised, each with the member that raised it
  */

@@ -14,7 +14,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Keys, values and ids of a store as text. Stateless. */
+/** Formats the store's keys, values and IDs as text. Stateless. */
 public final class StoreText {
     private static final Pattern OCTET = Pattern.compile("[\\x80-\\xff]");
 

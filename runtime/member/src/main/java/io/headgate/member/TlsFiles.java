@@ -19,7 +19,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * By what a node or a member of a store knows others and is known: files in PEM. They are read again when they change.
+ * The PEM files with a node's or member's certificate, key and trusted CAs. They are reloaded when they change.
  *
  * @param authority signed the others' certificates; null, or {@link TrustedCas#SYSTEM}: those that the machine trusts
  *     did

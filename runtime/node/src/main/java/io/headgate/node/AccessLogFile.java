@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends the access log to a file or to the standard output, on a thread of its own: a slow disk costs lines, never
- * requests.
+ * Appends the access log to a file or to standard output on its own thread, so that a slow disk drops log lines and
+ * never delays requests.
  *
  * <p>Batches wait in a bounded queue; when it is full they are dropped, counted and reported. A file that a log
  * rotation has moved away is opened anew by a reload.

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
-/** Makes events of what is wrong with a file, and not too many. Confined to one thread at a time. */
+/** Logs a bounded number of events for the problems of a rejected file. Confined to one thread at a time. */
 public final class ConfigProblemLogger implements ReloadListener {
     private final Path file;
     private final EventLog events;

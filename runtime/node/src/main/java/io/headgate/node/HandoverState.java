@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node has that a new process takes over. Used by the thread that hands over, while the node's configuration is
- * held: nobody else changes it.
+ * The state that a node passes to its successor in a handover. The handover thread uses it while configuration changes
+ * are suspended.
  *
  * @param member null: the node keeps no store
  * @param left told when another process serves; must not wait

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What health checks have found, as one process tells it to the next: a line for each endpoint. Stateless. */
+/** Encodes health check results for the successor in a handover, one line per endpoint. Stateless. */
 final class HealthStateCodec {
     private static final String BETWEEN = "\t";
 

@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /**
- * A node that serves, from its first configuration to its last connection. The command's thread starts and ends it;
- * while it serves, a {@link MaintenanceThread} does the work.
+ * A serving node, from its first configuration to its last connection. The command's thread starts and stops it; in
+ * between, a {@link MaintenanceThread} runs its maintenance tasks.
  */
 public final class NodeRuntime {
     /** How soon a node that waits for its first configuration sees that a file has changed. */

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SequencedMap;
 
-/** Puts what the data plane reports into words and into the log. Stateless. */
+/** Converts the data plane's reports into entries of the event log. Stateless. */
 public final class ProxyEventLogger implements ProxyEvent.Sink, HealthFeed.Listener {
     private final EventLog log;
 

@@ -32,8 +32,8 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * The proxy and the components of a running node. Applies each configuration to all of them or to none, and takes them
- * through handover and drain. Confined to one thread at a time, except for {@link #end}.
+ * Applies a configuration to all components of a running node, or to none. Confined to one thread at a time; the thread
+ * that stops it calls {@link #end} first.
  */
 public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
     /**

@@ -10,8 +10,8 @@ import io.headgate.telemetry.NodeEvent;
 import java.nio.file.Path;
 
 /**
- * The configuration of a node that keeps the store and serves nobody else: its own file is all there is of it. Confined
- * to one thread at a time.
+ * Applies the configuration of a witness: a node that is a store member and serves no traffic, and so has only its
+ * local file. Confined to one thread at a time.
  */
 public final class WitnessNode {
     private final NodeConfigWatcher own;

@@ -7,9 +7,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a running process is told to do: by signals, by the store, by the process that takes over. Any thread may tell;
- * the command's own thread takes one order after another, and does nothing else, so that it is there for the one to
- * stop.
+ * The queue of commands for a running process, from signals, the store or a successor. Any thread may add one. The main
+ * thread does nothing but take them in order, so that it is always available for a stop.
  */
 public final class ControlQueue {
     public enum Order {

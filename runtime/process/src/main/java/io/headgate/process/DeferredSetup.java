@@ -4,8 +4,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Does what a process is better off with, but can begin without: to find a function of the system, say, takes some tens
- * of milliseconds, which whoever waits for the start would miss. Stateless.
+ * Runs optional setup in the background so that it does not delay start-up. Linking a native function, for example,
+ * takes tens of milliseconds. Stateless.
  */
 public final class DeferredSetup {
     private static final long DELAY_MILLIS = 500;

@@ -6,7 +6,7 @@ import io.headgate.telemetry.EventRow;
 import io.headgate.telemetry.NodeEvent;
 import java.util.stream.Collectors;
 
-/** How events are written, one per line. */
+/** The output formats of the event log, one event per line. */
 public enum EventFormat {
     /** {@code TIME KIND: MESSAGE}, for people; below it where a program went wrong, if it did. */
     TEXT {

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes a log's events as lines, on a thread of its own, so that a full pipe never holds up an event loop. Whoever
- * reads slower than events come misses the oldest and is told how many.
+ * Writes events as lines on its own thread, so that a full pipe never blocks an event loop. If the reader is too slow,
+ * it drops the oldest events and reports how many.
  */
 public final class EventWriter implements AutoCloseable {
     /** How long the end of the program waits for a reader of its last lines. */

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /**
- * The end of a process that was told to stop: in time, by force if need be, and the service manager knows when.
+ * Stops the process within its deadline, by force if necessary, and reports that deadline to the service manager.
  * Confined to the command's thread.
  */
 public final class GracefulShutdown implements AutoCloseable {

@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a new process take over from this one: carries out what {@link HandoverStateMachine} decides. One handover at a
- * time, on the thread that asks for it; any thread may {@link #stop} it.
+ * Hands this process over to a successor by executing the effects of {@link HandoverStateMachine}. It runs one handover
+ * at a time on the calling thread; any thread may {@link #stop} it.
  */
 public final class HandoverCoordinator {
     /** How soon it is seen that the new process has ended, or that this one is told to stop. */

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where a running node is asked to hand over, by {@code headgate handover}. Whoever asks sends {@link #ASKED}, and gets
- * lines for people until one says {@link #DONE} or {@link #FAILED}. Threads of its own answer.
+ * Accepts handover requests from {@code headgate handover} on its own threads. A client sends {@link #ASKED} and
+ * receives progress lines until one is {@link #DONE} or {@link #FAILED}.
  */
 public final class HandoverServer implements AutoCloseable {
     public static final String ASKED = "handover";

@@ -10,8 +10,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Where a process can be asked to hand over: a Unix socket that is found from the process's id and its environment, so
- * that whoever asks needs to know nothing else. Only the process's user and root can reach it.
+ * Locates the Unix socket on which a process accepts handover requests, from only its PID and environment. Only the
+ * process's user and root can connect to it.
  */
 public final class HandoverSocket {
     private static final Path PROCESSES = Path.of("/proc");

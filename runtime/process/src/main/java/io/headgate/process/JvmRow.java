@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** What the Java process uses, under the names that Prometheus' own client gives it. */
+/** The JVM and process metrics, under the names that Prometheus's Java client uses. */
 public record JvmRow(OperatingSystemMXBean system) {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final double MILLIS_PER_SECOND = 1e3;

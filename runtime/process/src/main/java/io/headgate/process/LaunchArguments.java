@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** How this process was started, so that it can be again. */
+/** The command line that started this process, with which a handover starts its successor. */
 public final class LaunchArguments {
     /** The program that started this one, which finds what is installed now; a system property. */
     public static final String LAUNCHER = "headgate.launcher";

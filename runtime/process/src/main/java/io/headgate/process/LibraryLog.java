@@ -12,9 +12,9 @@ import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
 /**
- * Takes what libraries log, and modules that know no events: warnings and errors. They go to the standard error, or to
- * the events of a node that runs, which are written in the form that was asked for, and by a thread of their own:
- * nobody who logs waits for whoever reads.
+ * The SLF4J provider that receives warnings and errors from libraries and from modules without events. It writes them
+ * to standard error or, in a running node, to the event log, whose own thread formats and writes them so that logging
+ * never blocks.
  *
  * <p>It is no logging library because each of them looks for its configuration in every jar first, for a tenth of each
  * start. The launchers name this class to SLF4J, which would look through the jars for it, too.

@@ -15,7 +15,7 @@ import org.slf4j.event.Level;
 import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.helpers.MessageFormatter;
 
-/** One logger of the {@link LibraryLog}: makes a message of what its library says. Any thread. */
+/** An SLF4J logger that formats messages for the {@link LibraryLog}. Thread-safe. */
 final class LibraryLogger extends LegacyAbstractLogger {
     private static final long serialVersionUID = 1L;
 

@@ -10,9 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a serving node does for itself, such as taking edited files over, step by step on a thread of its own. A disk, a
- * program or a reader that does not answer holds up the next step, and never whoever waits for SIGTERM. Any thread may
- * add steps.
+ * Runs a node's maintenance tasks, such as reloading edited files, in order on its own thread. A hanging disk, child
+ * process or reader delays the next task but never the handling of SIGTERM. Any thread may add tasks.
  */
 public final class MaintenanceThread implements AutoCloseable {
     /** How soon a changed file is seen. */

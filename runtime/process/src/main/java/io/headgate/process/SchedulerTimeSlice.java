@@ -7,10 +7,9 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 
 /**
- * Lets threads run as soon as there is something for them, though they get no more of a processor than before: Linux
- * lets who asks for less at a time go first. Otherwise a thread waits until whoever has the processor has used up his
- * slice, and that is looked at when the clock ticks only, as every four milliseconds. Since Linux 6.12; earlier ones
- * take it and do nothing.
+ * Requests short time slices from Linux, so that a thread runs as soon as it wakes without getting more CPU overall.
+ * Otherwise it waits until the running thread has used its slice, which the kernel checks only on a clock tick,
+ * typically every 4 ms. Effective since Linux 6.12; earlier kernels accept and ignore the request.
  */
 public final class SchedulerTimeSlice {
     /** The least that Linux takes. */

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** This program, for who starts it once more. Stateless. */
+/** Builds the command line that starts this program in a child process. Stateless. */
 public final class SelfCommand {
     private SelfCommand() {}
 

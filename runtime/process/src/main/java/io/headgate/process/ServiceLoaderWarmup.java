@@ -1,8 +1,9 @@
 package io.headgate.process;
 
 /**
- * Java looks through all jars for services that none of them has, and reads the list of each jar first: a tenth of a
- * start. What can be named is not looked for; the lists are read while the command line and the configuration are.
+ * Shortens start-up by avoiding {@code ServiceLoader} scans. The JDK searches every jar for providers that none has,
+ * which takes a tenth of the start-up time. Known providers are named explicitly, and the jars' indexes are read in
+ * parallel with the command line and configuration.
  */
 public final class ServiceLoaderWarmup {
     private static final String SELECTORS = "java.nio.channels.spi.SelectorProvider";

@@ -7,8 +7,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The last resort of a process that was told to stop: it ends in time, whatever does not answer, be it a disk, a
- * program or a thread that hangs. What it keeps for later is written so that it may be killed at any moment.
+ * Halts a stopping process at a deadline, even if a disk, a child process or a thread hangs. All durable state is
+ * written so that the process may be killed at any moment.
  */
 public final class ShutdownWatchdog implements AutoCloseable {
     /** For the event that says why. */

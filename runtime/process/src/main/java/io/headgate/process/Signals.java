@@ -4,9 +4,8 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 
 /**
- * Signals of the operating system, through {@code sun.misc.Signal}: the platform has no other way to SIGHUP, nor to a
- * SIGTERM that ends with exit status 0. By reflection, because the compiler's warning about that class cannot be
- * switched off and warnings are errors here.
+ * Installs operating system signal handlers through {@code sun.misc.Signal}, the only way to handle SIGHUP or to exit
+ * with status 0 on SIGTERM. It uses reflection because the compiler's warning about that class cannot be suppressed.
  */
 public final class Signals {
     private Signals() {}

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** A folder for temporary files that goes with everything in it, unless it is to be kept. Confined to one thread. */
+/** A temporary directory that is deleted with its contents on close, unless it is kept. Confined to one thread. */
 public final class TemporaryDirectory implements AutoCloseable {
     private final Path path;
     private boolean isKept;

@@ -14,8 +14,8 @@ import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 
 /**
- * Who goes first on Linux when several threads of a node want the same processor: the event loops that serve clients.
- * Elsewhere nothing is done, and what fails stays as it was.
+ * Sets Linux scheduling priorities so that the event loops that serve clients run before a node's other threads. It
+ * does nothing on other systems and ignores failures.
  *
  * <p>Java's optimizing compiler comes last. For its first minutes a node compiles what it runs most, for tens of
  * milliseconds at a time; where cores are few, requests wait for that, and are the slowest one in a hundred. So do

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Keys in the order of their bytes, each with a value or a bucket. Of use until the file is closed. */
+/** A bbolt bucket: keys in byte order, each with a value or a nested bucket. Valid until the file is closed. */
 public final class BoltBucket {
     private static final int HEAD_BYTES = 16;
 

@@ -3,7 +3,7 @@ package io.headgate.bbolt;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
-/** A key of a bucket and its value. Of use until the file is closed. */
+/** A key of a bbolt bucket and its value. Valid until the file is closed. */
 public final class BoltEntry {
     private final BoltPage leaf;
     private final int index;

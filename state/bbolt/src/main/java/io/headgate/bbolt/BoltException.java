@@ -2,7 +2,7 @@ package io.headgate.bbolt;
 
 import java.io.Serial;
 
-/** A file is not as bbolt writes it, or is none of bbolt's. */
+/** Thrown when a file is a damaged bbolt database, or not one at all. */
 public final class BoltException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

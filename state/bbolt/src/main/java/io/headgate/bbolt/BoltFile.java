@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.function.LongConsumer;
 
-/** A file of bbolt that is sound. Confined to the thread that opened it. */
+/** A bbolt database file, validated and open for reading. Confined to the thread that opened it. */
 public final class BoltFile implements AutoCloseable {
     private final Arena arena = Arena.ofConfined();
     private final BoltBucket root;

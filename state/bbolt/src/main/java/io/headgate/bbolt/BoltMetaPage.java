@@ -3,7 +3,7 @@ package io.headgate.bbolt;
 import java.lang.foreign.MemorySegment;
 
 /**
- * What a file says of itself in either of its first two pages.
+ * One of the two meta pages at the start of a bbolt file, which locate its root bucket and free list.
  *
  * @param offset where it stands in the file
  * @param pageBytes the size of a page

@@ -4,7 +4,10 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
-/** A branch or a leaf, in pages of its own or in the value of a small bucket. Whatever it is asked for lies in it. */
+/**
+ * A branch or leaf page of a bbolt file, stored on its own or inline in the value of a small bucket. Every access stays
+ * within the page.
+ */
 final class BoltPage {
     static final int HEAD_BYTES = 16;
     static final int LEAF = 2;

@@ -2,7 +2,7 @@ package io.headgate.bbolt;
 
 import java.lang.foreign.MemorySegment;
 
-/** The pages of a file by their numbers. */
+/** Looks up the pages of a bbolt file by number. */
 record BoltPageTable(MemorySegment file, BoltMetaPage meta) {
 
     /**

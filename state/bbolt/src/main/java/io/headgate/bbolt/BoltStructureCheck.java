@@ -6,8 +6,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at every page that a file uses: each has one place, keys rise, and a child's are those that its parent says.
- * What holds after this makes every walk through the file end. Takes a bit per page.
+ * Validates every page that a bbolt file uses: each is referenced once, keys ascend, and a child's keys lie in the
+ * range that its parent gives. This guarantees that every traversal terminates. Uses one bit of memory per page.
  */
 final class BoltStructureCheck {
     /**

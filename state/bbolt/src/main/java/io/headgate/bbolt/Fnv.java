@@ -3,7 +3,7 @@ package io.headgate.bbolt;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
-/** FNV-1a (Fowler, Noll, Vo) in 64 bits. */
+/** Computes the 64-bit FNV-1a hash (Fowler, Noll, Vo). */
 final class Fnv {
     private static final long PRIME = 0x100000001b3L;
     private static final long BASIS = 0xcbf29ce484222325L;

@@ -1,6 +1,6 @@
 /**
- * Reads files of bbolt, the key-value store in a file that etcd keeps its data in. Writes none, and knows nothing of
- * etcd. Nobody keeps a library for Java that does.
+ * A reader for the files of bbolt, the embedded key-value store in which etcd keeps its data. It does not write files
+ * and knows nothing of etcd. It exists because there is no maintained Java library for the format.
  *
  * <pre>{@code
  * try (BoltFile file = BoltFile.open(path, Files.size(path), checkedBytes -> {})) {
@@ -8,31 +8,32 @@
  * }
  * }</pre>
  *
- * <h2>What it promises</h2>
+ * <h2>Guarantees</h2>
  *
- * A file that is opened is sound: every page, element and key has been looked at, so that whatever reads it afterwards
- * comes to an end. bbolt has checksums of its two meta pages only. Damage anywhere else is found if it breaks the
- * structure; inside a value it is not.
+ * <p>Opening a file validates every page, element and key, so every later traversal terminates. bbolt has checksums
+ * only for its two meta pages. Damage elsewhere is detected if it breaks the structure, but not inside a value.
  *
- * <p>The file is mapped into memory: what is read of it takes none of the heap, but for the keys and values that are
- * asked for. If it is cut or cannot be read meanwhile, the JVM throws an {@link java.lang.InternalError}.
+ * <p>The file is memory-mapped, so only the requested keys and values use heap. If the file is truncated or becomes
+ * unreadable while it is open, the JVM throws an {@link java.lang.InternalError}.
  *
- * <h2>The format</h2>
+ * <h2>File format</h2>
  *
- * <p>Numbers are little-endian, as on all machines but IBM's mainframes. A file is a row of pages, mostly of 4 KiB; one
- * that needs more room goes on in those after it. Each begins with number 8 · kind 2 · elements 2 · further pages 4.
+ * <p>Numbers are little-endian, as on all machines except IBM mainframes. A file is a sequence of pages, usually of 4
+ * KiB; a page that needs more space overflows into the following ones. Each starts with these fields (sizes in bytes):
+ * number 8 · kind 2 · elements 2 · overflow pages 4.
  *
  * <pre>
- * kind  1  branch    position 4 · key size 4 · page 8              for each child, then the lowest keys of all
- *       2  leaf      kind 4 · position 4 · key size 4 · value size 4    for each entry, then keys and values
- *       4  meta      magic 4 · version 4, 2 · page size 4 · flags 4 · root 8 · sequence 8 · free list 8 · pages 8
- *                    · transaction 8 · checksum 8, FNV-1a of all before
- *      16  free list numbers of pages, 8 each; if there are 65,535 or more, the first says how many
+ * kind  1  branch    per child: position 4 · key size 4 · page 8; then the lowest key of each child
+ *       2  leaf      per entry: kind 4 · position 4 · key size 4 · value size 4; then the keys and values
+ *       4  meta      magic 4 · version 4 (value 2) · page size 4 · flags 4 · root 8 · sequence 8 · free list 8
+ *                    · pages 8 · transaction 8 · checksum 8 (FNV-1a of all preceding fields)
+ *      16  free list page numbers, 8 each; with 65,535 or more, the first is their count
  * </pre>
  *
- * <p>A position is counted from where its element begins. Pages 0 and 1 are meta pages, written in turn, and the later
- * transaction counts. Where a free list would stand there may be none (all bits set). An entry of kind 1 is a bucket,
- * whose value is root 8 · sequence 8; a small one has root 0, and its only page, a leaf, follows in the value.
+ * <p>A position is relative to the start of its element. Pages 0 and 1 are meta pages, which are written alternately;
+ * the one with the later transaction is current. The free list may be absent, marked by a page number with all bits
+ * set. An entry of kind 1 is a bucket, whose value is root 8 · sequence 8. A small bucket has root 0, and its only
+ * page, a leaf, follows inline in the value.
  */
 @NullMarked
 package io.headgate.bbolt;

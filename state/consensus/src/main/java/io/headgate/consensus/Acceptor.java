@@ -5,7 +5,7 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * What a member has promised and voted for. Confined to its machine.
+ * The Paxos acceptor: holds a member's promise and its votes. Confined to its {@link Paxos} state machine.
  *
  * <p>It votes for a leader's entries in the order of their slots and without gaps, so that its votes in a ballot are
  * told by one number. They begin after what it knows to be chosen, which needs no votes any more. A vote of a lower

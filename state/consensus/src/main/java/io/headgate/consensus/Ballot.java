@@ -1,8 +1,9 @@
 package io.headgate.consensus;
 
 /**
- * The number of an attempt to lead. Ordered by round, then by member, so that no two members ever lead the same ballot;
- * a member never leads one ballot twice, because it makes its promise for it durable before it asks anybody.
+ * A Paxos ballot number, which identifies one attempt to become leader. Ordered by round, then by member, so two
+ * members never lead the same ballot. A member never leads a ballot twice, because it persists its own promise before
+ * it sends a prepare message.
  *
  * @param round 0 for {@link #NONE} only
  * @param member the member that may lead it

@@ -10,7 +10,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Phase 1 of a ballot: what members have promised and told so far, and what follows from it. Confined to its machine.
+ * Runs Paxos phase 1 (prepare and promise) for one ballot: collects the members' promises and reported votes, and
+ * derives the log that the new leader takes over. Confined to its {@link Paxos} state machine.
  *
  * <p>Source: L. Lamport, "Paxos Made Simple", sections 2.2 and 3; faulty entries after R. Alagappan et al.,
  * "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018.

@@ -1,6 +1,9 @@
 package io.headgate.consensus;
 
-/** What an entry is. The order is part of disk and wire formats: new kinds go to the end. */
+/**
+ * The type of a log entry. The order of the constants is part of the disk and wire formats: append new kinds at the
+ * end.
+ */
 public enum EntryKind {
     /** The users' commands, opaque here. */
     COMMANDS,

@@ -1,8 +1,9 @@
 package io.headgate.consensus;
 
 /**
- * A vote whose entry cannot be read any more. It is told as such, never as no vote: the entry may have been chosen.
- * Where not even the ballot is known, the highest it can have been, the member's promised one, stands for it.
+ * A vote whose entry can no longer be read from disk. It is reported as faulty, never as absent, because the entry may
+ * have been chosen. If the ballot is lost too, the member's promised ballot, the highest it can have been, is used
+ * instead.
  */
 public record FaultyVote(long slot, Ballot ballot) implements Vote {
     public FaultyVote {

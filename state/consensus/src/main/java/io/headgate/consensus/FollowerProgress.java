@@ -3,7 +3,10 @@ package io.headgate.consensus;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** How far a leader is with another member, in one ballot. Confined to its machine. */
+/**
+ * The leader's record of replication progress for one follower, in one ballot. Confined to its {@link Paxos} state
+ * machine.
+ */
 final class FollowerProgress {
     /** How a leader sends entries. */
     enum State {

@@ -1,7 +1,7 @@
 package io.headgate.consensus;
 
 /**
- * What a member must remember besides its votes.
+ * The state that a member must persist besides its votes, such as its promised ballot.
  *
  * @param promised it votes in no ballot below this one
  * @param logBallot the highest ballot whose leader's log this member took over up to that leader's opening entry

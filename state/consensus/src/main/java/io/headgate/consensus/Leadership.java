@@ -7,7 +7,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Phase 2 of a ballot, at its leader, from its opening entry on. Confined to its machine. */
+/**
+ * Runs Paxos phase 2 (log replication) on the leader, for one ballot, starting with the leader's no-op entry (the
+ * opening entry). Confined to its {@link Paxos} state machine.
+ */
 final class Leadership {
     /** Rounds of which the time is remembered; an answer to an older one extends no lease. */
     private static final int ROUNDS = 16;

@@ -5,9 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a member gets what is chosen and it has not: a leader that it hears may not hear it, and then it asks the voters,
- * one after the other, for entries, or for a checkpoint part by part. Also gives both to others that ask. Confined to
- * its machine.
+ * Fetches the chosen entries that a lagging member lacks, and serves such requests from other members. A member that
+ * hears the leader may be unable to reach it, so it asks each voter in turn for entries, or for a checkpoint part by
+ * part. Confined to its {@link Paxos} state machine.
  */
 final class LogCatchUp {
     private final long self;

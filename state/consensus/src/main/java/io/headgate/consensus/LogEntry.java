@@ -1,7 +1,7 @@
 package io.headgate.consensus;
 
 /**
- * One entry of the log.
+ * One entry of the replicated log: slot, ballot, kind and payload.
  *
  * <p>Members agree on slot, kind and payload. The ballot is that of this member's last vote for it and differs from
  * member to member: whatever is computed from the log must not look at it.

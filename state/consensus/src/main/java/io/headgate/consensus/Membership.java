@@ -10,8 +10,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Who votes, who only learns, and what a quorum is. Immutable. Member ids are 1 or more, given in rising order and
- * never again: {@link #nextId} is free.
+ * A cluster configuration: its voters, learners and quorum system. Immutable. Member ids start at 1, are assigned in
+ * ascending order and are never reused; {@link #nextId} is the next free one.
  *
  * <p>All sets of voters are judged once, when it is made; after that a set is a bit mask over the voters in the order
  * of their ids, and whether it is a quorum is one bit.

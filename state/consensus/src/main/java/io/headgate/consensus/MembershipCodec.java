@@ -15,10 +15,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A {@link Membership} as bytes. Big-endian: version (1 byte, 1); highest id (8); voters and learners, each a count (4)
- * and ids (8 each); kind of quorums (1): 0 majority; 1 weighted, a count and per voter id (8) and weight (4); 2
- * flexible, electing (4) and deciding (4); 3 families, those that elect and those that decide, each a count of sets.
- * The note of a {@link MembershipEntry} stands behind it.
+ * Encodes and decodes a {@link Membership}. Big-endian: version (1 byte, 1); highest id (8); voters and learners, each
+ * a count (4) and ids (8 each); kind of quorum system (1): 0 majority; 1 weighted, with a count and, per voter, id (8)
+ * and weight (4); 2 flexible, with the sizes for electing (4) and deciding (4); 3 families, first the electing and then
+ * the deciding ones, each a count of sets. The note of a {@link MembershipEntry} follows.
  */
 final class MembershipCodec {
     private static final byte VERSION = 1;

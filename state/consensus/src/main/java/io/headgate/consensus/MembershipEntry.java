@@ -1,9 +1,8 @@
 package io.headgate.consensus;
 
 /**
- * What an entry of kind {@link EntryKind#MEMBERSHIP} holds: who the members are from its slot on, and what whoever
- * applies it has to know with that. The two take effect together, or not at all. As bytes: the membership, and the note
- * to the end.
+ * The payload of an {@link EntryKind#MEMBERSHIP} entry: the membership from its slot onward, and an opaque note for the
+ * application. Both take effect atomically. Encoded as the membership, followed by the note up to the end.
  *
  * @param note opaque here; {@link Payload#EMPTY} if there is nothing to know
  */

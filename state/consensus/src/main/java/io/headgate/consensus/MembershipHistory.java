@@ -5,7 +5,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Which membership holds from which slot on, as far as this member's log says, chosen or not. Confined to its machine.
+ * Tracks which membership applies from which slot, according to this member's log, whether or not the entries are
+ * chosen. Confined to its {@link Paxos} state machine.
  */
 final class MembershipHistory {
     private Membership base;

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Gathers the effects of a step, and holds messages back until what they state is durable. Confined to its machine.
+ * Collects the effects of a step, and holds messages back until the state that they report is durable. Confined to its
+ * {@link Paxos} state machine.
  *
  * <p>Everything that must be durable gets a sequence. What is gathered in a step becomes one {@link
  * PaxosEffect.Persist}; a message waits for the sequence it is given.

@@ -10,8 +10,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a cluster that agrees on a log: Multi-Paxos as a state machine without I/O. Confined to one owner. The
- * same inputs, times and random numbers always give the same effects.
+ * The Multi-Paxos state machine of one cluster member, which agrees with the others on a log. Sans-I/O; confined to one
+ * owner. The same inputs, times and random numbers always produce the same effects.
  *
  * <h2>How it agrees</h2>
  *

@@ -2,7 +2,10 @@ package io.headgate.consensus;
 
 import java.util.List;
 
-/** What a {@link Paxos} wants done. The shell carries effects out in the order in which they come. */
+/**
+ * An action that {@link Paxos} requests from its I/O shell, such as persisting, sending or applying. The shell executes
+ * effects in the order in which they are emitted.
+ */
 public sealed interface PaxosEffect {
     /**
      * To be made durable, then reported with {@link PaxosInput.Persisted}. Sequences rise by one; what is durable must

@@ -1,6 +1,9 @@
 package io.headgate.consensus;
 
-/** What happens to a {@link Paxos}. */
+/**
+ * An event that drives the {@link Paxos} state machine, such as a tick, a received message, a proposal or a completed
+ * write.
+ */
 public sealed interface PaxosInput {
     /** Time has passed. Wanted at {@link Paxos#nextTickNanos}; harmless at any other time. */
     record Tick() implements PaxosInput {}

@@ -3,8 +3,8 @@ package io.headgate.consensus;
 import java.util.List;
 
 /**
- * What members tell each other. Any of them may be lost, come twice, late, or after one that was sent later. Every
- * message names the ballot it is about.
+ * A Paxos protocol message between members. Messages may be lost, duplicated, delayed or reordered. Every message
+ * carries the ballot that it refers to.
  */
 public sealed interface PaxosMessage {
     Ballot ballot();

@@ -1,6 +1,9 @@
 package io.headgate.consensus;
 
-/** Why a proposal, a read or a change was refused. All are definite: it was surely not done. */
+/**
+ * The reason why a proposal, read or membership change was rejected. Every rejection is definite: the request had no
+ * effect.
+ */
 public enum PaxosRejection {
     /** This member does not lead. */
     NOT_LEADER,

@@ -1,7 +1,7 @@
 package io.headgate.consensus;
 
 /**
- * Times and limits of a member. All members of a cluster have the same times.
+ * The timeouts and limits of a Paxos member. All members of a cluster use the same timeouts.
  *
  * @param heartbeatNanos how often a leader is heard of at least
  * @param electionNanos for so long after its last sign a leader is not doubted; then a voter stands, after this and up

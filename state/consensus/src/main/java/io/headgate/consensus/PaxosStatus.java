@@ -1,7 +1,7 @@
 package io.headgate.consensus;
 
 /**
- * A member as it sees itself at one moment.
+ * A snapshot of a member's Paxos state: its role, leader, ballot and log positions.
  *
  * @param leader whom it follows, 0 if it knows none
  * @param ballot the ballot it follows, or leads

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Bytes that nobody changes any more. What they mean is not known here. */
+/** The immutable bytes of a log entry, opaque to the consensus protocol. */
 public final class Payload {
     /** No bytes. */
     public static final Payload EMPTY = new Payload(new byte[0], 0);

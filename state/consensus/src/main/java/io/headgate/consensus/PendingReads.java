@@ -6,8 +6,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Reads that wait for proof that the leader led after they came: those that came while one round was under way wait for
- * the next, together. Confined to its machine.
+ * Queues linearizable reads until a quorum confirms that the leader still led after they arrived. Reads that arrive
+ * during one confirmation round share the next. Confined to its {@link Paxos} state machine.
  */
 final class PendingReads {
     private record Batch(long round, long slot, List<Long> tags) {}

@@ -10,9 +10,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Which sets of voters are large enough: to elect, that is to promise to a candidate, and to decide, that is to choose
- * an entry. Every set that elects and every set that decides must have a voter in common; {@link Membership} checks
- * that, whatever the system. A superset of a quorum is one.
+ * Defines which sets of voters form a quorum: for electing (promising to a candidate) and for deciding (choosing an
+ * entry). Every electing quorum must intersect every deciding quorum; {@link Membership} checks this for every system.
+ * A superset of a quorum is a quorum.
  *
  * <p>Two quorums that decide need not meet, nor two that elect (Howard, Malkhi and Spiegelman, "Flexible Paxos", 2016).
  */

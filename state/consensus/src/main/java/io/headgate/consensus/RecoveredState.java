@@ -3,7 +3,7 @@ package io.headgate.consensus;
 import java.util.List;
 
 /**
- * What a member finds on its disk when it starts.
+ * The Paxos state that a member reads from its disk at start-up.
  *
  * <p>A vote whose checksum is wrong is a {@link FaultyVote} one, unless it is surely the torn end of a write that was
  * never reported as persisted: only that may be left out. If a slot is found more than once the last one written

@@ -1,7 +1,7 @@
 package io.headgate.consensus;
 
 /**
- * A part of a checkpoint on its way to a member that is behind everything the others still have as entries.
+ * One part of a checkpoint, sent to a member that lags behind the oldest log entry that the others retain.
  *
  * @param slot the last slot that the checkpoint covers
  * @param membership as of that slot

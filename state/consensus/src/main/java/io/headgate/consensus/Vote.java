@@ -1,6 +1,9 @@
 package io.headgate.consensus;
 
-/** What a member holds in a slot: the entry of the highest ballot it voted in there, or that it had one. */
+/**
+ * A member's vote in one slot: the entry of the highest ballot in which it voted there, or a marker that this entry is
+ * unreadable.
+ */
 public sealed interface Vote permits LogEntry, FaultyVote {
     /** The place in the log, from 1 on. */
     long slot();

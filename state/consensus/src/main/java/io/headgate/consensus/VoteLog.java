@@ -3,8 +3,8 @@ package io.headgate.consensus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The votes in the slots after the compaction point: a ring indexed by slot, so that nothing is looked up or moved in
- * the normal case. Confined to its machine.
+ * The in-memory log of votes after the compaction point. It is a ring buffer indexed by slot, so the normal case needs
+ * no search and no copying. Confined to its {@link Paxos} state machine.
  */
 final class VoteLog {
     private static final int FEWEST_SLOTS = 64;

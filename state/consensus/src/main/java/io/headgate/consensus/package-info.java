@@ -1,27 +1,26 @@
 /**
- * Multi-Paxos as a state machine: members of a cluster agree on a log of opaque commands, as long as a quorum of them
- * is there, whatever the network loses, doubles and delays, whoever stops and starts, and whatever one disk forgets. It
- * knows no file, socket, thread, clock or logger. {@link io.headgate.consensus.Paxos} says how it agrees.
+ * Multi-Paxos as a sans-I/O state machine. The members of a cluster agree on a log of opaque commands as long as a
+ * quorum is available, despite lost, duplicated and delayed messages, crashes and restarts, and data loss on one disk.
+ * The package uses no file, socket, thread, clock or logger. {@code Paxos} is the entry point and describes the
+ * protocol.
  *
- * <p>The shell around it has these duties:
+ * <h2>The caller's duties</h2>
+ *
  * <ol>
- *   <li>Make a {@link io.headgate.consensus.Paxos} from what the disk holds: {@link
- *       io.headgate.consensus.RecoveredState}. An entry that cannot be read is {@link
- *       io.headgate.consensus.FaultyVote}, not absent; only what was surely never reported as persisted may be left
- *       out.
- *   <li>Gather what happens, {@link io.headgate.consensus.PaxosInput}, and {@link io.headgate.consensus.Paxos#step
- *       step} with all of it at once, at the latest at {@link io.headgate.consensus.Paxos#nextTickNanos}.
- *   <li>Carry out each {@link io.headgate.consensus.PaxosEffect} in the order in which they come: persist and report it
- *       when it is durable; send; apply what is chosen. Messages never wait for the shell's disk: those that must have
- *       waited.
- *   <li>After a sync that failed, end the process: what is durable is not known any more.
- *   <li>Now and then write a checkpoint of what was applied, and report it with
- *       {@link io.headgate.consensus.PaxosInput.Compacted}. Keep some entries behind it for members that lag.
- *   <li>If entries are not to stay in memory until then, say which can be read from the disk, with
- *       {@link io.headgate.consensus.PaxosInput.Shelved}.
- *   <li>Never start a member under an id with less on its disk than it had. A member whose disk is lost joins under a
- *       new id ({@link io.headgate.consensus.Membership#nextId}); one whose promises are lost is
- *       {@link io.headgate.consensus.RecoveredState#forgetful} until then.
+ *   <li>Create a {@code Paxos} from the {@code RecoveredState} on disk. Report an unreadable entry as a
+ *       {@code FaultyVote}, not as absent. Omit only what was certainly never reported as persisted.
+ *   <li>Collect events as {@code PaxosInput}s and pass them all to one call of {@code step}, no later than
+ *       {@code nextTickNanos}.
+ *   <li>Execute each {@code PaxosEffect} in order: persist state and report when it is durable, send messages, apply
+ *       chosen entries. Never delay a message for the disk: those that depend on a write have already been held back.
+ *   <li>Exit the process after a failed sync, because it is no longer known what is durable.
+ *   <li>Periodically write a checkpoint of the applied state and report it with {@code PaxosInput.Compacted}. Retain
+ *       some entries before it for lagging members.
+ *   <li>To free the memory of entries before that checkpoint, report those that can be read from disk with
+ *       {@code PaxosInput.Shelved}.
+ *   <li>Never restart a member under the same id with less on its disk than it had. A member that has lost its disk
+ *       joins under a new id ({@code Membership.nextId}). Until then, one that has lost its promises starts from
+ *       {@code RecoveredState.forgetful}.
  * </ol>
  *
  * <pre>{@code
@@ -30,7 +29,8 @@
  *     List<PaxosInput> inputs = queue.drainUntil(paxos.nextTickNanos());
  *     paxos.step(inputs, System.nanoTime(), effect -> {
  *         switch (effect) {
- *             case PaxosEffect.Persist persist -> log.append(persist); // and later: new PaxosInput.Persisted(persist.sequence())
+ *             // once it is durable: new PaxosInput.Persisted(persist.sequence())
+ *             case PaxosEffect.Persist persist -> log.append(persist);
  *             case PaxosEffect.Send(long to, PaxosMessage message) -> network.send(to, message);
  *             case PaxosEffect.Chosen(LogEntry entry) -> store.apply(entry.slot(), entry.payload());
  *             ...

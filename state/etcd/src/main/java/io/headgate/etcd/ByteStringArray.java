@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The array in which a {@link ByteString} stands, if it fills it: so do those of parsed messages. A large value is then
- * there once, not once in the message and once in the store.
+ * Extracts the backing array of a {@link ByteString} without copying, if the string fills it, as those of parsed
+ * messages do. The message and the store then share one copy of a large value.
  */
 final class ByteStringArray extends ByteOutput {
     private byte @Nullable [] array;

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** One watch of a client, and how its events become answers. Confined to its stream's event loop. */
+/** One watch of an etcd client; converts its events to watch responses. Confined to its stream's event loop. */
 final class ClientWatch {
     /** What there is to send. */
     sealed interface Next {

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Who is a member. */
+/** Implements etcd's Cluster service, which lists, adds, removes, updates and promotes members. */
 final class ClusterService {
     private final Member member;
     private final EtcdResponseHeaders headers;

@@ -15,7 +15,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What must not have changed for a commit, as far as compares of keys that are there can tell.
+ * The keys and ranges that must be unchanged for a commit on etcd to succeed, as far as comparisons of existing keys
+ * can express that.
  *
  * <p>Source: Yabandeh and Gómez Ferro, "A Critique of Snapshot Isolation" (EuroSys 2012): at SERIALIZABLE and STRICT
  * what was read, at SNAPSHOT what is written; promoted keys at every level.

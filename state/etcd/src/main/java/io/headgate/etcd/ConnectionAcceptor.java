@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands at the listening socket before gRPC: bounds how many connections there are, speaks TLS, and has the {@link
- * GrpcProtocolDetector} of each connection looked at. Any event loop.
+ * Sets up each accepted connection before gRPC sees it: enforces the connection limit, adds TLS, and installs the
+ * {@link GrpcProtocolDetector}. Called on any event loop.
  *
  * <p>gRPC has no place for this, Netty has: a listening channel reads its accepted connections through its pipeline, at
  * the end of which gRPC sets them up. Whoever stands before that end has the connection first. gRPC is told that it

@@ -29,8 +29,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Calls of etcd's API. Those that write are sent once: who sends again has to know what that means. May be used by any
- * thread, and blocks.
+ * Makes blocking calls to an etcd cluster. Writes are sent once, because only the caller knows whether a retry is safe.
+ * Thread-safe.
  *
  * <p>What fails is told as {@link EtcdFailure} says. It surely was not done if no byte of it was written to a
  * connection.

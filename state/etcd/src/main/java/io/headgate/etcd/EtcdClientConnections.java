@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The connections of a server's clients, of which there are only so many. Any thread. */
+/** Tracks the server's client connections and limits their number. Thread-safe. */
 final class EtcdClientConnections {
     private final int most;
     private final AtomicInteger open = new AtomicInteger();

@@ -12,7 +12,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Files in PEM of a client that speaks TLS.
+ * The PEM files that an etcd client uses for TLS.
  *
  * @param authority who has to have signed the server's certificate; null, or {@link TrustedCas#SYSTEM}, for those that
  *     the machine trusts

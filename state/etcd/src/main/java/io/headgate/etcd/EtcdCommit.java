@@ -23,7 +23,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One commit as one transaction of etcd's, and its answers read back. Immutable; no I/O.
+ * Translates one commit into one etcd transaction, and interprets the response. Immutable; no I/O.
  *
  * <pre>
  * If    the marker of this commit is absent

@@ -19,8 +19,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to one endpoint of the etcd v3 API, made at the first call and again after it broke. Nothing is asked
- * twice: only the caller knows what may be done twice. May be used from any thread.
+ * A connection to one etcd v3 endpoint, opened at the first call and reopened after a failure. It never retries a
+ * request, because only the caller knows whether that is safe. Thread-safe.
  */
 public final class EtcdConnection implements AutoCloseable {
     /** A range may be as large as all that is stored: who asks for one wants it. */

@@ -6,8 +6,8 @@ import io.headgate.store.Refusal;
 import io.headgate.store.Unavailable;
 
 /**
- * The errors of etcd's API: clients tell them apart by code and text, so both are etcd's to the letter, but for those
- * that begin with {@code headgate:}.
+ * The errors of the etcd API. Clients distinguish them by code and text, so both match etcd's exactly, except for those
+ * that start with {@code headgate:}.
  */
 enum EtcdError {
     EMPTY_KEY(Status.Code.INVALID_ARGUMENT, "etcdserver: key is not provided"),

@@ -12,7 +12,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** The server's event loops: epoll where the kernel has it. */
+/** The etcd server's Netty event loops, which use epoll where it is available. */
 final class EtcdEventLoops implements AutoCloseable {
     private final EventLoopGroup group;
     private final Class<? extends ServerChannel> serverChannel;

@@ -13,7 +13,7 @@ import io.headgate.store.RefusedException;
 import io.headgate.store.Unavailable;
 import org.jspecify.annotations.Nullable;
 
-/** What an etcd cluster says when it did not, or may not have, done what it was asked to, in the words of the store. */
+/** Translates the error of a failed or indeterminate etcd call into the store's exceptions. */
 final class EtcdFailure {
     private EtcdFailure() {}
 

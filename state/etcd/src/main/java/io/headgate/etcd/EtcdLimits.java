@@ -3,8 +3,8 @@ package io.headgate.etcd;
 import java.time.Duration;
 
 /**
- * What a client may ask for. Where etcd has a default, it is this one, so that a client meets the same walls. What the
- * store bounds itself is in {@link io.headgate.store.Limits}.
+ * The limits on client requests to the etcd server. Where etcd has a default, the limit equals it, so clients see the
+ * same behaviour. The store's own limits are in {@link io.headgate.store.Limits}.
  */
 final class EtcdLimits {
     /** Bytes of a request that writes; a larger one is answered {@link EtcdError#REQUEST_TOO_LARGE}. etcd's default. */

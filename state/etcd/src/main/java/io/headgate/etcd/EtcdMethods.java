@@ -46,7 +46,7 @@ import io.headgate.etcd.EtcdProto.TxnResponse;
 import io.headgate.etcd.EtcdProto.WatchRequest;
 import io.headgate.etcd.EtcdProto.WatchResponse;
 
-/** The methods of etcd's v3 API, for clients: what {@link EtcdConnection} calls. */
+/** The gRPC method descriptors of the etcd v3 API, for calls through an {@link EtcdConnection}. */
 public final class EtcdMethods {
     /** Reads keys in order. */
     public static final MethodDescriptor<RangeRequest, RangeResponse> RANGE =

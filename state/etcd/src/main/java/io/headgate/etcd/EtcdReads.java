@@ -11,7 +11,7 @@ import io.headgate.store.RefusedException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads of an etcd cluster, around the reserved keys. May be used by any thread, and blocks. */
+/** Reads keys from an etcd cluster, skipping the reserved ones. Thread-safe; its methods block. */
 final class EtcdReads {
     private static final ByteString NO_END = KvRequests.LEAST_KEY;
 

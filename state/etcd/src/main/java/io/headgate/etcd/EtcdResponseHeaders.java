@@ -4,7 +4,7 @@ import io.headgate.etcd.EtcdProto.ResponseHeader;
 import io.headgate.store.Member;
 import io.headgate.store.MemberStatus;
 
-/** The header of every answer. */
+/** Builds the header that every etcd response carries. */
 final class EtcdResponseHeaders {
     private final Member member;
 

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves a {@link Member} to etcd v3 clients over gRPC: KV, Watch, Lease, Cluster and Maintenance, health and
- * reflection, and Headgate's own {@code headgate.v1.Transactions}. On the same port clients ask over HTTP what {@link
- * EtcdHttpRouter} has. May be used from any thread.
+ * reflection, and Headgate's own {@code headgate.v1.Transactions}. The same port serves the HTTP paths of {@link
+ * EtcdHttpRouter}. Thread-safe.
  *
  * <p>Handlers run on the event loops and block nowhere; what waits for the log goes on where the member ends its
  * futures.

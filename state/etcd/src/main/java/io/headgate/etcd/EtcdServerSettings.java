@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an {@link EtcdServer} listens.
+ * The listen address, TLS files and limits of an {@link EtcdServer}.
  *
  * @param listen where; port 0 for any that is free
  * @param tls null for plain text

@@ -15,7 +15,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Files in PEM of a server that speaks TLS. They are read again when they change.
+ * The PEM files that an etcd server uses for TLS. They are reloaded when they change.
  *
  * @param certificate the server's, with those between it and the authority
  * @param key its private key; may be the same file

@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import java.util.function.DoubleConsumer;
 
 /**
- * The state of an etcd, 3.0 or later, as it stands in a snapshot or in a member's file {@code member/snap/db}.
+ * Reads the state of etcd 3.0 or later from a snapshot or from a member's file {@code member/snap/db}.
  *
  * <h2>What etcd keeps, by bucket</h2>
  *

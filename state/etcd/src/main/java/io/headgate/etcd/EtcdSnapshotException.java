@@ -4,7 +4,8 @@ import java.io.Serial;
 import java.nio.file.Path;
 
 /**
- * A file is no snapshot that a store could begin with: it is damaged, another program's, or has what no store here has.
+ * Thrown when a file cannot be imported as an etcd snapshot: it is damaged, belongs to another program, or contains
+ * data that this store does not support.
  */
 public final class EtcdSnapshotException extends RuntimeException {
     @Serial

@@ -52,8 +52,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store's backend {@code etcd}: an etcd cluster, 3.4 or newer, that is there already and that others may use too.
- * What they change counts, whichever client they use.
+ * The store backend {@code etcd}: a client of an existing etcd cluster, 3.4 or newer, which may be shared with other
+ * applications. Their changes are taken into account, whichever client they use.
  *
  * <h2>Transactions</h2>
  *

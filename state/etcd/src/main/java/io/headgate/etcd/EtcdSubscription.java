@@ -24,8 +24,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch of etcd's that is pulled: what the subscriber does not take stays with the member, behind gRPC's flow
- * control. A stream that breaks is begun anew after the last event that was given.
+ * A pull-based subscription on an etcd watch: events that the subscriber has not taken stay on the server, held back by
+ * gRPC flow control. A broken stream resumes after the last delivered event.
  */
 final class EtcdSubscription implements Subscription {
     private static final MethodDescriptor<EtcdProto.WatchRequest, EtcdProto.WatchResponse> WATCH =

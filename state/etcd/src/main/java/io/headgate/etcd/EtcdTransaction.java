@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one transaction stands on: it remembers the revisions of the keys that were read, as they are what is compared.
- * Confined to the transaction's thread.
+ * The etcd backend of one transaction. It records the revisions of the keys read, which the commit compares. Confined
+ * to the transaction's thread.
  */
 final class EtcdTransaction implements TransactionBackend {
     /** How often sums are made anew because others add to the same keys: each time somebody's commit has succeeded. */

@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides by a connection's first bytes whether it is gRPC's: all HTTP/2 begins with {@code PRI * HTTP/2.0}, and no
- * request of HTTP/1 does. Confined to the connection's event loop.
+ * Detects from a connection's first bytes whether it belongs to gRPC: HTTP/2 always starts with {@code PRI * HTTP/2.0},
+ * and no HTTP/1 request does. Confined to the connection's event loop.
  *
  * <p>gRPC speaks first, so what it writes is held back until then. For HTTP/2 it is let go and this handler leaves, so
  * that a call costs what it costs without it; requests there that are not gRPC's are taken out by {@link

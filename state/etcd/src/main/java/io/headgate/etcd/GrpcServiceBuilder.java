@@ -14,7 +14,7 @@ import io.grpc.protobuf.ProtoUtils;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Binds handlers to the methods of a service of a .proto file, in place of generated stubs. */
+/** Binds handlers to the methods of a gRPC service from a .proto file, in place of generated stubs. */
 final class GrpcServiceBuilder {
     private final ServiceDescriptor schema;
     private final Map<io.grpc.MethodDescriptor<?, ?>, ServerMethodDefinition<?, ?>> methods = new LinkedHashMap<>();

@@ -9,9 +9,9 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 /**
- * Lets a logger warn once in {@link EtcdLimits#WARNING}, in one line. gRPC warns with a stack trace of each message
- * that it refuses as too large, which the client is told anyhow, and of each answer that its client does not want to
- * the end: any client could fill a disk with them. Any thread.
+ * Limits a gRPC logger to one single-line warning per {@link EtcdLimits#WARNING}. gRPC logs a stack trace for every
+ * oversized message, which the client is told about anyway, and for every response that a client abandons, so any
+ * client could fill the disk. Thread-safe.
  */
 final class GrpcWarningFilter implements Filter {
     /**

@@ -10,8 +10,8 @@ import io.netty.util.concurrent.EventExecutor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream that renews leases, one after the other: the next request is read when the one before is answered and the
- * client takes answers. Confined to one event loop.
+ * Serves one lease keep-alive stream. It reads the next request only after it has responded to the previous one and the
+ * client is ready for more responses. Confined to one event loop.
  */
 final class KeepAliveStream extends ServerCall.Listener<LeaseKeepAliveRequest> {
     private final Member member;

@@ -15,7 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Requests of the KV service as the store's operations. What etcd refuses before it looks at any key is refused here.
+ * Converts requests of etcd's KV service to store operations. It rejects the requests that etcd rejects before reading
+ * any key.
  */
 final class KvRequests {
     /** What a request without a key means where it may have none. */

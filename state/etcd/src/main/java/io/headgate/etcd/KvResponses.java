@@ -13,7 +13,7 @@ import io.headgate.store.Bytes;
 import io.headgate.store.KeyValue;
 import io.headgate.store.Response;
 
-/** The store's responses as answers of the KV service. Those that are refused become exceptions. */
+/** Converts the store's responses to those of etcd's KV service. Rejections become exceptions. */
 final class KvResponses {
     private KvResponses() {}
 

@@ -20,7 +20,7 @@ import io.headgate.store.Reply;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Reads and writes of keys. */
+/** Implements etcd's KV service, which reads and writes keys. */
 final class KvService {
     private final Member member;
     private final EtcdResponseHeaders headers;

@@ -18,7 +18,7 @@ import io.headgate.store.Response;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Leases. */
+/** Implements etcd's Lease service, which grants, renews, revokes and lists leases. */
 final class LeaseService {
     private final Member member;
     private final EtcdResponseHeaders headers;

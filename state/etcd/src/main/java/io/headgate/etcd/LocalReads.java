@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads without the log: ranges, and transactions that only read. Each is executed at one revision, which is the
- * newest when it begins, and says which that was. Any thread.
+ * Executes ranges and read-only transactions without going through the log. Each runs at the revision that is newest
+ * when it starts, and reports that revision. Thread-safe.
  */
 final class LocalReads {
     /**

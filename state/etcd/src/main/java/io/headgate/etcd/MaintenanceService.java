@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** How a member is, and what an operator asks of it. */
+/** Implements etcd's Maintenance service: member status, alarms, snapshots and other operator requests. */
 final class MaintenanceService {
     /**
      * The etcd release that the API is compared with. Kubernetes sends progress requests only to 3.5.13 or later.

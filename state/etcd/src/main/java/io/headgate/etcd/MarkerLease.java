@@ -9,10 +9,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The lease that holds the markers of transactions begun within a few seconds. It is granted once, by the first of them
- * that commits, and never renewed. When it ends, etcd deletes its markers in the same step: while a commit can attach
- * its marker, an earlier marker of it is still there; afterwards the whole commit fails. That makes it happen once at
- * most, whatever clocks do. May be used by any thread.
+ * The etcd lease for the commit markers of transactions that began within a few seconds of each other. The first of
+ * them to commit grants it, and it is never renewed. When it expires, etcd deletes its markers in the same step: as
+ * long as a commit can attach its marker, any earlier marker of that commit still exists; afterwards the whole commit
+ * fails. A commit therefore applies at most once, regardless of clocks. Thread-safe.
  */
 final class MarkerLease {
     private static final long TTL_SECONDS = Limits.OUTCOME_LIFE.toSeconds();

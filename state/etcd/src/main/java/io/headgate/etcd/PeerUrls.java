@@ -4,7 +4,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
 
-/** Addresses of members: {@code http} or {@code https}, host and port, and nothing after them. */
+/** Validates member URLs: {@code http} or {@code https}, a host and a port, and nothing else. */
 final class PeerUrls {
     private PeerUrls() {}
 

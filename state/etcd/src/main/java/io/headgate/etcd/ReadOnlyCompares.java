@@ -5,7 +5,7 @@ import io.headgate.store.Compare;
 import io.headgate.store.KeyValue;
 import java.util.List;
 
-/** Conditions of transactions that only read, which are decided here and not by the log. */
+/** Evaluates the conditions of read-only etcd transactions locally, without going through the log. */
 final class ReadOnlyCompares {
     private ReadOnlyCompares() {}
 

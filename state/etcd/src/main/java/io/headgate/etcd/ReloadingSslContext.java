@@ -9,8 +9,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
 /**
- * Speaks to each connection as the newest context does. gRPC takes a context once, for all connections that it will
- * ever make.
+ * A TLS context that delegates each new connection to the most recently loaded context. gRPC accepts a context only
+ * once, for all its future connections.
  */
 final class ReloadingSslContext extends SslContext {
     private final Supplier<SslContext> newest;

@@ -17,9 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Sends clients elsewhere that want a member with a leader, as etcd's libraries do: they say {@code hasleader}. Without
- * a leader such a call is refused, and a stream ends when there has been none for {@link EtcdLimits#LEADERLESS}: a
- * watch would be silent as if nothing changed. Also ends all watch and lease streams when the server stops.
+ * A gRPC interceptor that fails the calls which require a leader while there is none, so that clients try another
+ * member. etcd's libraries mark such calls with {@code hasleader}. A new call is rejected, and a stream ends after
+ * {@link EtcdLimits#LEADERLESS} without a leader, because a watch would stay silent as if nothing changed. It also ends
+ * all watch and lease streams when the server stops.
  */
 final class RequireLeaderInterceptor implements ServerInterceptor, AutoCloseable {
     private static final Metadata.Key<String> HAS_LEADER =

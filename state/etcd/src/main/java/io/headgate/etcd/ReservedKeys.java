@@ -9,8 +9,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys that {@link EtcdStore} keeps for itself in a cluster. Its users do not see them: ranges are read, deleted and
- * compared around them, or every commit would change what somebody has read.
+ * The keys that {@link EtcdStore} reserves for itself in an etcd cluster. They are hidden from its users: range reads,
+ * deletes and comparisons skip them, since otherwise every commit would modify a range that another transaction has
+ * read.
  */
 final class ReservedKeys {
     private static final String TEXT = "\0headgate/";

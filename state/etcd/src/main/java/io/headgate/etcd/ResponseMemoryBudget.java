@@ -11,9 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much memory answers may take together until their clients have taken them. Who asks for much waits until there is
- * room, the first first. Small answers wait only if twice as much is taken, so that those who list everything and do
- * not read hold up nobody else.
+ * Limits the total memory of responses that clients have not yet read. Large responses wait for space in arrival order.
+ * Small ones wait only when twice the limit is in use, so clients that list everything and do not read block no others.
  *
  * <p>While somebody waits, a client has to take what it has asked for at a speed that any network between members has;
  * {@link #slow} names those who do not.

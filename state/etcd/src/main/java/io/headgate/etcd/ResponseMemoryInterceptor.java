@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds back answers of unary calls for which there is no {@link ResponseMemoryBudget}: gRPC writes an answer out
- * whole, and keeps all of it until the client has taken it.
+ * A gRPC interceptor that delays unary responses until they fit into the {@link ResponseMemoryBudget}. gRPC serializes
+ * a response in full and keeps all of it until the client has read it.
  *
  * <p>An answer to a read that has to wait is forgotten, and the request is given to its handler once more when there is
  * room: so whoever waits costs no more than its request. Answers of writes exist only once, and are sent at once.

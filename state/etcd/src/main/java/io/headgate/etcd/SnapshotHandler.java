@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a backup piece by piece, each when the client has taken those before, so that a slow client costs one piece.
- * Its length is not known before its end: {@code remaining_bytes} stays 0.
+ * Streams a backup to a client in chunks, each after the client has read the previous ones, so a slow client holds only
+ * one chunk in memory. The length is unknown in advance, so {@code remaining_bytes} stays 0.
  */
 final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, SnapshotResponse> {
     private final Member member;

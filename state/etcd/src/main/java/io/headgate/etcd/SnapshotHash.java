@@ -11,8 +11,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.function.LongConsumer;
 
 /**
- * The end of a snapshot: SHA-256 over all before it. A member's own file has none. What comes before is a multiple of
- * 512 bytes in either, which is how etcd's tools tell them apart, too.
+ * The SHA-256 trailer of an etcd snapshot, computed over everything before it. A member's own database file has none.
+ * In both, the content is a multiple of 512 bytes, which is also how etcd's tools distinguish them.
  *
  * @param contentBytes how many bytes come before it
  */

@@ -30,8 +30,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Interactive transactions. Keeps nothing between Begin and Commit: what was read and is to be written comes with
- * Commit.
+ * Implements Headgate's gRPC service for interactive transactions. It keeps no state between Begin and Commit: the
+ * Commit request carries the read set and the writes.
  */
 final class TransactionsService {
     private static final int ID_BYTES = 16;

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls of one request and one answer. Asked on the connection's event loop, which it never blocks; answered on
- * whatever thread ends the future.
+ * Handles unary gRPC calls. It runs on the connection's event loop, which it never blocks, and responds on whichever
+ * thread completes the future.
  */
 final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
     /** What the method does. */

@@ -12,7 +12,9 @@ import java.io.InputStream;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What etcd serves and this server does not: said so, instead of a method that was not found. */
+/**
+ * Rejects the etcd methods that this server does not implement with an explicit message, instead of "method not found".
+ */
 final class UnsupportedMethods extends HandlerRegistry {
     private static final Map<String, String> WHY = Map.of(
             "etcdserverpb.Auth", "there are no users and roles; client certificates decide who may connect",

@@ -4,8 +4,8 @@ import io.headgate.store.Event;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Events as clients get them. Those who watch one key are told one after the other, so the event encoded last is kept.
- * May be used by any thread.
+ * Converts store events to etcd's protobuf events. The watchers of a key are notified in succession, so it caches the
+ * last result. Thread-safe.
  */
 final class WatchEventEncoder {
     private record Encoded(Event event, KvProto.Event encoded) {

@@ -6,7 +6,7 @@ import io.headgate.etcd.EtcdProto.WatchResponse;
 import io.headgate.store.Member;
 import java.time.Duration;
 
-/** Watches: many on one stream. */
+/** Implements etcd's Watch service, which multiplexes many watches on one stream. */
 final class WatchService {
     private final Member member;
     private final EtcdResponseHeaders headers;

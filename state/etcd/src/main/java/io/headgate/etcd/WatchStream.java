@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's stream of watches. Confined to one event loop, but for {@link #signal}.
+ * Serves one client's gRPC stream of watches. Confined to one event loop, except for {@link #signal}.
  *
  * <p><b>A client that does not read</b> costs nothing but its watches' places in the history: events are pulled from
  * the store, one answer at a time, only while gRPC says that the client takes more, and so are the client's own

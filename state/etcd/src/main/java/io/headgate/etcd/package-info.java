@@ -1,23 +1,22 @@
 /**
- * The etcd v3 API: {@link io.headgate.etcd.EtcdServer} serves it from a member of ours, and
- * {@link io.headgate.etcd.EtcdStore} uses any cluster that speaks it, etcd's own included, as a
- * {@link io.headgate.store.Store}.
+ * The etcd v3 API, as server and as client. {@code EtcdServer} serves it from a Headgate store member.
+ * {@code EtcdStore} implements {@link io.headgate.store.Store} on any cluster that speaks it, including etcd itself.
  *
- * <p>A request takes this way: {@code ConnectionAcceptor} (how many connections, TLS), {@code GrpcProtocolDetector}
- * (gRPC or plain HTTP), gRPC, then one service per service of etcd's ({@code KvService}, {@code WatchService}, ...),
- * which makes a {@link io.headgate.store.Command} of it for the {@link io.headgate.store.Member}. {@code EtcdLimits}
- * has every bound on what clients may ask for, {@code EtcdError} every error with etcd's own words.
+ * <p>A request passes through {@code ConnectionAcceptor} (connection limit, TLS), {@code GrpcProtocolDetector} (gRPC or
+ * plain HTTP) and gRPC to the class for its etcd service ({@code KvService}, {@code WatchService}, ...), which turns it
+ * into a {@link io.headgate.store.Command} for the {@link io.headgate.store.Member}. {@code EtcdLimits} holds all
+ * limits on client requests, and {@code EtcdError} all errors, with etcd's exact texts.
  *
- * <h2>Why it is so</h2>
+ * <h2>Design notes</h2>
  *
  * <ul>
- *   <li><b>gRPC shares its port with HTTP.</b> etcd's users expect {@code /health}, {@code /metrics} and {@code
- *       /v3/...} there. A handler before gRPC's looks at the first bytes of a connection and leaves, so that calls of
- *       gRPC pay nothing for it.
- *   <li><b>JSON goes to the handlers that gRPC calls</b> ({@code state/grpc-json}): limits, errors and forwarding are
- *       the same by construction.
- *   <li><b>A backup is a state of ours in etcd's envelope.</b> {@code etcdctl snapshot save} writes one, too. Pages of
- *       etcd's would name its members and a place in its log.
+ *   <li><b>gRPC shares its port with HTTP</b>, because etcd's users expect {@code /health}, {@code /metrics} and
+ *       {@code /v3/...} there. A handler in front of gRPC's inspects the first bytes of a connection and then removes
+ *       itself, so gRPC calls pay nothing for it.
+ *   <li><b>JSON requests go to the same handlers as gRPC calls</b> ({@code state/grpc-json}), so limits, errors and
+ *       forwarding are identical by construction.
+ *   <li><b>A backup is Headgate's own state format in etcd's snapshot envelope.</b> {@code etcdctl snapshot save}
+ *       writes the same format. Real etcd database pages would have to name etcd members and a position in etcd's log.
  * </ul>
  */
 @NullMarked

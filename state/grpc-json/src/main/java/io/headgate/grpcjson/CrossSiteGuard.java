@@ -10,8 +10,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a page of somebody else can have its visitor's browser ask, which may reach servers that the page's author
- * cannot.
+ * Detects cross-site and DNS-rebinding requests, by which a third-party web page uses its visitor's browser to reach
+ * servers that the page's author cannot.
  *
  * <p>Two ways, and what gives them away:
  *

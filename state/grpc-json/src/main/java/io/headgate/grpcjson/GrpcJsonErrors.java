@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import tools.jackson.core.JsonGenerator;
 
-/** gRPC's errors as grpc-gateway tells them. Clients read the text, and the code as a number. */
+/** Formats gRPC errors as JSON and HTTP statuses, as grpc-gateway does. Clients parse the text and the numeric code. */
 final class GrpcJsonErrors {
     private GrpcJsonErrors() {}
 

@@ -2,7 +2,7 @@ package io.headgate.grpcjson;
 
 import java.time.Duration;
 
-/** What a client of HTTP may ask for. How large a body may be says whoever reads it. */
+/** The limits on HTTP clients of a gRPC port. The handler that reads a body sets its maximum size. */
 final class GrpcJsonLimits {
     /** Bytes of the first line of a request of HTTP/1: paths are short. */
     static final int LINE_BYTES = 1_024;

@@ -13,9 +13,8 @@ import java.util.List;
 import java.util.Queue;
 
 /**
- * A method of a gRPC service as clients call it that speak JSON: the body is the request, or several in a row where the
- * method takes a stream, and the answer comes as grpc-gateway writes it. It goes through the very handler that gRPC
- * calls, so nothing is decided here.
+ * Exposes one gRPC method as JSON over HTTP. The body is the request, or a sequence of requests for a streaming method,
+ * and the response has grpc-gateway's format. It calls the same handler as gRPC and has no logic of its own.
  *
  * @param method whose messages are protobuf's
  * @param maxBodyBytes of a request in JSON

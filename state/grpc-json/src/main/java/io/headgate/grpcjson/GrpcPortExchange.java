@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request and its answer, whichever HTTP it came by. Confined to the event loop of its connection, but for
- * {@link #loop}.
+ * One plain HTTP request on a gRPC port and its response, independent of the HTTP version. Confined to its connection's
+ * event loop, except for {@link #loop}.
  *
  * <p>It is answered once: whole by {@link #answer} or {@link #refuse}, or piece by piece by {@link #start},
  * {@link #send} and {@link #end}. What is said to a client that has gone, or has its answer, goes nowhere.

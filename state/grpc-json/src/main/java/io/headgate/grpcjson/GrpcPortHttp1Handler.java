@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's connection of HTTP/1: one request after the other, the next when the answer to the one before has left.
- * Confined to its event loop.
+ * Serves one HTTP/1 connection on a gRPC port. It handles requests one at a time, each after the previous response has
+ * been sent. Confined to its event loop.
  *
  * <p>While a request is answered one more read of the socket is taken and kept, so that a client that goes away is
  * noticed.

@@ -23,8 +23,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the requests on a connection of HTTP/2 that are not gRPC's; gRPC, which owns the connection, would refuse them.
- * Confined to the connection's event loop.
+ * Intercepts the non-gRPC requests on an HTTP/2 connection, which gRPC owns and would otherwise reject. Confined to the
+ * connection's event loop.
  *
  * <p>It stands between Netty, which reads the frames, and gRPC, which hears of them. A stream that is taken here is one
  * that gRPC never hears of. What is written goes through gRPC's own encoder, so that header tables and flow control

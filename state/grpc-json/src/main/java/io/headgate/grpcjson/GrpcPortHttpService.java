@@ -1,6 +1,6 @@
 package io.headgate.grpcjson;
 
-/** Answers what is asked over HTTP on a gRPC server's port. */
+/** Handles the plain HTTP requests that arrive on a gRPC server's port. */
 public interface GrpcPortHttpService {
     /**
      * A request has begun: its head is there, its body is not. Called on the event loop of its connection, which must

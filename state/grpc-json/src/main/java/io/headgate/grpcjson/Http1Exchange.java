@@ -17,7 +17,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import java.util.function.Consumer;
 
-/** One request on a connection of HTTP/1. */
+/** One request and its response on an HTTP/1 connection. */
 final class Http1Exchange extends GrpcPortExchange {
     private final Consumer<ChannelHandlerContext> whenSettled;
     private boolean keepsConnection;

@@ -10,7 +10,7 @@ import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Headers;
 
-/** One request on a stream of HTTP/2. */
+/** One request and its response on an HTTP/2 stream. */
 final class Http2Exchange extends GrpcPortExchange {
     private final Http2ConnectionHandler connection;
     private final int streamId;

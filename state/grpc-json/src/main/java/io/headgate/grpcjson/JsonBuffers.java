@@ -9,7 +9,7 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** JSON in the buffers that connections take. Any thread. */
+/** Writes JSON into Netty buffers. Thread-safe. */
 final class JsonBuffers {
     static final JsonFactory FACTORY = new JsonFactory();
 

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a handler sees of a client that speaks JSON: a call like any other of gRPC. The handler may answer on any
- * thread; the rest is confined to the event loop of the connection.
+ * Presents a JSON-over-HTTP request to a gRPC handler as an ordinary server call. The handler may respond on any
+ * thread; everything else is confined to the connection's event loop.
  */
 final class JsonServerCall<Q, R> extends ServerCall<Q, R> {
     private static final Logger LOG = LoggerFactory.getLogger(JsonServerCall.class);

@@ -20,9 +20,9 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 
 /**
- * Reads messages from JSON, as protobuf maps them: fields by their name in the .proto file or in camel case, numbers as
- * such or as text, bytes in either Base64 with or without padding, values of an enumeration by name or number. Fields
- * that are not known are passed over, as in etcd, so that newer clients can speak to older servers.
+ * Parses protobuf messages from JSON by the standard mapping: fields by their .proto name or in camel case, numbers as
+ * numbers or strings, bytes in either Base64 alphabet with or without padding, enum values by name or number. Like etcd
+ * it ignores unknown fields, so that newer clients work with older servers.
  */
 final class ProtobufJsonReader {
     /** Of a wrong value: it is the client's, who knows the rest. */

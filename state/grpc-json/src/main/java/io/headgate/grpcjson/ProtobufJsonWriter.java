@@ -9,8 +9,8 @@ import tools.jackson.core.Base64Variants;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * Writes messages as etcd's gateway does: protobuf's mapping to JSON, with the names that fields have in the .proto
- * file. What has its default value is left out, numbers of 64 bits are text, and bytes are Base64.
+ * Writes protobuf messages as JSON, as etcd's gateway does: the standard mapping, with the field names of the .proto
+ * file. Default values are omitted, 64-bit numbers are strings, and bytes are Base64.
  *
  * <p>Maps and the types that the mapping treats apart are in none of the messages that are served.
  */

@@ -1,16 +1,17 @@
 /**
- * Methods of gRPC for clients that speak JSON over HTTP, on the port of the gRPC server itself. It knows no service:
- * who has one says which path is which method.
+ * Exposes gRPC methods as JSON over HTTP, on the gRPC server's own port and in the format of grpc-gateway. The package
+ * knows no particular service: the caller maps paths to methods.
  *
- * <h2>What the caller does</h2>
+ * <h2>The caller's duties</h2>
  *
  * <ol>
- *   <li>Gives each connection of HTTP/1 to {@link io.headgate.grpcjson.GrpcPortHttp1Handler}, and each of HTTP/2, which
- *       stays gRPC's, to {@link io.headgate.grpcjson.GrpcPortHttp2Handler}: the latter takes the requests that are not
- *       gRPC's.
- *   <li>Answers each {@link io.headgate.grpcjson.GrpcPortExchange} that its {@link
- *       io.headgate.grpcjson.GrpcPortHttpService} is given, by {@link io.headgate.grpcjson.GrpcJsonMethod} or itself.
- *   <li>Asks {@link io.headgate.grpcjson.CrossSiteGuard} first, as browsers send what any page wants.
+ *   <li>Pass each HTTP/1 connection to {@code GrpcPortHttp1Handler}, and each HTTP/2 connection to
+ *       {@code GrpcPortHttp2Handler}. gRPC continues to own an HTTP/2 connection; the handler takes only the non-gRPC
+ *       requests.
+ *   <li>Implement {@code GrpcPortHttpService} and respond to each {@code GrpcPortExchange}, either directly or through
+ *       a {@code GrpcJsonMethod}.
+ *   <li>Check each request with {@code CrossSiteGuard} first, because a browser sends requests on behalf of any web
+ *       page.
  * </ol>
  *
  * <p>Everything is confined to the event loop of its connection.

@@ -1,6 +1,6 @@
 package io.headgate.log;
 
-/** Whether a log took an entry. One that was not taken leaves no trace. */
+/** The result of appending an entry to the log: accepted, or the reason why not. A rejected entry leaves no trace. */
 public enum AppendResult {
     /** It will be written with the next sync. */
     TAKEN,

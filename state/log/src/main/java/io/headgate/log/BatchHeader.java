@@ -4,10 +4,10 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The head of a batch: what was written at once and becomes durable at once. A batch is an index of whole blocks, with
- * this head and the heads of all records, and the records themselves, in blocks of their own. The next batch is written
- * only when this one is durable, so that whoever finds a batch knows that all before it once were there. The fields are
- * in package-info.
+ * The on-disk header of a batch, the unit that is written and made durable at once. A batch consists of an index in
+ * whole blocks, which holds this header and all record headers, followed by the records in blocks of their own. A batch
+ * is written only after its predecessor is durable, so finding one proves that all earlier batches once existed. The
+ * package documentation lists the fields.
  *
  * @param indexChecksum over the index after this head
  * @param indexBytes of the index, this head included

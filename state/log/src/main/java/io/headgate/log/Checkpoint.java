@@ -7,8 +7,8 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A checkpoint that is durable and was checked. Stays readable when a newer one takes its place. Confined to the thread
- * that owns the disk.
+ * A durable, verified checkpoint file, open for reading. It stays readable after a newer one replaces it. Confined to
+ * the thread that owns the disk.
  */
 public final class Checkpoint {
     private final String name;

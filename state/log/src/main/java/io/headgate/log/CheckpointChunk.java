@@ -3,7 +3,7 @@ package io.headgate.log;
 import java.nio.ByteBuffer;
 
 /**
- * A piece of a checkpoint, as it is in the file and as it is sent to another member.
+ * One checksummed chunk of a checkpoint, as stored in the file and as sent to another member.
  *
  * @param index from 0 on
  * @param checksum CRC32C over cluster, slot, ballot, index and bytes

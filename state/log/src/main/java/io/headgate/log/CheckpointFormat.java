@@ -4,7 +4,9 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes of a checkpoint file; the fields are in package-info. */
+/**
+ * Encodes and decodes the header, chunks and trailer of a checkpoint file. The package documentation lists the fields.
+ */
 final class CheckpointFormat {
     /** The newest one: its slot is in its header and not in its name, so that one rename switches. */
     static final String NAME = "checkpoint";

@@ -3,7 +3,7 @@ package io.headgate.log;
 import java.nio.ByteBuffer;
 
 /**
- * What a checkpoint says of itself.
+ * The header of a checkpoint: cluster, slot, ballot and metadata.
  *
  * @param clusterId the cluster whose state it is
  * @param slot the state is the one after the commands of all slots up to this one, and of no other

@@ -3,8 +3,8 @@ package io.headgate.log;
 import java.util.function.Consumer;
 
 /**
- * A checkpoint that comes from another member, chunk by chunk, in order. What was taken stays when the sender changes,
- * as long as it sends the same checkpoint. Confined to the thread that owns the disk.
+ * Receives a checkpoint from another member, chunk by chunk and in order. Accepted chunks are kept when the sender
+ * changes, provided that it sends the same checkpoint. Confined to the thread that owns the disk.
  */
 public final class CheckpointReceiver {
     /** What became of a chunk. */

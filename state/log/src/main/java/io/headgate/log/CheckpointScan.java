@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a whole checkpoint file and checks every byte of it. Confined to one scan. */
+/** Reads a whole checkpoint file and verifies every byte. Confined to one scan. */
 final class CheckpointScan {
     private final String name;
     private final DiskFile file;

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checkpoint in a folder, and at most one that is being made to take its place. Confined to the thread that owns
- * the disk.
+ * Holds the current checkpoint of a directory, and at most one replacement that is being written. Confined to the
+ * thread that owns the disk.
  */
 public final class CheckpointStore {
     /** How opening ended. */

@@ -1,7 +1,7 @@
 package io.headgate.log;
 
 /**
- * What the end of a checkpoint says of all of it.
+ * The trailer of a checkpoint: its number of chunks, total size and overall checksum.
  *
  * @param chunks how many there are
  * @param bytes of all chunks together, without their headers

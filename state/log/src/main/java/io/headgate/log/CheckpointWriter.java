@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * A checkpoint that is being made, a chunk at a time, so that nobody waits long. It becomes the newest by the book:
- * write, sync the file, rename, sync the folder, each after the one before is complete. Confined to the thread that
- * owns the disk.
+ * Writes a new checkpoint one chunk at a time, so that its thread is never blocked for long. It replaces the previous
+ * checkpoint atomically: write, sync the file, rename, sync the directory, each step after the previous one has
+ * completed. Confined to the thread that owns the disk.
  */
 public final class CheckpointWriter {
     /** How making a checkpoint ended. */

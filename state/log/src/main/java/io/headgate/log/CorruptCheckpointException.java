@@ -2,7 +2,10 @@ package io.headgate.log;
 
 import java.io.Serial;
 
-/** A checkpoint does not hold what was written. It has to be fetched from another member or from a backup. */
+/**
+ * Thrown when a checkpoint does not contain what was written. It must be fetched from another member or restored from a
+ * backup.
+ */
 public final class CorruptCheckpointException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

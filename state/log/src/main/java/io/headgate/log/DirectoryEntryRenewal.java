@@ -3,11 +3,11 @@ package io.headgate.log;
 import io.headgate.disk.Disk;
 
 /**
- * Makes a name durable that may only seem to be there. When a sync of the folder failed and the process ended, the next
- * process may see the name, sync the folder, be told that it is durable, and lose it when the power fails: what a
- * failed sync has tried is not tried again (Rebello et al., "Can Applications Recover from fsync Failures?", ATC 2020).
- * So it is given away and taken back, which is new to the folder. A crash in between leaves the other name, which
- * stands for the first.
+ * Makes a file's directory entry durable by renaming the file and renaming it back. If a directory sync failed and the
+ * process exited, the next process may see the name, sync the directory successfully, and still lose the name in a
+ * power failure, because the kernel does not retry failed writes (Rebello et al., "Can Applications Recover from fsync
+ * Failures?", ATC 2020). The two renames are new changes to the directory. A crash between them leaves the temporary
+ * name, which is treated as the original one.
  */
 final class DirectoryEntryRenewal {
     private static final String SUFFIX = "-renewed";

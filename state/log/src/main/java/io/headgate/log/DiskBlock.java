@@ -6,8 +6,8 @@ import java.nio.ByteOrder;
 import java.nio.LongBuffer;
 
 /**
- * The unit in which files are laid out: what a disk writes whole or not at all. Nothing that is written later shares a
- * block with something that was durable before, so that no failing write can take that along.
+ * Alignment to disk blocks, the unit that a disk writes atomically. A write never shares a block with data that is
+ * already durable, so a failed write cannot damage that data.
  */
 final class DiskBlock {
     static final int BYTES = 512;

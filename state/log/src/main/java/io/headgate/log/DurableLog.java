@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one log of a member: its votes by slot and its hard state, durable by group commit. Confined to the thread that
- * owns the disk; all completions come on it.
+ * The write-ahead log of a member: stores its votes by slot and its hard state, made durable by group commit. Confined
+ * to the thread that owns the disk, on which all completions run too.
  *
  * <p>What is appended takes effect at once for whoever reads it through this object, and is durable when a {@link
  * #sync} that was asked for later says so. When a sync fails the log is dead: every sync from then on says {@code

@@ -4,9 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads entries back, and more than was asked for, because who reads one reads the next. Confined to its log.
- */
+/** Reads log entries back from disk, with read-ahead because access is usually sequential. Confined to its log. */
 final class EntryReader {
     private static final int AHEAD_BYTES = 256 << 10;
 

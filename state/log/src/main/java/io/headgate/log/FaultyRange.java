@@ -1,7 +1,7 @@
 package io.headgate.log;
 
 /**
- * Slots of which there may have been entries that were lost with their names.
+ * A range of slots that may have held entries which were lost together with their identifiers.
  *
  * @param lowestSlot the first, 1 or more
  * @param highestSlot the last; {@link Long#MAX_VALUE} if nobody can tell

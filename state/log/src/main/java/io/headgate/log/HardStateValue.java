@@ -2,7 +2,10 @@ package io.headgate.log;
 
 import java.nio.ByteBuffer;
 
-/** A value that is kept under a small number; the last one kept counts. */
+/**
+ * A hard-state value as recovered from the log: intact or faulty. Values are stored under small numeric keys, and the
+ * last write wins.
+ */
 public sealed interface HardStateValue {
     /**
      * It is as it was kept.

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a log holds, as the records say in the order in which they were written: the last one counts. Grows the same way
- * while a log is read at the start as while it is written later. Confined to one owner.
+ * The in-memory view of a log, built by applying its records in write order; the last record wins. Recovery and later
+ * appends update it in the same way. Confined to one owner.
  */
 final class LogContents {
     /** Names of hard state, the log's own included. */

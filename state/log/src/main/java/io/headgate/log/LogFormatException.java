@@ -2,10 +2,7 @@ package io.headgate.log;
 
 import java.io.Serial;
 
-/**
- * A file is not one that this version reads: of a newer version, another cluster or another member. Nothing was
- * changed.
- */
+/** Thrown when a file belongs to a newer format version, another cluster or another member. Nothing was changed. */
 public final class LogFormatException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

@@ -1,7 +1,8 @@
 package io.headgate.log;
 
 /**
- * Whose log it is. Every checksum covers it, so that a file of another cluster or member is never taken for one's own.
+ * The cluster and member that own a log. Every checksum covers both ids, so a file of another cluster or member is
+ * never accepted.
  *
  * @param clusterId the cluster; one that was restored from a backup has an id of its own
  * @param memberId the member; never given twice, not even to the same machine after it lost its disk

@@ -1,6 +1,6 @@
 package io.headgate.log;
 
-/** How opening a log ended. */
+/** The result of opening a log: ready or failed. */
 public sealed interface LogOpenResult {
     /**
      * The log can be used; all that the recovery found is durable.

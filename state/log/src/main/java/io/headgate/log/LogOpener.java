@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Opens a log: reads it, makes durable what may not be, and only then lets anybody write. May crash at any time and be
- * repeated. Confined to the thread that owns the disk.
+ * Opens a log: scans it and makes durable whatever may not be, before any write is allowed. It can be repeated after a
+ * crash at any point. Confined to the thread that owns the disk.
  *
  * <p>All but the last batch was durable before that was written. The last one may have been in the cache only of a
  * machine whose process was killed, or worse, whose last sync failed: then it is in the cache, counts as clean, and no

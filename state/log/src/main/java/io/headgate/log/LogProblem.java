@@ -1,7 +1,7 @@
 package io.headgate.log;
 
 /**
- * Something in a file that is not as it should be.
+ * A problem found in a log or checkpoint file, with its offset and severity.
  *
  * @param file the file's name
  * @param offset where in the file, in bytes

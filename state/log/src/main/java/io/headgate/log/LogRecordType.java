@@ -2,7 +2,7 @@ package io.headgate.log;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a record is. */
+/** The type of a log record: entry, discard, hard state or faulty hard state. */
 enum LogRecordType {
     /** An entry, in place of the one in its slot. */
     ENTRY(1),

@@ -6,7 +6,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a log held when it was opened, besides its entries, which {@link DurableLog#read} gives.
+ * The hard state, faulty ranges and problems found when a log was opened. Entries are read separately, with {@link
+ * DurableLog#read}.
  *
  * @param hardStates by name, ascending; what was never kept is not there
  * @param faultyRanges slots of which there may have been entries that nobody can tell any more, ascending

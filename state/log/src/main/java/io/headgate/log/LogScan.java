@@ -12,9 +12,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads all segments of a log from the first to the last, and changes nothing: what {@link DurableLog#open} begins with
- * and {@link LogVerifier} ends with. Batches are numbered without gaps, which shows what is missing. Confined to one
- * owner.
+ * Reads all segments of a log in order, without changing them. It is the first step of {@link DurableLog#open} and the
+ * last of {@link LogVerifier}. Batches are numbered consecutively, which reveals missing ones. Confined to one owner.
  */
 final class LogScan {
     final PositionalChecksum checksum;

@@ -1,7 +1,7 @@
 package io.headgate.log;
 
 /**
- * Sizes of a log.
+ * The segment size of a log, and the size limits that follow from it.
  *
  * @param segmentBytes bytes of a segment file, a multiple of 512 in {@code 32768..1073741824}. Segments that are there
  *     already keep the size they have

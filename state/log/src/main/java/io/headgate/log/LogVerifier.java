@@ -4,7 +4,7 @@ import io.headgate.disk.Disk;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads all that a log and its checkpoint have in a folder, and changes nothing. */
+/** Verifies all log and checkpoint files of a directory without changing them. */
 public final class LogVerifier {
     private LogVerifier() {}
 

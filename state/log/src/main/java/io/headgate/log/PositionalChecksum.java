@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * CRC32C of bytes together with whose they are and where they belong, so that bytes of another cluster, member, segment
- * or place are not taken for these, however whole they are. Confined to one owner.
+ * Computes a CRC32C over bytes together with their owner and position, so that intact bytes from another cluster,
+ * member, segment or offset fail verification. Confined to one owner.
  */
 final class PositionalChecksum {
     private final CRC32C crc = new CRC32C();

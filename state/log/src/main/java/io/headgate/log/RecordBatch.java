@@ -9,9 +9,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Records that wait to be written at once. Records are encoded where they will be written from, after room for the
- * index, so that nothing is copied twice; what depends on the place in the file is filled in by {@link #seal}. Used
- * again and again. Confined to its log.
+ * Buffers the log records of one group commit. Records are encoded directly into the write buffer, after space for the
+ * index, so nothing is copied twice; {@link #seal} fills in the fields that depend on the file position. Reusable;
+ * confined to its log.
  */
 final class RecordBatch {
     /** Hard states beside it. With heads of 32 bytes the index stays under 40 KiB. */

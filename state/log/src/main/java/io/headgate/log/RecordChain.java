@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The records of one batch, found without its index: each says how many stand before and after it. Confined to one
- * scan.
+ * The records of one batch, recovered without its index: each record holds the number of records before and after it.
+ * Confined to one scan.
  *
  * @param records from the first one on, as far as they can be read
  * @param isComplete whether these are all

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The head of a record, before its payload. Stands once more in the index of its batch, in another block: the
- * identifier that survives when the record does not. The fields are in package-info.
+ * The on-disk header of a log record, which precedes its payload. A copy in the batch's index, in another block,
+ * identifies the record if the record itself is destroyed. The package documentation lists the fields.
  *
  * @param checksum {@link PositionalChecksum} over the rest of the head and the payload
  * @param payloadBytes 0 or more

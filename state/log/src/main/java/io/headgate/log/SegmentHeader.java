@@ -6,7 +6,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a segment begins: twice, in two blocks. The fields are in package-info.
+ * The header of a segment file, stored twice in two blocks. The package documentation lists the fields.
  *
  * @param version of the format, from 1 on: of the file's and of what its entries hold
  * @param identity whose log it is

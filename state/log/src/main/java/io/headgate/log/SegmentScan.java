@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the batches of one segment, and tells what a crash left from what the disk broke.
+ * Reads the batches of one segment, and distinguishes writes torn by a crash from disk corruption.
  *
  * <p>Source: Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018. A record that cannot
  * be read was either never written whole, which a crash explains and nobody was promised, or it was durable and is

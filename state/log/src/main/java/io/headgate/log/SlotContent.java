@@ -2,7 +2,7 @@ package io.headgate.log;
 
 import java.nio.ByteBuffer;
 
-/** What a log holds for a slot. */
+/** The result of reading one slot of the log: absent, intact or faulty. */
 public sealed interface SlotContent {
     /** The slot. */
     long slot();

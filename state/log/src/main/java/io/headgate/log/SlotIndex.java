@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Where the entry of each slot is. Pages of arrays, because there may be millions: 24 bytes for a slot. Confined to one
- * owner.
+ * Maps each slot to the file position of its entry. There may be millions of slots, so it uses pages of arrays, at 24
+ * bytes per slot. Confined to one owner.
  *
  * <p>A place is {@code segment << 32 | offset} for what was written, or {@code -serial} for what waits to be, where
  * serial numbers count the records that a log was given in its life.

@@ -7,8 +7,8 @@ import io.headgate.disk.SyncOutcome;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segment that comes after the current one, zeroed ahead. Entries are only taken while what waits fits into the
- * current segment or into this one, so that nothing that was taken ever meets a full disk.
+ * The next segment file, preallocated with zeros. The log accepts entries only while the pending ones fit into the
+ * current segment or this one, so an accepted entry never meets a full disk.
  *
  * <p>Why zeros and not a growing file: an fdatasync of 4 KiB took 97 µs and 33 µs of CPU where the file had its blocks,
  * 164 µs and 66 µs where it grew (ext4, 1,500 syncs each). Segments of old logs written again were not faster, and

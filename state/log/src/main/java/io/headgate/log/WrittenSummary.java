@@ -3,8 +3,8 @@ package io.headgate.log;
 import java.nio.ByteBuffer;
 
 /**
- * What a batch or a segment held, told by the one after it: who finds it wholly destroyed knows at least what may have
- * been in it.
+ * A summary of the slots, ballots and hard state in a batch or segment, stored in its successor. If the original is
+ * completely destroyed, recovery still knows what it may have contained.
  *
  * @param entries how many entries; {@link Integer#MAX_VALUE} if nobody knows
  * @param hardStates a bit for each name of hard state

@@ -3,7 +3,7 @@ package io.headgate.pgwire;
 import java.util.random.RandomGenerator;
 
 /**
- * What a client shows on another connection to have its statement canceled.
+ * The key that a PostgreSQL client presents on a second connection to cancel its running statement.
  *
  * @param process names the node and, there, the connection; clients print it
  * @param secret drawn for this connection

@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What clients ask of PostgreSQL's catalog, said so that the engine can answer it. It changes nothing in quotes or in
- * comments, and no statement that has nothing of the catalog outside of them. Stateless.
+ * Rewrites clients' queries on the PostgreSQL catalog into SQL that the engine can run. It leaves quoted text and
+ * comments unchanged, and also any statement that does not refer to the catalog outside them. Stateless.
  */
 final class CatalogQueryRewriter {
     private static final Pattern CONCERNED =

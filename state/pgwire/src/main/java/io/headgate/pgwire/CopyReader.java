@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the lines of {@code COPY ... FROM STDIN} in whatever pieces, and gives their rows. Confined to one copy. */
+/** Parses the input of {@code COPY ... FROM STDIN}, fed in chunks of any size, into rows. Confined to one copy. */
 final class CopyReader {
     /** Ends the data when it is alone on a line. */
     static final String END = "\\.";

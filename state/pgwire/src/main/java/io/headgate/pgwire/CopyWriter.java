@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Rows as the lines of {@code COPY ... TO STDOUT}. Immutable. */
+/** Formats rows as the lines of {@code COPY ... TO STDOUT}. Immutable. */
 final class CopyWriter {
     private final CopyFormat format;
 

@@ -18,9 +18,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session whose answers can be read in parts by statements: {@code DECLARE}, {@code FETCH}, {@code MOVE} and {@code
- * CLOSE}. The engine has no such thing, as an answer that is read in parts is one already. Confined to the session's
- * thread.
+ * Adds SQL cursors to a session: {@code DECLARE}, {@code FETCH}, {@code MOVE} and {@code CLOSE}. The engine has no
+ * cursor statements, because its results can already be read incrementally. Confined to the session's thread.
  */
 final class CursorSession implements SqlSession {
     /** Each holds what its query holds. */

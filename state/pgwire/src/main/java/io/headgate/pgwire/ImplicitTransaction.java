@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The transaction that PostgreSQL makes of statements which a client sends together: all are done or none, unless they
- * begin and end transactions themselves. The engine knows only those that somebody has begun, so this begins one where
- * the client has not. A statement that is alone needs none, and the engine runs it again if others were in its way.
- * Confined to the connection's thread.
+ * The implicit transaction that PostgreSQL wraps around statements sent together: all take effect or none, unless they
+ * begin and end transactions themselves. The engine has only explicit transactions, so this class begins one if the
+ * client has not. A single statement needs none, and the engine retries it after a conflict. Confined to the
+ * connection's thread.
  */
 final class ImplicitTransaction {
     private static final Pattern BEGIN =

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The standard's tables of tables, with the columns that PostgreSQL has them in. */
+/** The tables of the SQL standard's {@code information_schema}, with the columns that PostgreSQL gives them. */
 final class InformationSchema {
     private static final String DATABASE = "headgate";
 

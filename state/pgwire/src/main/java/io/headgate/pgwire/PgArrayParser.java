@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads an array of one dimension as PostgreSQL writes it: {@code {a,"b c",NULL}}. Confined to one reading. */
+/** Parses a one-dimensional array in PostgreSQL's text format: {@code {a,"b c",NULL}}. Confined to one parse. */
 final class PgArrayParser {
     /** What may stand around a value. Unicode's other spaces are text, which PostgreSQL does not quote. */
     private static final String SPACES = " \t\n\r\f\013";

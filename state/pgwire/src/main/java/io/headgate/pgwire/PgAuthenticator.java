@@ -6,7 +6,7 @@ import java.net.InetAddress;
 import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
 
-/** Decides who may ask. Any thread. */
+/** Authenticates PostgreSQL clients and decides whether to admit them. Called on any thread. */
 @FunctionalInterface
 public interface PgAuthenticator {
     /** Decides about one visitor, and once more when they have been asked for a password. */

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Values as PostgreSQL's drivers send and take them in binary. Points in time count from the beginning of 2000. */
+/** Encodes and decodes values in PostgreSQL's binary format. Timestamps count from the start of the year 2000. */
 final class PgBinaryFormat {
     private static final LocalDate EPOCH = LocalDate.of(2000, 1, 1);
     private static final LocalDateTime EPOCH_TIME = EPOCH.atStartOfDay();

@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** PostgreSQL's functions that clients call when they look for tables. */
+/** The PostgreSQL functions that clients call to inspect the schema. */
 final class PgCatalogFunctions {
     private static final Pattern PART = Pattern.compile("\\s*(?:\"((?:[^\"]|\"\")*)\"|([^\".]+))\\s*(?:\\.|$)");
 

@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A table of PostgreSQL's catalog, made of the tables that there are. */
+/** One table of the emulated PostgreSQL catalog, whose rows are computed from the existing tables. */
 record PgCatalogTable(
         String name, List<SqlColumn> columns, Function<List<TableShape>, List<List<@Nullable Object>>> rowsOf)
         implements CatalogTable {

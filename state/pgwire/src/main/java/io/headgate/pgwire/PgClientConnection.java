@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client's connection: reads, steps, and carries out. Its thread does everything but {@link #cancel}, {@link #look}
- * and {@link #end}.
+ * Serves one PostgreSQL client connection: reads messages, steps the protocol and performs the I/O. Confined to its own
+ * thread, except for {@link #cancel}, {@link #look} and {@link #end}.
  */
 final class PgClientConnection implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(PgClientConnection.class);

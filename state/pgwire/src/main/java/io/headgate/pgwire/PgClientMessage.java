@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What clients say. Buffers are of the message alone; whoever has it may read them. */
+/** A frontend message of the PostgreSQL protocol. Each message owns its buffers, which its holder may read. */
 sealed interface PgClientMessage {
     // Before a client has said who it is.
 

@@ -16,7 +16,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes what a client sends, in whatever pieces, and gives its messages. Confined to one connection.
+ * Decodes a PostgreSQL client's bytes, fed in chunks of any size, into messages. Confined to one connection.
  *
  * <p>After PostgreSQL's documentation, "Message Formats": each message is its type in one byte, its length in four, and
  * a body; the first ones have no type. A body that is wrong or too long costs its sender that message only, as its end

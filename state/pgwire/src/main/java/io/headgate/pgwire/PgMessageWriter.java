@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages to a client, as bytes. They leave with {@link #flush}, or when they are many: whoever writes an answer of
- * any length waits for its reader. Confined to one connection.
+ * Encodes and buffers the backend messages of the PostgreSQL protocol. They are sent on {@link #flush} or when the
+ * buffer fills, so the writer of a long result blocks until the client reads. Confined to one connection.
  */
 final class PgMessageWriter {
     private static final int LEAVES_BYTES = 32 << 10;

@@ -3,7 +3,7 @@ package io.headgate.pgwire;
 import java.io.IOException;
 import java.io.Serial;
 
-/** What arrives is not PostgreSQL's protocol, so that nothing after it can be understood. */
+/** Thrown when a client's bytes violate the PostgreSQL protocol, so that the rest of the stream cannot be decoded. */
 final class PgProtocolViolation extends IOException {
     @Serial
     private static final long serialVersionUID = 1;

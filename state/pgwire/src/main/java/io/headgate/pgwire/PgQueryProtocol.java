@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What somebody who may ask says, and what becomes of it: messages in, calls of the engine and messages out. It knows
- * no socket, thread or clock. Confined to the connection's thread.
+ * Runs PostgreSQL's simple and extended query protocols for an authenticated client: turns its messages into engine
+ * calls and responses. It uses no socket, thread or clock. Confined to the connection's thread.
  *
  * <p>A simple query is answered at once, and its answer ends with {@code ready}. An extended one takes several messages
  * up to {@code Sync}; after an error in one of them the others are skipped, as the client has sent them without

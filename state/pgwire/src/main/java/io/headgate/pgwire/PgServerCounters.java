@@ -2,7 +2,7 @@ package io.headgate.pgwire;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** What clients have asked since the server began. Any thread. */
+/** Counts statements, rejections and rows since the server started. Thread-safe. */
 final class PgServerCounters {
     final LongAdder statements = new LongAdder();
     final LongAdder refused = new LongAdder();

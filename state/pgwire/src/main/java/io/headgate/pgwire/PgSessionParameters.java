@@ -17,7 +17,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Settings that a client names when it begins, and those that it is told of. Confined to its connection's thread. */
+/**
+ * The session parameters that a PostgreSQL client sets at start-up, and those that the server reports to it. Confined
+ * to its connection's thread.
+ */
 final class PgSessionParameters {
     /** What clients are told, at the beginning and when it changes, and what it is unless the engine says otherwise. */
     private static final SequencedMap<String, String> TOLD = new LinkedHashMap<>();

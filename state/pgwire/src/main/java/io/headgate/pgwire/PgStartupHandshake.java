@@ -10,8 +10,8 @@ import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of a connection until it is known whose it is: messages in, steps out. It knows no socket. Confined to
- * the connection's thread.
+ * The state machine of a PostgreSQL connection's start-up: TLS negotiation, cancel requests and authentication.
+ * Sans-I/O; confined to the connection's thread.
  */
 final class PgStartupHandshake {
     private final PgAuthenticator gatekeeper;

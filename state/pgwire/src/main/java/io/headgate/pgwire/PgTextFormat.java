@@ -21,7 +21,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Values as PostgreSQL writes and reads them, with {@code DateStyle} ISO and {@code bytea_output} hex. */
+/** Formats and parses values in PostgreSQL's text format, with {@code DateStyle} ISO and {@code bytea_output} hex. */
 final class PgTextFormat {
     /** A text of ten characters could otherwise stand for a number that fills the memory. */
     private static final int MAX_DIGITS = 131_072;

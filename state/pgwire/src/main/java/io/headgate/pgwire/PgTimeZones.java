@@ -6,7 +6,7 @@ import java.time.ZoneOffset;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The setting {@code TimeZone}, as clients write it. */
+/** Parses the {@code TimeZone} parameter as PostgreSQL clients write it. */
 final class PgTimeZones {
     /** As POSIX has them: hours to the west, behind any letters. */
     private static final Pattern POSIX = Pattern.compile("<?[A-Za-z]+>?([+-]\\d{1,2})(?::(\\d{2}))?");

@@ -7,7 +7,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Types by the numbers that clients know them by. */
+/** Maps PostgreSQL's type OIDs to SQL types. */
 final class PgTypeOids {
     private static final Map<Integer, SqlType> BY_NUMBER =
             Arrays.stream(SqlType.values()).collect(Collectors.toMap(SqlType::oid, Function.identity()));

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers clients of PostgreSQL on a socket, each on a virtual thread of its own. Any thread may call its methods.
+ * Serves the PostgreSQL wire protocol on a socket, with one virtual thread per client. Thread-safe.
  *
  * <p>Whoever has not said who they are yet has {@link PgClientConnection#UNKNOWN_FOR} for that, and only the newest of
  * them are waited for: somebody who connects and says nothing takes nobody's place.

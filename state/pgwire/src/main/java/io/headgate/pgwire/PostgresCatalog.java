@@ -17,9 +17,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables in which PostgreSQL's clients look for tables, with the columns that psql, pgJDBC and Grafana ask for.
- * What they ask for and does not exist here, such as policies, is a table without rows. Whoever has clients of
- * PostgreSQL gives these to the engine.
+ * Emulates the PostgreSQL catalog tables from which clients discover the schema, with the columns that psql, pgJDBC and
+ * Grafana query. Features that do not exist here, such as policies, are empty tables. Pass these tables to an engine
+ * that serves PostgreSQL clients.
  */
 public final class PostgresCatalog {
     private static final Map<String, Long> SCHEMAS =

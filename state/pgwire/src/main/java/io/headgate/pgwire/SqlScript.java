@@ -4,7 +4,7 @@ import io.headgate.sql.SqlSession;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The statements of a text, in order. Immutable. */
+/** A SQL text split into its statements, in order. Immutable. */
 record SqlScript(List<Piece> pieces) {
     /**
      * One statement.

@@ -1,38 +1,43 @@
 /**
- * PostgreSQL's protocol in front of {@link io.headgate.sql.SqlSession}s: any client of PostgreSQL may ask.
+ * The PostgreSQL wire protocol in front of {@link io.headgate.sql.SqlSession}s, so that any PostgreSQL client can query
+ * Headgate.
  *
  * <pre>{@code
  * var engine = new SqlEngine(store, PostgresCatalog::tables, PostgresCatalog.functions());
- * PgAuthenticator gatekeeper = visitor -> isKnown(visitor.user(), visitor.password())
- *         ? new Ruling.Welcome(() -> engine.open(new SqlUser(visitor.user(), true, false)))
- *         : new Ruling.PasswordWanted();
+ * PgAuthenticator authenticator = login -> isKnown(login.user(), login.password())
+ *         ? new AuthResult.Welcome(() -> engine.open(new SqlUser(login.user(), true, false)))
+ *         : new AuthResult.PasswordWanted();
  * var settings = new Settings(100, tls, false);
- * var server = new PgWireServer(socket, settings, gatekeeper, CancelKey.node("edge-1"), _ -> {});
+ * var server = new PgWireServer(socket, settings, authenticator, CancelKey.node("edge-1"), _ -> {});
  * }</pre>
  *
- * <h2>What it promises</h2>
+ * <h2>Guarantees</h2>
+ *
  * <ul>
- *   <li>Nothing is opened for a client before the {@link io.headgate.pgwire.PgAuthenticator} has admitted it. Without
- *       TLS only this machine is answered.
- *   <li>Whatever a stranger controls has a limit: the length of messages, how many clients there are, how long they
- *       take to say who they are, and how long an answer waits for its reader.
- *   <li>A client that goes leaves nothing: its transaction is rolled back.
+ *   <li>No session is opened before the {@code PgAuthenticator} has admitted the client. Without TLS, only clients on
+ *       the same machine are served.
+ *   <li>Everything that an untrusted client controls is limited: the message length, the number of clients, the time to
+ *       authenticate, and the time for which a response waits to be read.
+ *   <li>A client that disconnects leaves nothing behind: its transaction is rolled back.
  * </ul>
  *
- * <h2>How it is made</h2>
- * <p>{@code PgMessageReader} makes messages of bytes, {@code PgStartupHandshake} decides what becomes of a connection
- * until it is known whose it is, {@code PgQueryProtocol} answers who may ask. None of them knows a socket; {@code
- * PgClientConnection} reads, steps and carries out, on a virtual thread for each connection, as the engine blocks.
+ * <h2>Structure</h2>
  *
- * <h2>Why it is so</h2>
- * <p>Clients do not ask for tables by words that the engine has, but by PostgreSQL's catalog. {@link
- * io.headgate.pgwire.PostgresCatalog} shows the engine's tables in that form, and {@code CatalogQueryRewriter} says
- * what only PostgreSQL understands in other words, by rules for what psql, pgJDBC and Grafana send. A rule changes
- * nothing between quotes. Whoever meets a client that sends something else adds a rule, and the client's statement to
+ * <p>{@code PgMessageReader} decodes bytes into messages, {@code PgStartupHandshake} handles a connection until the
+ * client is authenticated, and {@code PgQueryProtocol} then serves its queries. None of them uses a socket.
+ * {@code PgClientConnection} drives them and performs the I/O, on one virtual thread per connection because the engine
+ * blocks.
+ *
+ * <h2>Design notes</h2>
+ *
+ * <p>Clients discover tables through PostgreSQL's system catalog, which the engine does not have.
+ * {@code PostgresCatalog} presents the engine's tables in that form, and {@code CatalogQueryRewriter} rewrites
+ * PostgreSQL-only syntax, with rules for the queries that psql, pgJDBC and Grafana send. A rule never changes quoted
+ * text. To support a client that sends something else, add a rule, and add the client's statement to
  * {@code ClientsTest}.
  *
- * <p>Passwords come in clear text inside of TLS: the configuration has hashes of tokens, from which no answer to a
- * challenge can be made.
+ * <p>Passwords are sent in clear text inside TLS. The configuration stores only hashes of tokens, which are not enough
+ * for challenge-response authentication.
  */
 @NullMarked
 package io.headgate.pgwire;

@@ -11,9 +11,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries that have been applied stand on the disk only ({@link PaxosInput.Shelved}): in the heap they would double
- * what each put leaves there until the next checkpoint. Few are needed again, for members that are behind; this puts
- * their commands back into the messages that bring them. Confined to the replica's thread.
+ * Reads the payloads of applied entries back from disk, into the messages for lagging members. Applied entries are kept
+ * on disk only ({@link PaxosInput.Shelved}), because until the next checkpoint they would double the heap that each put
+ * uses, and few are needed again. Confined to the replica's thread.
  */
 final class AppliedEntryReader {
     private final Function<LogEntry, @Nullable Payload> disk;

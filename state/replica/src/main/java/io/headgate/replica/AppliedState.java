@@ -16,9 +16,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that the log decides: the store, the directory of members, the name of each member's last batch, and the
- * format. The same after the same slots on every member. Confined to the replica's thread, but for the keyspace, which
- * others read.
+ * The replicated state machine: the store, the member directory, the id of each member's last batch, and the cluster
+ * format. Identical on every member after the same slots. Confined to the replica's thread, except for the keyspace,
+ * which other threads read.
  */
 final class AppliedState {
     private static final Response NOTHING = new Response.AlarmSet();

@@ -17,10 +17,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An {@link AppliedState} as the chunks of a checkpoint. The first one holds what is not the store's: the version of
- * the format (1 byte, see {@link ClusterFormats}), how many members (4) and each as {@link DirectoryCodec} has it, how
- * many origins (4) and of each the name of its last batch (3 × 8). The others are the store's. The membership is in the
- * checkpoint's header.
+ * Serializes an {@link AppliedState} as the chunks of a checkpoint, and reads it back. The first chunk holds everything
+ * except the store: the format version (1 byte, see {@link ClusterFormats}), the number of members (4) and each as
+ * encoded by {@link DirectoryCodec}, the number of origins (4) and the id of each one's last batch (3 × 8). The other
+ * chunks hold the store. The membership is in the checkpoint's header.
  *
  * <p>Confined to the replica's thread. While it is open the store frees nothing of what it shows.
  */

@@ -5,8 +5,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * When history is forgotten without being asked, and up to which revision. Every member follows what the revisions are,
- * and only the one that leads acts on it: so whoever leads next knows what is old.
+ * Decides when to compact the store's history automatically, and up to which revision. Every member tracks the
+ * revisions but only the leader acts, so a new leader already knows which are old.
  *
  * <p>Sans-I/O; confined to the replica's thread.
  */

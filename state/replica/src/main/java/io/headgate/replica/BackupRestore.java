@@ -21,9 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * Makes an empty folder that of a founder whose cluster begins with a state, that of a backup. What a member writes at
- * its first start is written here: that it has promised nothing, and then the founding state. A folder in which this
- * was broken off must not be started.
+ * Initializes an empty data directory from a backup, for a founding member of a new cluster. It writes what a member
+ * writes at its first start: an empty promise, then the initial state. A directory whose restore was interrupted must
+ * not be started.
  *
  * <p>Confined to the thread that owns the disk.
  */

@@ -10,7 +10,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a {@link CommandBatch} stands in the log. Format 1, all numbers big-endian:
+ * Encodes and decodes a {@link CommandBatch} for the log. Format 1, all numbers big-endian:
  *
  * <pre>
  * header    format 1 byte = 1 · origin 8 · incarnation 8 · sequence 8 · time in milliseconds 8

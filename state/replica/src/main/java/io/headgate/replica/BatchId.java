@@ -1,7 +1,7 @@
 package io.headgate.replica;
 
 /**
- * The name of a {@link CommandBatch}. No other ever has it.
+ * The unique id of a {@link CommandBatch}: origin, incarnation and sequence number.
  *
  * @param origin the member that made it
  * @param incarnation the life of the origin that made it: another and, as far as its disk remembers, a greater one at

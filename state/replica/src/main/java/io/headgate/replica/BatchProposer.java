@@ -10,9 +10,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Brings batches into the log: this member's to whoever leads, and, while this member leads, its own and others' to the
- * consensus. What may have been lost on the way is brought again, and what comes again while it is under way is
- * dropped. That a batch is applied once does not depend on it: its name sees to that.
+ * Gets batches into the log: forwards this member's batches to the leader and, on the leader, proposes local and
+ * forwarded batches to Paxos. It resends batches that may have been lost and drops duplicates of those in flight.
+ * Exactly-once application does not depend on this; batch ids ensure it.
  *
  * <p>Confined to the replica's thread.
  */

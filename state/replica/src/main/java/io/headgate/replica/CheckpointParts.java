@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * A checkpoint as a sequence of parts for a member that is far behind: first one with its header and totals, then one
- * for each chunk. A part's offset is the sum of the sizes of the parts before.
+ * Splits a checkpoint into parts for transfer to a lagging member: first one with its header and totals, then one per
+ * chunk. A part's offset is the total size of the preceding parts.
  *
  * <pre>
  * first part    cluster 8 · slot 8 · ballot 8 · chunks 4 · bytes 8 · checksum of all 4 · metadata

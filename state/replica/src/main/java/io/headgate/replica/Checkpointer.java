@@ -18,7 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes this member's checkpoints, gives them to members that are far behind, and takes theirs.
+ * Writes this member's checkpoints, sends them to members that lag far behind, and installs those received from other
+ * members.
  *
  * <p>A checkpoint is written a chunk at a time between other work; the state it shows is the one at its begin, however
  * long it takes. It goes faster when the log grows fast, so as to be done well before the next one is due.

@@ -13,9 +13,9 @@ import io.headgate.store.Operation;
 import io.headgate.store.Response;
 
 /**
- * What the members of a cluster write down and tell one another has a format, a number that they agree on. So they can
- * be upgraded one by one: until all of them run a release that knows a later format, and an operator lets it rise,
- * newer members write and send what older ones understand, and any of them can go back to the release before.
+ * The versions of the disk and wire format, on one of which a cluster agrees so that it can be upgraded member by
+ * member. Until all members run a release that knows a later format, and the operator allows the upgrade, newer members
+ * write and send what older ones understand, and any member can be downgraded to the previous release.
  *
  * <h2>How it rises</h2>
  *

@@ -4,7 +4,7 @@ import io.headgate.store.Command;
 import java.util.List;
 
 /**
- * What one slot of the log holds: things to apply that came to one member, in order.
+ * The content of one log slot: an ordered list of commands that were submitted to one member.
  *
  * <p>Whoever sees its batch neither applied nor refused sends it again, under the same name, to whoever leads then. A
  * member applies a batch only if its name is after that of the last one of that origin: once at most, and never after a

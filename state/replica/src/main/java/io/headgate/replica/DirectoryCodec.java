@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An entry of the directory as bytes: disk 8 · id 8 · learner 1 · name · peer URLs · client URLs; texts and lists with
- * their length 2 before them.
+ * Encodes and decodes an entry of the member directory: disk id (8 bytes), member id (8), learner flag (1), name, peer
+ * URLs, client URLs. Strings and lists are preceded by their length (2).
  */
 final class DirectoryCodec {
     /** More than one member could have a use for, and what a stranger's bytes may ask for. */

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that waits for a disk's syncs, one after the other, in the order in which they were asked for. Those of
- * one file that wait together become one. {@link #sync} and {@link #close} are called by the owner only.
+ * Runs a disk's fsync calls on a dedicated thread, one at a time and in request order. Pending syncs of the same file
+ * are merged. Only the owner calls {@link #sync} and {@link #close}.
  *
  * <p>Where syncs are rare and short the owner waits by itself, when it has done what it does now: waking a thread and
  * being woken by it costs as much as such a sync (docs/benchmarks.md, "before"). Whoever is busy, or has a slow disk,

@@ -2,7 +2,7 @@ package io.headgate.replica;
 
 import io.headgate.consensus.EntryKind;
 
-/** The numbers that stand for kinds of entries on disks and wires. */
+/** Maps log entry kinds to their numeric codes in the disk and wire formats. */
 final class EntryKindCodec {
     private static final byte COMMANDS = 0;
     private static final byte NOOP = 1;

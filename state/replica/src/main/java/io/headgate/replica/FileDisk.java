@@ -26,9 +26,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A folder of a real file system, on Linux or another POSIX system. Confined to the owner's thread, where the
- * completions of syncs come, too; only syncs themselves run on a thread of their own. The owner's thread must not be
- * interrupted: that closes files under the hands of whoever uses them.
+ * Implements {@code Disk} on a directory of a real file system, on Linux or another POSIX system. Confined to the
+ * owner's thread, which also receives sync completions; only the syncs themselves run on a separate thread. The owner's
+ * thread must not be interrupted, because that closes files that are in use.
  *
  * <p>Folders and files that it makes are their owner's only.
  *

@@ -5,8 +5,8 @@ import io.headgate.replica.CommandBatch.Content;
 import java.util.List;
 
 /**
- * Lets a member write and speak in the format of its cluster, and raises that while it leads: {@link ClusterFormats}
- * says when. Confined to the replica's thread.
+ * Switches a member to its cluster's format version and, on the leader, raises that version when {@link ClusterFormats}
+ * allows it. Confined to the replica's thread.
  */
 final class FormatUpgrader {
     private final MemberEnvironment environment;

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Whether anything that is proposed can be chosen: not while so many disks are full that the others are no quorum.
- * Members write entries in their order, so that who has no room for one has none for any after it.
+ * Tracks which members have a full disk, and whether the others still form a quorum that can choose a proposal. Members
+ * write entries in order, so one that has no space for an entry accepts no later entry either.
  *
  * <p>Who has no room says so again and again, and counts as full for some time after. Every member goes by that,
  * whoever leads: what it refuses was sent to nobody, and so is surely not done.

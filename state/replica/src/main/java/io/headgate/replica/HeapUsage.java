@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The heap of this process. What is used of it says little, as garbage counts until it is collected; so this is what
- * the last collection that looked at old objects has left.
+ * The maximum and live size of this process's heap. Used heap includes uncollected garbage, so the live size is what
+ * remained after the last collection of old objects.
  *
  * @param mostBytes how large it may become
  * @param liveBytes what that collection left; 0 before the first one

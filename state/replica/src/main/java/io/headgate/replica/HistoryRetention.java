@@ -2,7 +2,10 @@ package io.headgate.replica;
 
 import java.time.Duration;
 
-/** Which superseded versions a store keeps when nobody compacts it. They mean what etcd's options for them mean. */
+/**
+ * The auto-compaction policy: which superseded versions a store keeps, by age or by number of revisions. The options
+ * mean the same as etcd's.
+ */
 public sealed interface HistoryRetention {
     /** All. */
     record All() implements HistoryRetention {}

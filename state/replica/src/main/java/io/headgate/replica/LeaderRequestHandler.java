@@ -28,8 +28,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers what only the leader can. Nothing is answered from what this member believes alone: a read and whatever is
- * asked of a lease wait until a quorum has said, after it was asked, that this member leads.
+ * Handles the requests that only the leader can serve: read indexes, lease operations, membership changes and
+ * leadership transfers. It never relies on local state alone: a read or lease request waits until a quorum has
+ * confirmed, after the request arrived, that this member leads.
  *
  * <p>A question that cannot be answered because this member does not lead any more gets no answer: it is asked again,
  * of whoever leads then.

@@ -3,7 +3,7 @@ package io.headgate.replica;
 import java.io.Serial;
 
 /**
- * Bytes that a checksum called whole, and that say something nobody wrote: a wrong program, or another version of it.
+ * Thrown when bytes pass their checksum but cannot be decoded, which indicates a bug or another version of the program.
  */
 final class MalformedDataException extends RuntimeException {
     @Serial

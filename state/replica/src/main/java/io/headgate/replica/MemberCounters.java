@@ -3,7 +3,7 @@ package io.headgate.replica;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What a member has counted since it started. Written by the member's thread, read by any. */
+/** A member's counters for metrics, since its start. Written by the member's thread, read by any thread. */
 public final class MemberCounters {
     private final AtomicLong leaderChanges = new AtomicLong();
     private final AtomicLong commands = new AtomicLong();

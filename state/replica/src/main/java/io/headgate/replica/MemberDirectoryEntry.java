@@ -3,7 +3,7 @@ package io.headgate.replica;
 import io.headgate.store.MemberInfo;
 
 /**
- * A member as the directory has it.
+ * A member's entry in the replicated member directory: its name and addresses, and the id of its disk.
  *
  * @param member its learner flag says what it is to be; what it is the membership says
  * @param disk the number that its disk drew when it was empty; 0 until the member has told it. A member with another

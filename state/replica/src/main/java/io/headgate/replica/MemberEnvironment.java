@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * All that a {@link Replica} is given of the world; over sockets and files, or simulated. Confined to the replica's
- * thread, as are all calls that come back.
+ * The clock, disk, network and randomness that a {@link Replica} uses, either real or simulated. Confined to the
+ * replica's thread, as are all callbacks.
  */
 interface MemberEnvironment {
     /** The member's folder. */

@@ -4,7 +4,7 @@ import io.headgate.store.MemberInfo;
 import java.util.List;
 
 /**
- * Who a member is, and whom it knows when it starts for the first time.
+ * The identity of a member, and the peers that it knows at its first start.
  *
  * @param clusterId the cluster; every message and file says it
  * @param self how this member is reached; its id is 1..65535 and never given twice in a cluster

@@ -26,8 +26,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the consensus asked to be remembered, on its way into the durable log: in the order of sequences, none before
- * all of the ones before. What the log does not take because it is busy or full waits here.
+ * Writes the state that Paxos asks to persist to the durable log, strictly in sequence order. Writes queue here while
+ * the log is busy or full.
  *
  * <p>Confined to the replica's thread.
  */

@@ -11,7 +11,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 
-/** The kinds of sockets that go with a kind of event loop. */
+/** A Netty transport: an event loop's I/O handler and the matching socket channel classes. */
 public record NettyTransport(
         IoHandlerFactory handler,
         Class<? extends ServerChannel> serverChannel,

@@ -21,11 +21,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What members send, as bytes. A frame is its length (4, without itself) and what it says; all numbers are big-endian.
- * The first frame of a connection is a greeting: {@code HGP}, version of the format (1 byte), cluster, from, disk, to
- * (8 each); in later formats more may follow. Every other frame begins with the kind of message (1); its fields follow
- * in the order of its record, a ballot as round and member (8 each), bytes and lists with their length before them (4),
- * texts in UTF-8 (length 2).
+ * Encodes and decodes the wire protocol between members. A frame is its length (4 bytes, not counting itself) and its
+ * body; all numbers are big-endian. The first frame of a connection is a handshake: {@code HGP}, the format version (1
+ * byte), then cluster, from, disk and to (8 each); later formats may add fields. Every other frame starts with the
+ * message kind (1), followed by the fields in the order of its record: a ballot as round and member (8 each), bytes and
+ * lists preceded by their length (4), strings in UTF-8 preceded by their length (2).
  */
 final class PeerCodec {
     /** The largest message carries one full batch of contents, or a part of a checkpoint, and a little besides. */

@@ -1,7 +1,7 @@
 package io.headgate.replica;
 
 /**
- * The first frame of a connection between members: who speaks to whom.
+ * The first frame of a connection between members, which identifies the cluster, the sender and the recipient.
  *
  * @param cluster the cluster's id
  * @param from the member that opened the connection, and the only one to speak on it

@@ -9,7 +9,10 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What members say to one another. May be lost, arrive late, twice, or in another order; never changed. */
+/**
+ * A message between the members of a store cluster. It may be lost, delayed, duplicated or reordered, but is never
+ * corrupted.
+ */
 sealed interface PeerMessage {
 
     /** For the consensus. */

@@ -35,9 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connections between a member and its peers. Each member opens one connection to each other and says what it has
- * to say on that; it listens on the ones that they open. A connection begins with a {@link PeerHandshake}. What cannot
- * be sent now is dropped: who needs an answer asks again.
+ * Maintains the connections between a member and its peers. Each member opens one connection to every peer for sending,
+ * and receives on those that the peers open. A connection starts with a {@link PeerHandshake}. A message that cannot be
+ * sent immediately is dropped; senders that need a response retry.
  *
  * <p>Confined to one event loop, on which all channels are registered.
  */

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Which way messages go to a member: directly, or by one other member where the link between the two is cut.
+ * Chooses the route to each member: direct, or relayed through one other member when the direct link is down.
  *
  * <p>A leader that a majority hears leads on, however many links are cut besides; who cannot hear it can neither follow
  * nor, since the others are loyal, be elected. Where more links are cut there may be no leader for ever (Ng, Haridi and

@@ -4,7 +4,7 @@ import io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS between members.
+ * The client and server TLS contexts for connections between members.
  *
  * @param client of connections that this member opens; null for plain text
  * @param server of those that it takes

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * The other members as this one talks to them: where they are, by which way messages go, and what each says of itself
- * at every repeat, whom it hears, which format it knows, and whether its disk is full.
+ * Tracks the other members and sends messages to them. It knows their addresses, the route to each, and the status that
+ * each reports periodically: which members it hears, which format it supports, and whether its disk is full.
  *
  * <p>Confined to the replica's thread.
  */

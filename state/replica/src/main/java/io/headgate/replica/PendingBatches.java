@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this member's clients want to be applied: one batch that is being filled, and those that wait to be applied,
- * each of which is sent to whoever leads until it is.
+ * Batches the commands of this member's clients and tracks them until they are applied. One batch is being filled; each
+ * of the others is resent to the current leader until it is applied.
  *
  * <p>A batch that waits leaves in one of three ways: it is applied; a later one of ours is applied, so that it never
  * will be; or its time is over, and nobody knows. What this member wants because it leads is given up, too, when it

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Questions of this member that only the leader can answer, asked of whoever leads until one answers or their time is
- * over. An answer counts when this member has applied what it is about.
+ * Tracks this member's requests to the leader, and resends each to the current leader until it gets a response or times
+ * out. A response takes effect once this member has applied the slot that it refers to.
  *
  * <p>Confined to the replica's thread.
  */

@@ -2,7 +2,9 @@ package io.headgate.replica;
 
 import java.io.Serial;
 
-/** The cluster has gone on to what only newer releases know. Nothing was changed; the process must end. */
+/**
+ * Thrown when the cluster uses a format that only newer releases support. Nothing was changed; the process must exit.
+ */
 final class ReleaseTooOldException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of a store's cluster: consensus, durable log and store joined.
+ * One member of a replicated store: connects Paxos, the durable log and the key-value store.
  *
  * <h2>A turn</h2>
  *

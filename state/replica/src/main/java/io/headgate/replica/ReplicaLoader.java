@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a {@link Replica} of what is on the disk.
+ * Builds a {@link Replica} from the checkpoint and log on disk.
  *
  * <h2>The first start</h2>
  *

@@ -5,7 +5,7 @@ import io.headgate.log.LogSettings;
 import java.time.Duration;
 
 /**
- * Sizes and times of a member.
+ * The size limits and timeouts of a store member.
  *
  * @param consensus the same on all members
  * @param log sizes of the log's files

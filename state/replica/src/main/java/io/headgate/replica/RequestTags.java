@@ -1,6 +1,6 @@
 package io.headgate.replica;
 
-/** Gives each request to the consensus a number of its own. Confined to the replica's thread. */
+/** Generates a unique number for each request to Paxos. Confined to the replica's thread. */
 final class RequestTags {
     private long last;
 

@@ -12,7 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a machine may have too little of for a while. Who lacks it waits; any other failure of a disk ends the member.
+ * A temporary lack of disk space or file descriptors. A member waits for these to pass; any other disk failure stops
+ * it.
  *
  * <p>The JDK gives an error as the operating system's words in the user's language, and not its number. So the system
  * is asked for its words for each number, once, by the function that the JDK asks, in the locale that the JVM has set

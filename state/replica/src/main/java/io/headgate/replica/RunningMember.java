@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member that runs: a {@link Replica} on one event loop, with sockets to its peers and a folder on a disk. The loop
- * may serve clients' connections, too; then a request needs no other thread but the one that waits for the disk.
+ * Runs a {@link Replica} on one event loop, with real sockets to its peers and a data directory. The loop may also
+ * serve client connections; a request then needs no other thread except the one that syncs the disk.
  *
  * <p>May be called from any thread.
  */

@@ -1,8 +1,8 @@
 package io.headgate.replica;
 
 /**
- * Whether this member's store may grow: it has a quota, and it lives in the heap with all else that the process has
- * there.
+ * Decides whether this member's store may grow, given its quota and the heap that it shares with the rest of the
+ * process.
  *
  * <h2>How full the heap is</h2>
  *

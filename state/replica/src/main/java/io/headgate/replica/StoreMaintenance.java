@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Keeps a member's store at a size that it can hold: stops writes in time, forgets history that nobody wants, and frees
- * what was compacted.
+ * Keeps a member's store within its size limit: stops writes in time, compacts history automatically, and frees
+ * compacted versions.
  *
  * <p>Nobody but the member knows how full its heap is. So it says so to all through the log, by the alarm of etcd's
  * that refuses whatever would make the store larger, and takes the alarm back when it has room again.

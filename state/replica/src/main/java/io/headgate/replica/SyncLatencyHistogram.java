@@ -3,7 +3,7 @@ package io.headgate.replica;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** How long syncs of a disk took. Written by the thread that waits for them, read by any. */
+/** A histogram of a disk's fsync durations. Written by the sync thread, read by any thread. */
 public final class SyncLatencyHistogram {
     private static final long[] BOUNDS_MICROS = {
         100, 250, 500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000, 1_000_000, 2_500_000

@@ -4,7 +4,7 @@ import io.headgate.consensus.Ballot;
 import io.headgate.consensus.HardState;
 import java.nio.ByteBuffer;
 
-/** How ballots and the hard state of the consensus stand in the durable log. */
+/** Encodes and decodes Paxos ballots and hard state for the durable log. */
 final class VoteCodec {
     /** Rounds that fit beside a member's id: with a thousand elections a second, 4,000 years of them. */
     static final long HIGHEST_ROUND = (1L << 47) - 1;

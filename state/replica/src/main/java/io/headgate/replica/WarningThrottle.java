@@ -4,8 +4,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Which complaints an operator has heard of late. Members try again several times a second for as long as something is
- * wrong, which is worth a line when it begins and now and then, not each time.
+ * Suppresses repeats of a recently logged warning. Members retry several times a second while a problem lasts, which
+ * deserves a log line at the start and then occasionally.
  *
  * <p>Sans-I/O; confined to one thread.
  */

@@ -1,48 +1,47 @@
 /**
- * A member of a store's cluster: {@code state/consensus}, {@code state/log} and {@code state/store}, joined and run
- * over real sockets and files, or over simulated ones.
+ * A member of the replicated store. It combines {@code state/consensus}, {@code state/log} and {@code state/store}, and
+ * runs on real or simulated sockets and files.
  *
- * <p>{@link io.headgate.replica.RunningMember} is a member in a process. It gives the {@code Replica}, which does the
- * work, an event loop, a folder and connections to the other members. The simulator gives the same {@code Replica} a
- * simulated machine.
+ * <p>{@code Replica} contains the logic. {@code RunningMember} runs it in a process, with an event loop, a data
+ * directory and connections to the other members. The simulator runs the same {@code Replica} on a simulated machine.
  *
  * <h2>The caller's duties, in order</h2>
  *
  * <ol>
- *   <li>Start a member on an event loop of its own. Its peers, its log and the first of its clients share that loop: a
- *       put passes no other thread but the one that waits for the disk.
- *   <li>End the process when the {@link io.headgate.replica.RunningMember.FatalHandler} is called. After a failed sync
- *       nobody knows what the disk holds.
- *   <li>Read from {@link io.headgate.replica.RunningMember#keyspace} at or above the index that
- *       {@link io.headgate.replica.RunningMember#readIndex} gives, if the answer has to be the newest.
- *   <li>When {@link io.headgate.replica.RunningMember#leaving} ends, send clients to another member.
+ *   <li>Start each member on its own event loop. Its peer connections, its log and its first clients share that loop,
+ *       so a put passes through no other thread except the one that syncs the disk.
+ *   <li>Exit the process when the {@code RunningMember.FatalHandler} is called. After a failed sync the contents of the
+ *       disk are unknown.
+ *   <li>For a linearizable read, read from {@code RunningMember.keyspace} at or above the index that
+ *       {@code RunningMember.readIndex} returns.
+ *   <li>When {@code RunningMember.leaving} completes, direct clients to another member.
  * </ol>
  *
- * <h2>Why it is so</h2>
+ * <h2>Design notes</h2>
  *
  * <ul>
- *   <li><b>Batches form by themselves.</b> The busier the loop, the longer its turn, and the more commands one entry
- *       holds. A second thread that applies entries would cost two wake-ups per batch. It would pay if applying filled
- *       the loop.
- *   <li><b>Batches have names, and their maker sends them again.</b> The usual table of client sessions in the
- *       replicated state needs sessions that expire. Here the member in front of a client is the session: origin,
- *       incarnation and sequence. The table has one row per member, and a client notices a change of leaders only if it
- *       takes longer than the client's patience.
- *   <li><b>A change of members carries the new member's addresses.</b> One entry does both: a leader that ends between
- *       two entries would leave a member that nobody can reach.
- *   <li><b>A new voter begins as a learner</b>, and votes once it has the log. Counted from the moment it is added, as
- *       etcd does it, a member that never starts can cost the quorum.
- *   <li><b>A removed member is told.</b> Ids rise and never come back. Whoever hears from an id that was a member tells
- *       it so over that member's own connection, and the member ends.
- *   <li><b>A disk has a number</b>, drawn when the disk is empty and told to all. A member that comes back with another
- *       number has lost what it promised, and nobody listens to it.
- *   <li><b>Messages take a detour by a third member</b> where the link between two is cut ({@code PeerRoutes}). A
- *       leader that a majority hears leads on, and a member that cannot hear it could neither follow nor be elected.
- *   <li><b>A member without room refuses writes itself</b>, and tells the others that its disk is full. The leader
- *       might propose a forwarded write at any later time, so that a refusal by the leader would not be definite.
- *   <li><b>A keep-alive is answered after a quorum has confirmed the leader.</b> A leader that was deposed without
- *       knowing it would promise leases that the next one ends earlier. The question shares the round that reads wait
- *       for.
+ *   <li><b>Batching adapts to the load.</b> The busier the event loop, the longer each iteration and the more commands
+ *       one entry holds. A second thread for applying entries would cost two wake-ups per batch, and would pay off only
+ *       if applying saturated the loop.
+ *   <li><b>Batches have ids, and their origin resends them.</b> The usual table of client sessions in the replicated
+ *       state needs session expiry. Here the member that a client talks to is the session: a {@code BatchId} is origin,
+ *       incarnation and sequence. The table has one row per member, and a client notices a leader change only if it
+ *       outlasts the client's timeout.
+ *   <li><b>A membership change carries the new member's addresses.</b> With two entries, a leader that failed between
+ *       them would leave an unreachable member.
+ *   <li><b>A new voter starts as a learner</b>, and votes once it has caught up. If it counted from the moment it was
+ *       added, as in etcd, a member that never starts could cost the quorum.
+ *   <li><b>A removed member is notified.</b> Ids ascend and are never reused. A member that receives a message from a
+ *       removed id replies on the sender's own connection, and the sender stops.
+ *   <li><b>Every disk has an id</b>, generated when the disk is empty and announced to all members. A member that
+ *       returns with another disk id has lost its promises, and the others ignore it.
+ *   <li><b>Messages are relayed through a third member</b> when the link between two is down ({@code PeerRoutes}). A
+ *       leader that reaches a majority stays leader, so a member cut off from it could otherwise neither follow nor be
+ *       elected.
+ *   <li><b>A member with a full disk rejects writes itself</b>, and tells the others that its disk is full. A rejection
+ *       by the leader would not be definite, because it might propose a forwarded write at any later time.
+ *   <li><b>A keep-alive succeeds only after a quorum has confirmed the leader.</b> Otherwise a deposed leader could
+ *       renew leases that its successor expires earlier. The confirmation shares the round that reads wait for.
  * </ul>
  */
 @NullMarked

@@ -2,7 +2,10 @@ package io.headgate.store;
 
 import java.io.Serial;
 
-/** A transaction was aborted at every attempt: definitely not done, and too many others write what it depends on. */
+/**
+ * Thrown when every attempt of a transaction was aborted by conflicting writes. The transaction definitely had no
+ * effect.
+ */
 public final class AbortedException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

@@ -1,6 +1,6 @@
 package io.headgate.store;
 
-/** Something wrong with a member that the whole cluster has to know. */
+/** A cluster-wide alarm about one member, such as running out of space. */
 public record Alarm(long member, Kind kind) {
     public enum Kind {
         /** There is no room: writes are refused, deletes and compaction go on. */

@@ -2,7 +2,7 @@ package io.headgate.store;
 
 import java.io.Serial;
 
-/** A backup is not as it was written, or is none. */
+/** Thrown when a file is a damaged backup, or not a backup at all. */
 public final class BackupException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

@@ -6,7 +6,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.zip.CRC32C;
 
 /**
- * The bytes of a backup. All numbers are big-endian.
+ * The binary format of a backup. All numbers are big-endian.
  *
  * <pre>
  * header   "HGATEBAK" 8 · version 4, 1 · checksum 4 of the rest of the header · cluster 8 · slot 8 · revision 8

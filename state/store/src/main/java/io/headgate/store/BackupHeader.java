@@ -1,7 +1,7 @@
 package io.headgate.store;
 
 /**
- * What a backup says of itself.
+ * The header of a backup: the cluster, slot and revision at which it was taken.
  *
  * @param clusterId the cluster that it was made of
  * @param slot the last slot that was applied

@@ -7,7 +7,7 @@ import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 
-/** Reads a backup, and checks every byte of it. Confined to one thread. */
+/** Reads a backup and verifies every byte. Confined to one thread. */
 public final class BackupReader {
     private final MessageDigest digest = BackupFormat.digest();
     private final DigestInputStream from;

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 
 /**
- * Writes a state as the bytes of a backup, see {@link BackupFormat}, a buffer at a time. Used by one thread, whichever,
- * at a time. Until it is closed the store frees nothing that the backup shows.
+ * Writes the store's state as a backup (see {@link BackupFormat}), one buffer at a time. Any thread may use it, but
+ * only one at a time. Until it is closed, the store frees no version that the backup contains.
  */
 public final class BackupWriter implements AutoCloseable {
     private final StateWriter state;

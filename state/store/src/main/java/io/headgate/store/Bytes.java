@@ -5,10 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/**
- * An immutable string of bytes: a key or a value. Ordered as unsigned bytes, a prefix before what it is a prefix of,
- * which is etcd's order of keys.
- */
+/** An immutable byte string: a key or a value. Ordered lexicographically by unsigned bytes, as etcd orders keys. */
 public final class Bytes implements Comparable<Bytes> {
     /** No bytes. */
     public static final Bytes EMPTY = new Bytes(new byte[0]);

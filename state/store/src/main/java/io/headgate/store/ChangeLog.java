@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What each revision changed, in the order it was done, until it is compacted. Watches and conflict checks walk it.
+ * Records the changes of each revision, in order, until the revision is compacted. Watches and conflict checks read it.
  *
  * <p>Written by the applying thread. Any thread may read the revisions up to one it got from {@link Keyspace#revision}.
  * A reader whom {@link #forget} overtakes sees revisions without changes, and has to look at the compacted revision

@@ -2,7 +2,10 @@ package io.headgate.store;
 
 import java.io.Serial;
 
-/** A change of membership that was not made, because it makes no sense now: definite. */
+/**
+ * Signals that a membership change was rejected as invalid for the current cluster. The change definitely had no
+ * effect.
+ */
 public final class ChangeRefused extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

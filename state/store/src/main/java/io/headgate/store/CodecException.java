@@ -2,7 +2,7 @@ package io.headgate.store;
 
 import java.io.Serial;
 
-/** Bytes that are not what the store writes: damaged, or of a version from the future. */
+/** Thrown when bytes cannot be decoded because they are damaged or have a newer format version. */
 public final class CodecException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Reads what a {@link CodecOutput} was given. Each value has one form only; anything else is a {@link CodecException}.
+ * Decodes the values that were written to a {@link CodecOutput}. Each value has exactly one valid encoding; anything
+ * else throws {@link CodecException}.
  */
 final class CodecInput {
     private static final int MAX_VARINT_BYTES = 10;

@@ -3,7 +3,8 @@ package io.headgate.store;
 import java.nio.ByteBuffer;
 
 /**
- * Where encoded values go: counted first, then put into a buffer that has room, by the same code.
+ * The destination of encoded values. The same encoding code runs twice: first to count the bytes, then to fill a buffer
+ * of that size.
  *
  * <p>An unsigned number is a varint: seven bits to a byte, lowest first, the high bit set but for the last. A signed
  * one is mixed to an unsigned one first (0, -1, 1, -2, ...). Bytes come after their number.

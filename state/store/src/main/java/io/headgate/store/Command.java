@@ -3,8 +3,8 @@ package io.headgate.store;
 import java.util.List;
 
 /**
- * An entry of the replicated log, as the store sees it. Applied in log order by every member alike; the answer depends
- * on nothing but the commands before.
+ * A command of the replicated log that the store applies. Every member applies commands in log order, and the response
+ * depends only on the preceding commands.
  */
 public sealed interface Command {
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The binary form of a {@link Command}, for logs and the wire. Version 1:
+ * Encodes and decodes a {@link Command} for the log and the wire. Version 1:
  *
  * <pre>
  * command    version (1)  kind  fields of the kind, in the order of the record's components

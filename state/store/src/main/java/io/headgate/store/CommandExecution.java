@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes of one command: versions at the revision after the store's, which nobody reads before {@link Keyspace} has
- * published it. Confined to the applying thread; what writes nothing may be carried out by any.
+ * Executes the reads and writes of one command. Writes create versions at the next revision, which stay invisible until
+ * {@link Keyspace} publishes it. Confined to the applying thread; read-only commands may run on any thread.
  */
 final class CommandExecution {
     private final Keyspace keyspace;

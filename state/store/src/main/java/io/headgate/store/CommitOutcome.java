@@ -1,6 +1,6 @@
 package io.headgate.store;
 
-/** How a commit ended. */
+/** The result of a commit: committed, in conflict, too old, or unknown. */
 public sealed interface CommitOutcome {
 
     /**

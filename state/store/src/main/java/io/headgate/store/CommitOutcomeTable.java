@@ -7,7 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which transactions have committed, so that a commit sent again is not applied again. Confined to the applying thread.
+ * Records which transactions have committed, so that a retried commit is not applied twice. Confined to the applying
+ * thread.
  *
  * <p>Replicated: what is forgotten depends on the log alone, on how many commits it holds and on the times its entries
  * carry. A commit always takes a revision of its own, so that the newest outcome is the only one at the store's

@@ -7,7 +7,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits a transaction, or says why not. Confined to the applying thread.
+ * Validates a transaction and applies its writes, or reports why it cannot commit. Confined to the applying thread.
  *
  * <p>The order of the questions matters. First whether it has committed already, because everything else may have
  * changed since. Then whether that could have been forgotten: a commit is remembered at a revision not below the one it

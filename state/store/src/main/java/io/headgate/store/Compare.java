@@ -1,8 +1,8 @@
 package io.headgate.store;
 
 /**
- * A condition of a {@link Operation.Txn}: every key of the range has it. Of a key that is absent all numbers are 0; it
- * has no value, so that no condition on its value holds. A range without keys is compared as one key that is absent.
+ * A condition of an {@link Operation.Txn}, which must hold for every key in its range. For an absent key all numbers
+ * are 0 and every condition on the value fails. An empty range is compared as one absent key.
  */
 public record Compare(KeyRange range, Relation relation, Subject subject) {
 

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether anything a transaction depends on was modified after it began.
+ * Checks whether any key that a transaction depends on was modified after the transaction began.
  *
  * <p>Source: Yabandeh and Gómez Ferro, "A Critique of Snapshot Isolation" (EuroSys 2012). At SERIALIZABLE and STRICT
  * what was <em>read</em> is looked at, gaps of ranges included, at SNAPSHOT what is <em>written</em>; promoted keys at

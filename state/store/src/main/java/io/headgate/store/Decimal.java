@@ -2,7 +2,10 @@ package io.headgate.store;
 
 import java.util.OptionalLong;
 
-/** Numbers in values: decimal digits in ASCII, after a minus if negative, within a long. For backends. */
+/**
+ * Parses, formats and adds the numbers stored in values: ASCII decimal digits with an optional minus sign, within the
+ * range of a long. For backend implementations.
+ */
 public final class Decimal {
     /** Digits and sign of the lowest long. */
     private static final int MAX_SIZE = 20;

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A member alone, in memory, nothing durable: for tests and tools. Commands are applied on the thread that submits
- * them, one after another; futures have ended when they are returned. Leases expire by a thread of its own until it is
+ * A single in-memory store member without durability, for tests and tools. Commands are applied one at a time on the
+ * submitting thread, so returned futures are already complete. A background thread expires leases until the member is
  * closed.
  */
 public final class EphemeralMember implements Member, AutoCloseable {

@@ -2,7 +2,7 @@ package io.headgate.store;
 
 import org.jspecify.annotations.Nullable;
 
-/** A change of one key, as watchers get it. */
+/** A change to one key, as delivered to watchers. */
 public sealed interface Event {
     /** The key after the change; of a deleted key only {@code key} and {@code modRevision} say something. */
     KeyValue current();

@@ -3,8 +3,8 @@ package io.headgate.store;
 import java.util.List;
 
 /**
- * What the members of a cluster write and tell one another, as numbers of formats: newer releases know later ones, and
- * use them when all members do.
+ * The version of the disk and wire format that a cluster uses, and the newest that this member supports. A cluster
+ * switches to a later format once all members support it.
  *
  * @param agreed the cluster's, as far as this member has applied its log
  * @param newest the newest that this member's release knows

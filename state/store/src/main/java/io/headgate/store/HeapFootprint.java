@@ -3,7 +3,9 @@ package io.headgate.store;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 
-/** What keys and versions take in the heap, on a 64-bit JVM with compressed pointers and compact headers. */
+/**
+ * Estimates the heap size of keys and versions, on a 64-bit JVM with compressed pointers and compact object headers.
+ */
 final class HeapFootprint {
     /** Of a key, beside its bytes: its entry with the array of versions, its byte string, and its place in the tree. */
     private static final long KEY_BYTES = 60;

@@ -1,6 +1,9 @@
 package io.headgate.store;
 
-/** What a transaction is promised. The source's write-snapshot isolation is {@link #SERIALIZABLE}. */
+/**
+ * The isolation level of a transaction. Write-snapshot isolation (Yabandeh and Gómez Ferro, 2012) is {@link
+ * #SERIALIZABLE}.
+ */
 public enum IsolationLevel {
     /** Nothing it put or deleted was changed by another since it began; additions commute. Allows write skew. */
     SNAPSHOT,

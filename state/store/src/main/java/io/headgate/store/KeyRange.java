@@ -4,7 +4,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys from {@code from}, included, to {@code to}, excluded.
+ * A range of keys from {@code from} (inclusive) to {@code to} (exclusive).
  *
  * @param to null for no end
  */

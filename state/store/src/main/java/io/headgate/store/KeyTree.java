@@ -4,8 +4,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries in the order of their keys: an immutable B+ tree, in which a change copies the path to its leaf and shares
- * the rest.
+ * The ordered index of keys: an immutable B+ tree in which a change copies the path to its leaf and shares the rest.
  *
  * <p>Why not a concurrent skip list: a scan of 1,000 keys meets some 30 arrays here and 1,000 nodes there, each a cache
  * miss, and a key costs 6 bytes of the tree instead of 32. Why not change the nodes in place: an insert copies about

@@ -4,9 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a {@link KeyTree} of many entries, in whatever order they come. Nodes are changed in place until the tree is
- * there, so that an entry copies no path to its leaf, and one beside the one before does not even look for it. Confined
- * to one thread.
+ * Bulk-loads the {@link KeyTree} from keys in any order. It mutates nodes in place until the tree is built, so an
+ * insert copies no path, and an insert next to the previous one needs no search. Confined to one thread.
  */
 final class KeyTreeBuilder {
     private static final int WIDTH = KeyTree.WIDTH;

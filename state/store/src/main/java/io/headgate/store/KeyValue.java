@@ -1,7 +1,7 @@
 package io.headgate.store;
 
 /**
- * A key as it was at a revision.
+ * One version of a key: its value, revisions and lease.
  *
  * @param createRevision the revision that made it after it was absent
  * @param modRevision the revision that last changed it

@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key and its versions, oldest first.
+ * A key and all its retained versions, oldest first.
  *
  * <p>Written by the applying thread. Any thread may read at a revision it got from {@link Keyspace#revision}:
  * publishing that revision makes all versions up to it visible, and later ones, seen or not, are passed over. A slot of

@@ -11,7 +11,7 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All keys of a store at every uncompacted revision.
+ * The multi-version (MVCC) key-value state of a store: all keys at every uncompacted revision.
  *
  * <p>One thread applies commands; any thread reads, without locks, and sees whole revisions only.
  *

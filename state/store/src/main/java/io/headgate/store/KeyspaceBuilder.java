@@ -7,8 +7,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a store of what another one of etcd's kind has kept: its leases, and its versions in the order of their
- * revisions. Confined to one thread.
+ * Builds a {@link Keyspace} from the data of an etcd-like store: its leases, and its versions in revision order.
+ * Confined to one thread.
  *
  * <p>Versions that the last compaction superseded may be among them. They are forgotten as soon as the next one of
  * their key comes, so that this takes hardly more memory than the store that it makes.

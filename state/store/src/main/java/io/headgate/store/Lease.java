@@ -3,7 +3,7 @@ package io.headgate.store;
 import java.util.List;
 
 /**
- * A lease as the log knows it; how much of its time is left only the leader knows.
+ * The replicated state of a lease. Only the leader knows its remaining time.
  *
  * @param fencingToken greater than that of every lease granted before
  * @param keys the keys attached to it, in order

@@ -10,9 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long leases have left, as the leader counts by its own monotonic clock. Sans-I/O; confined to its owner. A member
- * that becomes leader makes a new one, in which every lease has its full time: a lease may live longer than it was
- * granted for, never shorter.
+ * Tracks the remaining time of leases on the leader's monotonic clock. Sans-I/O; confined to its owner. A new leader
+ * creates a new instance in which every lease has its full TTL, so a lease may outlive its TTL but never expires early.
  *
  * <p>Once a lease has been given out as expired it cannot be renewed: its revocation is on the way. It is given out
  * again after {@link #RETRY_NANOS}, as the revocation may have been lost.

@@ -1,6 +1,6 @@
 package io.headgate.store;
 
-/** A lease that is kept alive. May be used by any thread. */
+/** A handle to a lease that is being kept alive. Thread-safe. */
 public interface LeaseHold extends AutoCloseable {
 
     /** Its id, to attach keys to. */

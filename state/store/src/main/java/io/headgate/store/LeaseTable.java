@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/** The leases and the keys attached to them. Written by the applying thread, read by any. */
+/** The leases and the keys attached to them. Written by the applying thread, read by any thread. */
 final class LeaseTable {
     /** A lease as it was granted. */
     record Terms(long id, long ttlSeconds, long fencingToken) {}

@@ -2,7 +2,7 @@ package io.headgate.store;
 
 import java.time.Duration;
 
-/** Bounds on what strangers may ask for, with their reasons. Where etcd has a default, it is etcd's. */
+/** The limits on client requests to the store, each with its reason. Where etcd has a default, the limit equals it. */
 public final class Limits {
     /** Bytes of one request: etcd's {@code --max-request-bytes}. */
     public static final int MAX_REQUEST_BYTES = 3 * 512 * 1024;

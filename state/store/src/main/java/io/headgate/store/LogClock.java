@@ -3,9 +3,9 @@ package io.headgate.store;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The time that a leader writes into the log: how long any leader has led so far, all together. It stands still while
- * nobody leads, and asks no wall clock: one that jumps could end the memory of outcomes before its time, on every
- * member. Immutable.
+ * The logical time that a leader writes into the log: the total time for which the cluster has had a leader. It stops
+ * while there is no leader. It ignores the wall clock, because a jump could expire recorded commit outcomes early on
+ * every member. Immutable.
  *
  * @param fromMillis the log's time at {@code sinceNanos}
  * @param sinceNanos a moment of this process's monotonic clock

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A running member of a store's cluster, as the APIs in front of it see it. May be called from any thread; futures end
- * on a thread of the member, on which nothing may block. They end exceptionally with {@link Unavailable} only.
+ * The interface of a running store member to the API servers in front of it. Thread-safe. Futures complete on one of
+ * the member's threads, which must not be blocked, and fail only with {@link Unavailable}.
  *
  * <p>What is asked of a member that does not lead is forwarded to the one that does.
  */

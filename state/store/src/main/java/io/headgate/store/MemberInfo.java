@@ -3,7 +3,7 @@ package io.headgate.store;
 import java.util.List;
 
 /**
- * A member of the cluster, as all members know it.
+ * The replicated description of a cluster member: id, name, URLs and whether it is a learner.
  *
  * @param id never used again, not even after its removal
  * @param name empty until the member has started for the first time

@@ -3,7 +3,7 @@ package io.headgate.store;
 import java.util.List;
 
 /**
- * A member as it is at this moment.
+ * A snapshot of a member's status: its leader, log position, sizes and alarms.
  *
  * @param leader id of the leader it knows, 0 for none
  * @param round the ballot's round, which etcd calls term

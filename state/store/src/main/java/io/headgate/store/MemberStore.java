@@ -13,8 +13,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * The store of a {@link Member} in this program: alone that is the backend {@code local}, in a cluster {@code
- * replicated}. Reads of transactions ask nobody, they read what this member has applied.
+ * A {@link Store} backed by a {@link Member} in this process: the backend {@code local} for a single member, {@code
+ * replicated} in a cluster. Transactions read this member's applied state without contacting other members.
  */
 public final class MemberStore implements Store {
     /** What reads at the newest revision, whichever that is. */

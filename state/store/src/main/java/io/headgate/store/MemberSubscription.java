@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
-/** A {@link Watch} that is waited for: the applying thread gives a permit, the subscriber takes it. */
+/**
+ * A blocking {@link Subscription} on a {@link Watch}: the applying thread releases a permit, and the subscriber
+ * acquires it.
+ */
 final class MemberSubscription implements Subscription {
     /** What one call gives at most. */
     private static final int MAX_EVENTS = 1_000;

@@ -2,7 +2,7 @@ package io.headgate.store;
 
 import java.util.List;
 
-/** A change of who is a member. One at a time. */
+/** A request to add, remove, update or promote a cluster member. Changes are made one at a time. */
 public sealed interface MembershipChange {
     /** A new member; its id is chosen by whoever proposes it. */
     record Add(List<String> peerUrls, boolean learner) implements MembershipChange {

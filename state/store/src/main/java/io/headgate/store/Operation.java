@@ -2,7 +2,7 @@ package io.headgate.store;
 
 import java.util.List;
 
-/** What a request of the etcd v3 API does to keys. Executed at one revision, all or nothing. */
+/** A key-value operation of the etcd v3 API: range, put, delete or transaction. Executed atomically at one revision. */
 public sealed interface Operation {
 
     /** Order of a range's keys. */

@@ -6,8 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out ranges as etcd does, quirks included: filters and the limit change what is given, not what is counted;
- * and a limit without an order, though with another target than the key, takes the first keys and orders only these.
+ * Executes range reads exactly as etcd does, including its quirks: filters and the limit affect the returned keys but
+ * not the count; and a limit with a sort target other than the key, but no sort order, takes the first keys and sorts
+ * only those.
  *
  * <p>The count makes every range a walk over all its keys, about as long as a count alone. What is kept meanwhile is
  * what the limit asks for when the order is that of keys, upwards or downwards, as the walk then goes that way; any

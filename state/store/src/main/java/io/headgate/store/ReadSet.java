@@ -7,9 +7,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a transaction has read, gaps included: ranges that do not touch, at most {@link Limits#MAX_READ_INTERVALS}.
- * Beyond that each is joined with its neighbour, and what lies between them counts as read: more conflicts are found
- * than there are, never fewer. Confined to one thread.
+ * The key ranges that a transaction has read, gaps included, as at most {@link Limits#MAX_READ_INTERVALS} disjoint
+ * intervals. Beyond that limit neighbouring intervals are merged and the keys between them count as read, which may
+ * report false conflicts but never misses one. Confined to one thread.
  */
 final class ReadSet {
     private final TreeMap<Bytes, KeyRange> byStart = new TreeMap<>();

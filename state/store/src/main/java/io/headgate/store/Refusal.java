@@ -1,6 +1,6 @@
 package io.headgate.store;
 
-/** Why a request was not done: definitely, and nothing was changed. */
+/** The reason why the store rejected a request. The request definitely had no effect. */
 public sealed interface Refusal {
     /** The revision asked for is not there any more. */
     record Compacted(long revision, long compactedRevision) implements Refusal {}

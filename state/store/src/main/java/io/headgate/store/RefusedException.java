@@ -2,7 +2,7 @@ package io.headgate.store;
 
 import java.io.Serial;
 
-/** The store refused what it was asked: definitely not done, and asking again does not help. */
+/** Thrown when the store rejects a request. The request definitely had no effect, and retrying does not help. */
 public final class RefusedException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

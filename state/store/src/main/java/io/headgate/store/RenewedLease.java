@@ -3,10 +3,7 @@ package io.headgate.store;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/**
- * A lease that a virtual thread of its own renews, three times in its time to live. For backends. May be used by any
- * thread.
- */
+/** A lease that its own virtual thread renews three times per TTL. For backend implementations. Thread-safe. */
 public final class RenewedLease implements LeaseHold {
     private static final int RENEWALS = 3;
 

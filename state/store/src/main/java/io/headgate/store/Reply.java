@@ -1,7 +1,7 @@
 package io.headgate.store;
 
 /**
- * What applying a command gave.
+ * The result of applying a command: its slot, revision and response.
  *
  * @param revision the store's revision after it
  * @param slot the place in the log; etcd's raft index

@@ -3,7 +3,7 @@ package io.headgate.store;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The answer to a {@link Command} or an {@link Operation}. */
+/** The store's response to a {@link Command} or an {@link Operation}. */
 public sealed interface Response {
 
     /**

@@ -6,8 +6,8 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Runs transactions until they commit; for backends. As patient, and with the same waits, whatever the backend.
- * Confined to the thread that made it.
+ * Retries a transaction until it commits, with the same attempt limit and backoff for every backend. For backend
+ * implementations. Confined to the thread that created it.
  *
  * <p>Waits are drawn evenly between nothing and a bound that doubles from 1 ms to 1 s ("full jitter"), so that those
  * who met once do not meet again.

@@ -1,7 +1,8 @@
 package io.headgate.store;
 
 /**
- * FNV-1a (Fowler, Noll, Vo) in 64 bits over versions: for comparing members that should be equal, not against forgery.
+ * Hashes the store's versions with 64-bit FNV-1a (Fowler, Noll, Vo), to check that members agree. It does not protect
+ * against forgery.
  */
 final class StateHash {
     private static final long PRIME = 0x100000001b3L;

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rebuilds a store from what a {@link StateWriter} wrote, chunk by chunk, however it is cut. Confined to one thread.
+ * Rebuilds a store from the output of a {@link StateWriter}, fed in chunks of any size. Confined to one thread.
  *
  * <p>Nothing is guessed: a record that does not fit to those before it is a {@link CodecException}.
  */

@@ -1,7 +1,8 @@
 package io.headgate.store;
 
 /**
- * One record of a checkpoint. In a stream each stands after its size, an unsigned varint. Version 1, in this order:
+ * One record of the store's checkpoint format. In a stream, each is preceded by its size as an unsigned varint. Version
+ * 1, in this order:
  *
  * <pre>
  * kind 1  header    version (1)  slot  revision  compacted revision  log time  last fencing token  forgotten through

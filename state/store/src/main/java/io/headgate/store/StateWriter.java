@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Writes the whole state as it was at one slot, chunk by chunk, while the applying thread goes on: all versions that
- * can be read, leases, alarms and the outcomes of transactions. Until it is closed nothing of that is freed. The same
- * state gives the same bytes on every member.
+ * Serializes the whole store as of one slot, chunk by chunk, while the applying thread continues: all readable
+ * versions, leases, alarms and commit outcomes. None of these is freed until the writer is closed. The same state
+ * produces the same bytes on every member.
  *
  * <p>Made by {@link Keyspace#snapshot}; used by one thread, whichever, at a time. Memory: one record, and 256 entries.
  */

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The store as programs use it: blocking, for virtual threads; may be called from any thread.
+ * The blocking client API of the transactional key-value store, intended for virtual threads. Thread-safe.
  *
  * <p>What was refused is a {@link RefusedException}, what could not be done {@link Unavailable}, which says whether it
  * surely was not. A thread that is interrupted while it waits gets {@code Unavailable} and keeps its interrupt flag.

@@ -1,6 +1,6 @@
 package io.headgate.store;
 
-/** Changes as they come. For one thread at a time, but for {@link #close}. */
+/** A blocking stream of changes to watched keys. For one thread at a time, except for {@link #close}. */
 public interface Subscription extends AutoCloseable {
 
     /**

@@ -9,8 +9,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction: reads of one revision, writes that are kept here until {@link #commit}. Reads see its own writes. For
- * one thread at a time.
+ * An optimistic transaction: it reads at one revision and buffers its writes until {@link #commit}. Reads see the
+ * transaction's own writes. For one thread at a time.
  *
  * <p>The caller's duties: read and write, then commit, and look at the outcome. One that is given up needs nothing, it
  * has left no trace. After an outcome of {@link CommitOutcome.Unknown} commit may be called again: it is the same

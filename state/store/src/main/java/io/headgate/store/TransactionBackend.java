@@ -2,7 +2,10 @@ package io.headgate.store;
 
 import java.util.List;
 
-/** What a {@link Transaction} stands on. May be called from any thread, and blocks. */
+/**
+ * The read and commit operations that a store backend provides to a {@link Transaction}. Thread-safe; its methods
+ * block.
+ */
 public interface TransactionBackend {
 
     /** A revision that contains all that this program has been told of; other programs may be ahead. Asks nobody. */

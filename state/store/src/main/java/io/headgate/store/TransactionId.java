@@ -1,10 +1,10 @@
 package io.headgate.store;
 
 /**
- * Chosen at random by whoever commits. A commit under the id of one that has committed gives that outcome again, for
- * {@link Limits#OUTCOME_LIFE} and {@link Limits#MAX_OUTCOMES} commits, and is aborted as too old afterwards. One that
- * was aborted is aborted again. One that was refused is looked at anew: whoever has sent it before does not know its
- * outcome.
+ * A random id, chosen by the client, that makes a commit idempotent. Repeating a committed id returns the same outcome
+ * for {@link Limits#OUTCOME_LIFE} and {@link Limits#MAX_OUTCOMES} commits; after that the commit is aborted as too old.
+ * An aborted commit is aborted again. A rejected commit is evaluated again, so a client that has sent it before does
+ * not know its outcome.
  */
 public record TransactionId(long high, long low) {
     @Override

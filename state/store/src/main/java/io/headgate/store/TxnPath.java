@@ -7,9 +7,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sides that a transaction of the etcd API and those nested in it will take, in the order in which they are carried
- * out. All compares look at the store as it was before the transaction: a nested one does not see what was written
- * before it.
+ * The branches that an etcd transaction and its nested transactions will take, in execution order. All comparisons see
+ * the store as it was before the transaction: a nested transaction does not see earlier writes of the same request.
  */
 final class TxnPath {
     private final KeyTree tree;

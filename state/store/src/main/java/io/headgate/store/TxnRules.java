@@ -7,9 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a transaction of the etcd API may not ask for, whatever the store holds: a key that is put twice, or put and
- * deleted, on a path through it. The rule is etcd's {@code checkIntervals}, its gaps included, as clients have come to
- * use them:
+ * Rejects an etcd transaction that puts a key twice, or both puts and deletes it, on one execution path, regardless of
+ * the store's contents. The rule is etcd's {@code checkIntervals}, including its gaps, because clients rely on them:
  *
  * <ul>
  *   <li>a delete nested in a later transaction may meet a put nested in an earlier one;

@@ -4,7 +4,8 @@ import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member could not do, or could not be seen to have done, what it was asked to: the world's fault, not the caller's.
+ * Signals that a member could not complete a request, or could not confirm that it did. The cause lies in the cluster
+ * or the network, not with the caller.
  */
 public final class Unavailable extends RuntimeException {
     @Serial

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place in the sequence of a range's changes. Pulled: a slow watcher costs the store nothing but its place, until
- * compaction overtakes it and it is told.
+ * A cursor over the changes to a key range. Watchers poll it, so a slow watcher costs the store only its position,
+ * until compaction passes that position and the watcher is notified.
  *
  * <p>Polled by one thread at a time.
  *

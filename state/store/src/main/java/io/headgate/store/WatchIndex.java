@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the watches whose range holds a key, without touching the others.
+ * Finds the watches whose range contains a key, without visiting the others.
  *
  * <p>An interval tree: an immutable treap by the ranges' starts, each node knowing the highest end below it, so that a
  * subtree that ends before the key is passed over. Priorities are mixed from the watches' numbers. Adding and removing

@@ -1,7 +1,7 @@
 package io.headgate.store;
 
 /**
- * What a watch follows.
+ * The parameters of a watch: key range, start revision and event filters.
  *
  * @param fromRevision the first revision it gives, which may lie in the future; 0 for the first one after now
  * @param previous whether each event comes with the key as it was before

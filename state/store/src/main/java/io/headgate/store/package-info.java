@@ -1,7 +1,10 @@
 /**
- * The multi-version key-value store that a cluster agrees on: transactions, leases, watches. No file, no socket.
+ * The multi-version key-value store that a cluster replicates, with transactions, leases and watches. It uses no files
+ * or sockets.
  *
- * <p><b>For programs</b>: {@link io.headgate.store.Store}, blocking, and {@link io.headgate.store.Transaction}.
+ * <h2>For applications</h2>
+ *
+ * <p>Use the blocking {@code Store} and its {@code Transaction}s.
  *
  * <pre>{@code
  * try (var member = new EphemeralMember(); var store = new MemberStore(member, Duration.ofSeconds(5))) {
@@ -16,30 +19,32 @@
  * }
  * }</pre>
  *
- * <p><b>For the members</b>, in order:
+ * <h2>For implementations of a member</h2>
  *
  * <ol>
- *   <li>Ask {@link io.headgate.store.CommandCodec#check} whether a command may be put into the log, and
- *       {@link io.headgate.store.CommandCodec#encode} it. One submission becomes one entry at most: commands other than
- *       commits are not recognised when they come twice.
- *   <li>Apply what was chosen with {@link io.headgate.store.Keyspace#apply}, on one thread, in the log's order, with
- *       the entry's own time. {@link io.headgate.store.Keyspace#tidy} when there is nothing to apply.
- *   <li>Write checkpoints with {@link io.headgate.store.Keyspace#snapshot}, begun on that thread, written on another;
- *       begin from one with {@link io.headgate.store.StateReader}.
- *   <li>The leader makes a {@link io.headgate.store.LeaseClock} over the store when it begins to lead, tells it of
- *       grants and revocations as they are applied, and submits a revocation for what has expired.
- *   <li>Raise {@link io.headgate.store.Alarm.Kind#NO_SPACE} when {@link io.headgate.store.Keyspace#storeBytes} passes
- *       the quota.
+ *   <li>Validate a command with {@code CommandCodec.check} and encode it with {@code CommandCodec.encode}. One
+ *       submission must become at most one log entry, because only commits are deduplicated.
+ *   <li>Apply chosen entries with {@code Keyspace.apply}, on one thread, in log order and with each entry's own time.
+ *       Call {@code Keyspace.tidy} when there is nothing to apply.
+ *   <li>Write checkpoints with {@code Keyspace.snapshot}: start on the applying thread and write on another. Restore
+ *       one with {@code StateReader}.
+ *   <li>On becoming leader, create a {@code LeaseClock} for the store. Report grants and revocations to it as they are
+ *       applied, and submit a revocation for each expired lease.
+ *   <li>Raise {@code Alarm.Kind.NO_SPACE} when {@code Keyspace.storeBytes} exceeds the quota.
  * </ol>
  *
- * <p><b>For APIs in front of a member</b>: {@link io.headgate.store.Member}, {@link io.headgate.store.Keyspace#range},
- * {@link io.headgate.store.Keyspace#read} and {@link io.headgate.store.Keyspace#watch}.
+ * <h2>For API servers in front of a member</h2>
  *
- * <p><b>A commit takes a revision of its own</b>, even if it changes nothing: outcomes are forgotten by revision, and
- * otherwise that could make every later commit too old for ever.
+ * <p>Use {@code Member}, {@code Keyspace.range}, {@code Keyspace.read} and {@code Keyspace.watch}.
  *
- * <p><b>A keyspace becomes a later state in place</b> when its member takes over a checkpoint of another one. Readers,
- * watches and backups hold the keyspace, and must not be left with what was.
+ * <h2>Design notes</h2>
+ *
+ * <ul>
+ *   <li><b>Every commit takes a revision</b>, even if it changes nothing. Commit outcomes expire by revision, so
+ *       otherwise an expiry could make every later commit too old forever.
+ *   <li><b>A keyspace is updated in place</b> when its member installs another member's checkpoint. Readers, watches
+ *       and backups hold a reference to the keyspace, and must not be left with the old state.
+ * </ul>
  */
 @NullMarked
 package io.headgate.store;

@@ -1,6 +1,9 @@
 package io.headgate.balance;
 
-/** What to do when no endpoint that takes new work is available, or those that are have failed a request. */
+/**
+ * The behaviour of a pool when no endpoint that takes new work is available, or when all available ones have already
+ * failed the request.
+ */
 public enum AllDownPolicy {
     /** Try them all the same, the better ones first: more often the check is wrong than every endpoint dead. */
     USE_ALL,

@@ -1,6 +1,6 @@
 package io.headgate.balance;
 
-/** How much speaks for giving new work to an endpoint that takes any; the best first. */
+/** Ranks an endpoint that takes new work by its health: available, in doubt or down, best first. */
 enum AvailabilityRank {
     /** It is healthy, and requests do not fail there. */
     AVAILABLE,

@@ -2,7 +2,7 @@ package io.headgate.balance;
 
 import java.time.Duration;
 
-/** Something an operator wants to read about later. */
+/** A load balancer event for the operator's event log: an ejection, a return, or the start or end of panic mode. */
 public sealed interface BalanceEvent {
 
     /** The endpoint failed {@code consecutiveFailures} times in a row and is out of use for {@code duration}. */

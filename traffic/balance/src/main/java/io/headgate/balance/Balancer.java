@@ -5,8 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Chooses endpoints of one pool, and keeps what that needs to know of them. Confined to one event loop: one per pool
- * and loop. No method does I/O; times are monotonic nanoseconds, never earlier than in the call before.
+ * Selects an endpoint of one pool for each request, and tracks the endpoints' load and health for that purpose.
+ * Confined to one event loop; there is one instance per pool and loop. No method performs I/O; times are monotonic
+ * nanoseconds and never decrease between calls.
  *
  * <h2>Who is usable</h2>
  *

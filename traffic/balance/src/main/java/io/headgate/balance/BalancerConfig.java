@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a pool is balanced.
+ * The load-balancing settings of a pool.
  *
  * @param policy how one of the usable endpoints is chosen
  * @param ownSite site whose endpoints are preferred; empty for no preference

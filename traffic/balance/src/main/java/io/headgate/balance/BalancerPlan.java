@@ -9,8 +9,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pool's configuration, checked and compiled: what is costly and the same for every event loop. Immutable; made on a
- * control thread and shared by all loops, each of which has its own {@link Balancer} of it.
+ * A pool's validated and compiled configuration: the parts that are expensive to build and the same for every event
+ * loop. Immutable; built on a control thread and shared by all loops, each of which creates its own {@link Balancer}
+ * from it.
  */
 public final class BalancerPlan {
     /** A smooth turn and a random draw cost memory and time per endpoint and loop; a pool beyond this is several. */

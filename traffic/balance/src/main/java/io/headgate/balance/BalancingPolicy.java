@@ -2,7 +2,7 @@ package io.headgate.balance;
 
 import java.time.Duration;
 
-/** How one of the usable endpoints is chosen. Every policy honours weights. */
+/** The load-balancing algorithm that selects among the usable endpoints. Every policy honours weights. */
 public sealed interface BalancingPolicy {
 
     /**

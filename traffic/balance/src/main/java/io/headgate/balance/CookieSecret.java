@@ -1,7 +1,7 @@
 package io.headgate.balance;
 
 /**
- * A secret under which persistence cookies are good for a time.
+ * A secret that authenticates session persistence cookies, with the time until which they are valid.
  *
  * @param bytes at least 32 random ones, the same on every node; nobody changes them
  * @param lastEpochSecond the last second in which its cookies are good

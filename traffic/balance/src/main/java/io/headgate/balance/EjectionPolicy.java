@@ -3,7 +3,7 @@ package io.headgate.balance;
 import java.time.Duration;
 
 /**
- * When to stop using an endpoint because real requests fail there, although its health checks pass.
+ * The outlier detection settings: when to eject an endpoint whose requests fail although its health checks pass.
  *
  * <p>The n-th ejection in a row lasts {@code n * base}, at most {@value #MAX_MULTIPLE} times {@code base}. Every
  * {@code base} spent back in use takes one off the count again. The first in a row ends early when a check passes that

@@ -1,8 +1,8 @@
 package io.headgate.balance;
 
 /**
- * A {@link BalancingPolicy} at work in one {@link EndpointTier}. Confined to one event loop; {@code choose} allocates
- * nothing.
+ * Implements a {@link BalancingPolicy} for one {@link EndpointTier} of endpoints. Confined to one event loop; {@code
+ * choose} allocates nothing.
  */
 sealed interface EndpointChooser
         permits RoundRobinChooser, RandomChooser, LeastRequestChooser, PeakEwmaChooser, MaglevChooser {

@@ -1,6 +1,6 @@
 package io.headgate.balance;
 
-/** What active checks say about an endpoint. */
+/** The health status of an endpoint according to active health checks. */
 public enum EndpointHealth {
     /** No verdict yet. Used when nobody is healthy. */
     PENDING,

@@ -1,7 +1,8 @@
 package io.headgate.balance;
 
 /**
- * What one endpoint may be asked to carry, from one {@link Balancer}: who has several event loops divides first.
+ * The limits on connections and requests from one {@link Balancer} to one endpoint. A caller with several event loops
+ * divides the limits among them first.
  *
  * @param connections open connections, at least 1; for the owner of the connections, the balancer does not count them
  * @param pending requests waiting for a connection, 0 or more; likewise for the owner of the connections

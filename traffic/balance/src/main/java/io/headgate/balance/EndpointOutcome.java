@@ -1,6 +1,6 @@
 package io.headgate.balance;
 
-/** How a request ended, as far as the endpoint is concerned. */
+/** The result of a request, as it counts for the endpoint's health and latency. */
 public enum EndpointOutcome {
     /** The endpoint answered. Ends a run of failures; its latency counts. */
     SUCCESS,

@@ -1,7 +1,7 @@
 package io.headgate.balance;
 
 /**
- * One endpoint as configured.
+ * The configuration of one endpoint: id, site, weight, and whether it takes new work.
  *
  * @param id stable identity within the pool, for example {@code east/10.0.1.10:9000}; live state follows it from one
  *     configuration to the next

@@ -4,7 +4,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One endpoint as it lives: what is in flight, how it answers, whether it is in use. Confined to one event loop.
+ * The runtime state of one endpoint: requests in flight, latency, failures and availability. Confined to one event
+ * loop.
  *
  * <p>It outlives the {@link Balancer} it was taken from: a successor goes on with the same object as long as the pool
  * lists the id, so a request that began before a change of the pool ends where it is counted.

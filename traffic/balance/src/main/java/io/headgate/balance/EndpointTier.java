@@ -3,8 +3,8 @@ package io.headgate.balance;
 import java.util.Arrays;
 
 /**
- * The usable endpoints that are preferred alike, densely numbered by slot so that a random number is an endpoint.
- * Refilled when the usable set changes, not per pick. Confined to one event loop; allocates nothing after construction.
+ * The usable endpoints of equal priority, densely numbered by slot so that a random number selects one. It is rebuilt
+ * when the usable set changes, not per pick. Confined to one event loop; allocates nothing after construction.
  */
 final class EndpointTier {
     /** Configured endpoints of the tier, by index in the pool, ascending. */

@@ -1,7 +1,7 @@
 package io.headgate.balance;
 
 /**
- * One endpoint at one moment, for people and metrics. Immutable.
+ * A snapshot of one endpoint's state, for status output and metrics. Immutable.
  *
  * @param available takes new work now, panic aside
  * @param consecutiveFailures failures since the last success

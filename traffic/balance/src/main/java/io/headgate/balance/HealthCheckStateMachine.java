@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The active health check of one endpoint, without I/O. Confined to one thread.
+ * Schedules the active health checks of one endpoint and derives its health status from their results. Sans-I/O;
+ * confined to one thread.
  *
  * <pre>
  *            first pass                 `unhealthy` failures in a row

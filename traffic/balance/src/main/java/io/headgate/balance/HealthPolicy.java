@@ -3,7 +3,7 @@ package io.headgate.balance;
 import java.time.Duration;
 
 /**
- * How often to ask an endpoint whether it is well, and how many answers make a verdict.
+ * The settings of an active health check: interval, timeout, and the number of results that change the health status.
  *
  * @param interval from one probe to the next, {@code 100 ms..1 h}
  * @param timeout how long a probe may take, {@code 1 ms..10 min}; may be longer than the interval, since there is never

@@ -5,8 +5,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * The 32-bit hash that Linux' packet filter computes ({@code jhash} of nftables): what lets a balancer in user space
- * and one in the kernel send a client to the same endpoint.
+ * The 32-bit Jenkins hash that Linux's packet filter computes ({@code jhash} in nftables). It lets the user-space and
+ * kernel balancers send a client to the same endpoint.
  *
  * <p>Source: Jenkins, "hashlittle" of lookup3 (2006), with the start value of Linux' {@code include/linux/jhash.h}.
  * Three words take in 12 bytes per round; the last 4, 8 or 12 bytes go through a final mixing in which every input bit

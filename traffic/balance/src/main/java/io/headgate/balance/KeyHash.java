@@ -5,7 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * 64-bit hashes of the keys that requests are balanced by. Thread-safe, allocates nothing.
+ * Computes 64-bit hashes of the request keys used for consistent hashing. Thread-safe; allocates nothing.
  *
  * <p>Source: XXH64, after the specification of the xxHash algorithm family (Collet, version 0.2.0); the mixing of
  * single numbers is the finaliser of SplitMix64 (Steele, Lea, Flood 2014; constants: Stafford's variant 13). Four lanes

@@ -1,8 +1,9 @@
 package io.headgate.balance;
 
 /**
- * {@link BalancingPolicy.LeastRequest}. Drawing already honours the weights, so an idle pool is used by weight exactly;
- * comparing requests in flight per weight, where the first drawn wins a tie, does so under load.
+ * Implements {@link BalancingPolicy.LeastRequest}: samples endpoints at random and picks the least loaded. Sampling is
+ * weighted, so an idle pool is used exactly by weight. Under load, comparing requests in flight per weight has the same
+ * effect; the first sample wins a tie.
  */
 final class LeastRequestChooser implements EndpointChooser {
     private final WeightedSampler draw;

@@ -1,12 +1,12 @@
 package io.headgate.balance;
 
 /**
- * {@link BalancingPolicy.Maglev}. The table knows all endpoints with a weight, usable or not. A key whose endpoint is
- * blocked goes to the first usable one of a sequence that depends on its slot alone: {@value #PROBES} more table
- * look-ups with the slot's number mixed, then all endpoints in configured order from a place that decides, too. So an
- * endpoint that goes down moves its own keys, evenly over the others, and no one else's; and they return with it. Of
- * the slot, not of the key, so that the whole of it can be written down as a table, slot by slot, for who cannot
- * compute it.
+ * Implements {@link BalancingPolicy.Maglev} consistent hashing. The table contains every endpoint that has a weight,
+ * usable or not. A key whose endpoint is unusable goes to the first usable one in a sequence that depends only on its
+ * slot: {@value #PROBES} more table lookups with the mixed slot number, then all endpoints in configured order, from a
+ * start that also depends on the slot. So an endpoint that goes down moves only its own keys, evenly over the others,
+ * and they return when it does. The sequence depends on the slot and not on the key so that the whole mapping can be
+ * exported slot by slot, as the kernel needs it.
  */
 final class MaglevChooser implements EndpointChooser {
     /** With half the endpoints down, 1 key in 512 needs more. */

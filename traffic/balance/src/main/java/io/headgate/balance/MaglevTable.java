@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * A lookup table from hashes to backends that hardly changes when the backends do. Immutable; shared by all threads.
+ * A Maglev consistent-hashing table, which maps hashes to backends and changes little when the backends change.
+ * Immutable; shared by all threads.
  *
  * <p>Source: Eisenbud et al., "Maglev: A Fast and Reliable Software Network Load Balancer", NSDI 2016, section 3.4;
  * weights as in the second version of Katran's ring. Each backend has its own order of preference over all {@code M}

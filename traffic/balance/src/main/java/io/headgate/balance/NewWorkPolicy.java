@@ -1,6 +1,9 @@
 package io.headgate.balance;
 
-/** When an endpoint takes work that belongs to no session there. */
+/**
+ * Specifies when an endpoint takes requests that belong to none of its sessions: always, as a backup, or never
+ * (draining).
+ */
 public enum NewWorkPolicy {
     /** As long as it is available. */
     ALWAYS,

@@ -1,10 +1,10 @@
 package io.headgate.balance;
 
 /**
- * {@link BalancingPolicy.PeakEwma}. The cost of an endpoint is its {@link PeakLatency} times one more than its requests
- * in flight, the latter divided by its weight over the mean weight. (Dividing the whole product by the weight would
- * count weights twice, since they already decide what is drawn: in an idle pool the heavier of two would get
- * everything.)
+ * Implements {@link BalancingPolicy.PeakEwma}: picks the sampled endpoint with the lowest latency cost. The cost is its
+ * {@link PeakLatency} times (1 + its requests in flight divided by its weight relative to the mean weight). Dividing
+ * the whole product by the weight would count weights twice, since they already bias the sampling: in an idle pool the
+ * heavier of two endpoints would get every request.
  *
  * <p>An endpoint without a known latency costs nothing while idle and more than any other while it is busy: it gets one
  * request at a time until the first answer.

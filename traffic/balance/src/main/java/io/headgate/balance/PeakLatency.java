@@ -1,7 +1,7 @@
 package io.headgate.balance;
 
 /**
- * A moving estimate of an endpoint's latency that rises at once and falls slowly. Confined to one event loop.
+ * A peak-EWMA estimate of an endpoint's latency, which rises immediately and decays slowly. Confined to one event loop.
  *
  * <p>Source: the peak EWMA of Finagle's {@code p2c} balancers (Twitter, 2015), where the cost of an endpoint is this
  * estimate times its load. A latency above the estimate replaces it, one below is averaged in with the weight of the

@@ -1,6 +1,6 @@
 package io.headgate.balance;
 
-/** {@link BalancingPolicy.Random}. */
+/** Implements {@link BalancingPolicy.Random}: picks an endpoint at random, by weight. */
 final class RandomChooser implements EndpointChooser {
     /** Draws before looking at one after the other; with half the endpoints blocked, 1 in 16 picks gets that far. */
     private static final int DRAWS = 4;

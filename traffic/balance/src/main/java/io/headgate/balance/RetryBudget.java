@@ -1,8 +1,7 @@
 package io.headgate.balance;
 
 /**
- * Lets retries be a bounded share of the requests, so that an outage is not doubled by those who react to it. Confined
- * to one event loop.
+ * Limits retries to a share of the requests, so that they do not amplify an outage. Confined to one event loop.
  *
  * <p>Source: the retry budgets of Finagle (Twitter, 2016) and "Addressing Cascading Failures" in "Site Reliability
  * Engineering" (2016). A retry is paid from one of two accounts. First the share: within the current second and the

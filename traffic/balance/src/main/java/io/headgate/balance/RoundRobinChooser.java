@@ -1,7 +1,7 @@
 package io.headgate.balance;
 
 /**
- * {@link BalancingPolicy.RoundRobin}: smooth weighted round robin as earliest deadline first.
+ * Implements {@link BalancingPolicy.RoundRobin}: smooth weighted round robin, scheduled earliest deadline first.
  *
  * <p>Source: the Webster/Sainte-Laguë divisor method used as a schedule; Envoy's EDF scheduler is a relative. The
  * {@code k}-th turn (from 0) of an endpoint with weight {@code w} is due at {@code (2k + 1) / 2w}, the middle of the

@@ -10,8 +10,9 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The value of a persistence cookie: which endpoint a session is on, said so that only we can read or write it.
- * Confined to one event loop (a {@link Mac} is not thread-safe); all loops and nodes with the same secret agree.
+ * Encodes and verifies the value of a session persistence (sticky session) cookie, which identifies an endpoint in a
+ * form that only holders of the secret can read or forge. Confined to one event loop, because a {@link Mac} is not
+ * thread-safe; all loops and nodes with the same secret agree.
  *
  * <p>{@value #LENGTH} characters of base64url (RFC 4648, section 5) without padding, over 30 bytes, big-endian:
  *

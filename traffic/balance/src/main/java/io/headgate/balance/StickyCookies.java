@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The persistence cookies of one pool while its secret changes: they are written under the first secret, and read under
- * each that is good. So a client keeps its endpoint, and gets a cookie under the first one with its next answer.
- * Confined to one event loop.
+ * Reads and writes the session persistence cookies of one pool, with secret rotation. Cookies are written with the
+ * first secret and accepted with any valid one, so a client keeps its endpoint and receives a cookie for the first
+ * secret with its next response. Confined to one event loop.
  *
  * <p>Reading costs one {@link StickyCookieCodec#decode} where there is one secret, and one more for each that has to be
  * tried before.

@@ -3,8 +3,8 @@ package io.headgate.balance;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints already tried for one request. Confined to one event loop; made once per connection and cleared between
- * requests, so that nothing is allocated per request.
+ * The endpoints already attempted for one request. Confined to one event loop; created once per connection and cleared
+ * between requests, so a request allocates nothing.
  *
  * <p>Remembers the last {@value #CAPACITY}. More tries than that for one request is no longer a retry but a search, and
  * then the oldest may be tried again.

@@ -2,7 +2,9 @@ package io.headgate.balance;
 
 import java.time.Duration;
 
-/** The lengths a time span may take, both ends included. Neither overflows a {@code long} of nanoseconds. */
+/**
+ * The inclusive range of valid values for a duration setting. Neither bound overflows a {@code long} of nanoseconds.
+ */
 record ValidDurations(Duration min, Duration max) {
 
     /** Throws an {@link IllegalArgumentException} with the value and what was expected, if it is outside. */

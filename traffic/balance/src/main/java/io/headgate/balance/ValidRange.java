@@ -1,6 +1,6 @@
 package io.headgate.balance;
 
-/** The values a number may take, both ends included. */
+/** The inclusive range of valid values for a numeric setting. */
 record ValidRange(long min, long max) {
 
     /** Throws an {@link IllegalArgumentException} with the value and what was expected, if it is outside. */

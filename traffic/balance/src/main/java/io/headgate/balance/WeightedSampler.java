@@ -1,7 +1,8 @@
 package io.headgate.balance;
 
 /**
- * Draws slots at random by weight in constant time. Confined to one event loop; allocates nothing after construction.
+ * Samples slots at random by weight, in constant time. Confined to one event loop; allocates nothing after
+ * construction.
  *
  * <p>Source: the alias method (Walker 1977) with the linear-time set-up of Vose, "A linear algorithm for generating
  * random numbers with a given distribution", 1991. Cut the total weight into {@code n} columns of equal size, each of

@@ -16,8 +16,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts an answer together from what has been rendered ahead: RFC 1034, section 4.3.2, in one zone. Reusable and without
- * allocation after construction; confined to one thread.
+ * Assembles the records of a DNS response from one zone's pre-rendered templates, by the algorithm of RFC 1034, section
+ * 4.3.2. Reusable and allocation-free after construction; confined to one thread.
  */
 final class AnswerComposer {
     static final int NO_ERROR = 0;

@@ -4,9 +4,9 @@ import io.headgate.dns.wire.OctetString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What server cookies are made with. All servers behind one address need the same, and change them at about the same
- * time (RFC 9018, section 5): first everywhere as {@code accepted}, then as {@code current} with the old one accepted,
- * then alone an hour later.
+ * The secrets from which DNS server cookies are computed. All servers behind one address need the same secrets and
+ * rotate them at about the same time (RFC 9018, section 5): a new secret is first {@code accepted} everywhere, then
+ * {@code current} with the old one accepted, and an hour later the only one.
  *
  * @param current makes cookies and accepts them; 16 octets
  * @param accepted only accepts them; 16 octets, null for none

@@ -10,8 +10,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers queries: octets in, octets out. Confined to one thread, which makes one for itself; allocates nothing after
- * construction.
+ * Answers DNS queries: takes the octets of a query and writes those of the response. Sans-I/O; confined to one thread,
+ * and allocation-free after construction.
  *
  * <p>{@link #begin} once for a batch of messages, then {@link #respondUdp} or {@link #respondTcp} for each.
  */

@@ -7,8 +7,8 @@ import io.headgate.dns.zone.ZoneSet;
 import java.util.List;
 
 /**
- * All that queries are answered from: zones, and the hosts in them as {@link SiteStates} have them. Immutable; read by
- * any thread; a server keeps the newest in one volatile field.
+ * All data from which DNS queries are answered: the zones, and their hosts' answers under the current {@link
+ * SiteStates}. Immutable and read by any thread; a server keeps the newest in one volatile field.
  */
 public final class DnsSnapshot {
     private static final RenderedHost[] NO_HOSTS = new RenderedHost[0];

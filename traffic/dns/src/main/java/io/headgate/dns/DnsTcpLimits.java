@@ -3,7 +3,7 @@ package io.headgate.dns;
 import java.time.Duration;
 
 /**
- * What clients may take up over TCP (RFC 7766, section 6.2), on all addresses together.
+ * The connection limits and timeouts of DNS over TCP (RFC 7766, section 6.2), for all listen addresses together.
  *
  * @param connections open at one time, {@code 1..1_000_000}; for one more another one is closed
  * @param connectionsPerClient of these from one IPv4 address or one IPv6 /64, {@code 1..1_000_000}

@@ -1,6 +1,6 @@
 package io.headgate.dns;
 
-/** What became of a query; one counter each is what an operator asks for first. */
+/** The result of handling one DNS query. Each value has its own counter for operators. */
 public enum QueryOutcome {
     /** Answered with records. */
     ANSWER,

@@ -6,9 +6,9 @@ import io.headgate.dns.wire.DnsRecordType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A host's answers under one {@link SiteStates} without shares, rendered ahead. Its sites are chosen for each type of
- * address by itself: a client that asks for an IPv4 address is of no use at a site that has none. Immutable; read by
- * any thread.
+ * The pre-rendered A and AAAA answers of one {@link SteeredHost} under one {@link SiteStates} without partial drains.
+ * Sites are chosen separately for each address type, because a site without an IPv4 address cannot serve a client that
+ * asks for one. Immutable; read by any thread.
  */
 final class RenderedHost {
     private final @Nullable SiteAnswers a;

@@ -5,7 +5,8 @@ import io.headgate.dns.wire.QueryParser;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How queries are answered.
+ * The settings of a {@link DnsResponder}: maximum UDP response size, cookie secrets, response rate limit and name
+ * server identifier.
  *
  * @param maxUdpOctets the most octets of a response over UDP, {@code 512..4096}; larger ones are truncated
  * @param cookies null if cookies are not answered

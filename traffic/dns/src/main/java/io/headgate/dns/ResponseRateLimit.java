@@ -1,7 +1,8 @@
 package io.headgate.dns;
 
 /**
- * How much of the same is answered to one network over UDP, so that this server is of no use for flooding others.
+ * The settings of DNS response rate limiting (RRL): how many identical UDP responses one network may get, so that the
+ * server cannot be used for amplification attacks.
  *
  * @param responsesPerSecond of one kind about one name, {@code 1..1_000_000}
  * @param burst responses that may come at once, {@code 1..1_000_000}

@@ -4,8 +4,9 @@ import io.headgate.dns.steering.ClientAddress;
 import java.util.Arrays;
 
 /**
- * Accounts of what each network has been answered lately. Confined to one thread; its memory is fixed, nothing is
- * allocated after construction, each request looks at {@link #WAYS} accounts.
+ * Enforces DNS response rate limiting (RRL) with an account of the recent responses to each network. Confined to one
+ * thread. Its memory is fixed, nothing is allocated after construction, and each request examines {@link #WAYS}
+ * accounts.
  *
  * <p>Source: response rate limiting (Vixie and Schryver, 2012) for what is counted; the generic cell rate algorithm
  * (ITU-T I.371) for how. The idea: an account holds one time, when the responses given so far would have been due at

@@ -6,9 +6,9 @@ import io.headgate.dns.wire.QueryParser;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cookies by which a client shows that it receives what is sent to its address (RFC 7873), in the form that all servers
- * can agree on (RFC 9018): version, three reserved octets, the time it was made, and SipHash-2-4 over the client's
- * cookie, these, and the client's address. Confined to one thread; allocates nothing after construction.
+ * Generates and verifies DNS cookies (RFC 7873), by which a client proves that it receives what is sent to its address.
+ * They have the interoperable format of RFC 9018: version, three reserved octets, a timestamp, and SipHash-2-4 over the
+ * client cookie, these fields and the client's address. Confined to one thread; allocation-free after construction.
  */
 final class ServerCookies {
     static final int CLIENT_OCTETS = QueryParser.CLIENT_COOKIE_OCTETS;

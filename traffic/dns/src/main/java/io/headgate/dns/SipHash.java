@@ -5,8 +5,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * SipHash-2-4: a keyed hash of 64 bits that who does not know the key cannot tell from chance. Source: Aumasson and
- * Bernstein, "SipHash: a fast short-input PRF", 2012. Immutable; used by any thread; allocates nothing.
+ * SipHash-2-4, a keyed 64-bit hash whose output is unpredictable without the key. Source: Aumasson and Bernstein,
+ * "SipHash: a fast short-input PRF", 2012. Immutable; used by any thread; allocates nothing.
  */
 final class SipHash {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);

@@ -16,8 +16,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a host answers for one type of address. Each outcome of the policy is a cell: one for an ordered or full list,
- * one per site for weights, one per order of the map for the nearest. Immutable; read by any thread.
+ * The pre-rendered DNS answers of a {@link SteeredHost} for one address type. Each outcome of the policy is a cell: one
+ * for an ordered or full list, one per site for weights, and one per site order of the map for the nearest site.
+ * Immutable; read by any thread.
  */
 final class SiteAnswers {
     /** Octets of an A record, its owner a pointer. */

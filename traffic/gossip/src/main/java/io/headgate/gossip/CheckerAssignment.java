@@ -5,7 +5,8 @@ import java.util.Collection;
 import java.util.zip.CRC32C;
 
 /**
- * Who looks after a subject: a few of the nodes that are there, so that a subject is not asked by all of them.
+ * Assigns the health checks of each subject, such as an endpoint, to a few of the live nodes, so that not every node
+ * checks it.
  *
  * <p>Source: Thaler and Ravishankar, "Using Name-Based Mappings to Increase Hit Rates" (1998), called rendezvous
  * hashing. Every node has a score for every subject, and the highest ones win: all who know the same nodes come to the

@@ -19,7 +19,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's part in a gossip. Sans-I/O; confined to its owner's thread.
+ * One node's state machine for the gossip protocol, which detects failed nodes (SWIM) and spreads health observations.
+ * Sans-I/O; confined to its owner's thread.
  *
  * <h2>Who is there</h2>
  *

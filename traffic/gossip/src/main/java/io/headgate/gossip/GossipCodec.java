@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Messages as bytes. Stateless.
+ * Encodes and decodes gossip messages. Stateless.
  *
  * <pre>
  * message  version(1) kind(1) text:from sequence(8) text:about members known news

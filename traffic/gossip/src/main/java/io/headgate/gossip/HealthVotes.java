@@ -3,7 +3,7 @@ package io.headgate.gossip;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the nodes that are there have found of a subject.
+ * The live nodes' observations of whether one subject is up: this node's own, and the counts of the others.
  *
  * @param own what this node has found; null for nothing
  * @param othersUp how many others have found it up

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What one node sends to another. Small enough for a datagram that is not split.
+ * A gossip message between two nodes, small enough for an unfragmented datagram.
  *
  * @param from who sent it
  * @param sequence of a question and its answer; 0 for {@link Kind#NEWS}

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one node has found, as known here: the last finding of each subject. Confined to the owner of the {@link
- * Gossip}.
+ * The local copy of one node's health observations: the latest result for each subject. Confined to the owner of the
+ * {@link Gossip}.
  *
  * <p>Source: van Renesse, Dumitriu, Gough, Thomas, "Efficient Reconciliation and Flow Control for Anti-Entropy
  * Protocols" (2008), called Scuttlebutt. Findings are passed on by rising version, as many as fit. So one number says

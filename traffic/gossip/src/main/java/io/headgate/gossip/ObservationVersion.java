@@ -1,7 +1,7 @@
 package io.headgate.gossip;
 
 /**
- * How much of what a node has found is known somewhere.
+ * The version up to which a node's health observations are known.
  *
  * @param generation grows when the node starts anew, or forgets subjects; then its versions begin again
  * @param version of the last finding that is known, 0 for none

@@ -1,11 +1,11 @@
 /**
- * What nodes tell one another without agreeing on anything: who is there, and which subjects, endpoints say, each has
- * found up or down.
+ * A sans-I/O gossip protocol by which nodes share, without consensus, which nodes are alive and which subjects, such as
+ * endpoints, each has observed to be up or down.
  *
- * <p>The owner of a {@link io.headgate.gossip.Gossip} gives it a tick every {@link
- * io.headgate.gossip.Gossip#TICK_NANOS}, every message that arrives, who the others are and what was found; carries out
- * what it wants sent; and asks for an {@link io.headgate.gossip.HealthVotes} when told that something has changed. No
- * message has to arrive: everything is told again until it is known.
+ * <p>The owner of a {@code Gossip} passes it a tick every {@code Gossip.TICK_NANOS}, every received message, the set of
+ * nodes and its own observations. It sends the messages that the machine emits, and reads a subject's
+ * {@code HealthVotes} when the machine reports a change. Any message may be lost: information is repeated until the
+ * receiver has it.
  *
  * <pre>{@code
  * for (Effect effect : gossip.step(new Input.Found("api/10.0.1.10:9000", false), System.nanoTime(), random)) {

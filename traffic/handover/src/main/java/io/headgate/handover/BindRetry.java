@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Takes an address that may be held for a moment by nobody: until a program that this process starts has begun, it has
- * all sockets of this process, also those that are closed meanwhile.
+ * Retries binding an address that may be held for a moment by a child process. Until a newly forked child has executed
+ * its program, it holds copies of all this process's sockets, including those closed in the meantime.
  */
 public final class BindRetry {
     /** Longer than a start takes on a busy machine, and short for whoever waits to hear that a port is taken. */

@@ -11,7 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The running process that this one takes over from, if it was started for that. Blocks; confined to one thread.
+ * The new process's side of a handover: receives sockets and state from the running process that it replaces, if it was
+ * started for that purpose. Blocking; confined to one thread.
  *
  * <p>Once this process {@linkplain #serves serves} it does so whatever becomes of the old one. Before that, closing
  * this leaves everything to the old one.

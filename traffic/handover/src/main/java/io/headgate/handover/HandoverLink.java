@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the two processes of a handover say to each other: words with lines of text and descriptors. Blocks; confined to
- * one thread at a time.
+ * The message channel between the old and the new process of a handover. A message has a type, lines of text and file
+ * descriptors. Blocking; confined to one thread at a time.
  */
 public final class HandoverLink implements AutoCloseable {
     /** Grows when an older process could not understand a newer one, or the other way round. */

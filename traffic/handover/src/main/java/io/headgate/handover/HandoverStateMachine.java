@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How a running process is replaced by a new one: the old one's side, without I/O. One object is one attempt; confined
- * to one thread. Times are monotonic nanoseconds.
+ * The old process's state machine for a zero-downtime handover to a new process. Sans-I/O; one instance per attempt,
+ * confined to one thread. Times are monotonic nanoseconds.
  *
  * <pre>
  *                                                         no member

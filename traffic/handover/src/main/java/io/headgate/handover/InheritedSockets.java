@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sockets that clients come to, taken over from the process that bound them, until somebody {@linkplain #take takes}
- * them who is to serve their address. What they are the kernel says. Thread-safe.
+ * The listening sockets inherited from the process that bound them, held until a listener for their address {@linkplain
+ * #take takes} them. Their type and address are read from the kernel. Thread-safe.
  */
 public final class InheritedSockets implements AutoCloseable {
     /** None: whoever needs an address binds it. */

@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What systemd is told of a service with {@code Type=notify}, as sd_notify(3) has it. Nobody is told where
- * {@code NOTIFY_SOCKET} is not set; nothing depends on whether it arrives. Thread-safe.
+ * Sends status notifications to systemd for a service with {@code Type=notify}, as described in sd_notify(3). It does
+ * nothing if {@code NOTIFY_SOCKET} is not set, and nothing depends on delivery. Thread-safe.
  *
  * <p>systemd listens to the unit's main process only. So a new process is silent until the old one has named it.
  */

@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Unix socket whose messages arrive whole, or not at all, each with descriptors of open files and sockets: those that
- * arrive are the receiver's own. Blocks; confined to one thread at a time.
+ * A Unix domain socket that delivers whole messages together with file descriptors. Received descriptors belong to the
+ * receiver. Blocking; confined to one thread at a time.
  */
 final class UnixSocket implements AutoCloseable {
     /** Octets of text in a message. */

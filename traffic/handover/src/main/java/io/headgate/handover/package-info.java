@@ -1,16 +1,20 @@
 /**
- * How a process takes the sockets of another over, so that no client notices.
+ * Zero-downtime restarts: a new process takes over the sockets of a running one, and no client notices.
  *
- * <p>Both have the same sockets for a while, not two that are bound to one address: what waits in the queue of a socket
- * that is closed would be lost. The running process starts the new one and goes on serving. The new one greets it over
- * a {@link HandoverLink} and gets every socket, and what else it needs to begin with. It serves when it is ready, and
- * only then the old one stops to accept. {@link HandoverStateMachine} is the order of that, and what happens when
- * something fails: before the last step the old process goes on as if nothing had been.
+ * <p>The running process starts the new one and keeps serving. The new process ({@code HandoverClient}) connects over a
+ * {@code HandoverLink} and receives every socket and the state that it needs to start. It serves as soon as it is
+ * ready, and only then does the old process stop accepting. {@code HandoverStateMachine} defines this sequence and its
+ * failure handling: if anything fails before the last step, the old process continues unchanged.
  *
- * <p>{@link InheritedSockets} are the sockets on either side, {@link SystemdNotifier} tells systemd which process
- * counts. All of it needs Linux, but for {@link InheritedSockets#NONE}.
+ * <p>{@code InheritedSockets} holds the sockets on either side, and {@code SystemdNotifier} tells systemd which process
+ * is the main one. Everything except {@code InheritedSockets.NONE} requires Linux.
  *
- * <p>After "Zero Downtime Release: Disruption-free Load Balancing of a Multi-Billion User Website" (Naseer et al.,
+ * <h2>Design notes</h2>
+ *
+ * <p>Both processes share the same sockets for a while. Binding a second socket to the same address would lose the
+ * connections that are queued on the first when it is closed.
+ *
+ * <p>Based on "Zero Downtime Release: Disruption-free Load Balancing of a Multi-Billion User Website" (Naseer et al.,
  * SIGCOMM 2020).
  */
 @NullMarked

@@ -1,10 +1,10 @@
 package io.headgate.http;
 
 /**
- * Reads {@code host[:[port]]} as RFC 3986, section 3.2 allows it to be written in a Host header, narrowed to what a
- * name or an address can be: letters, digits, '-', '.', '_', '~', or an IPv6 address in brackets. Userinfo,
- * percent-encoding and the sub-delimiters are refused: no DNS name holds them, and readers disagree about them.
- * Reusable; confined to its head's owner.
+ * Parses {@code host[:[port]]} as RFC 3986, section 3.2 allows it in a Host header, restricted to valid names and
+ * addresses: letters, digits, '-', '.', '_', '~', or an IPv6 address in brackets. It rejects userinfo, percent-encoding
+ * and sub-delimiters, because no DNS name contains them and parsers disagree about them. Reusable; confined to its
+ * head's owner.
  */
 final class AuthorityParser {
     private static final int MAX_HOST_BYTES = 255;

@@ -1,6 +1,6 @@
 package io.headgate.http;
 
-/** How the end of a message's content is found (RFC 9112, section 6.3). Exactly one holds for each message. */
+/** The method that delimits a message's body (RFC 9112, section 6.3). Exactly one applies to each message. */
 public enum BodyFraming {
     /** There is no content: the next message starts right after the head. */
     NONE,

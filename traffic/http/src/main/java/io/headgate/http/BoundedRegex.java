@@ -7,10 +7,10 @@ import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator's regular expression run on a stranger's octets. Nearly all are {@link LinearRegex}. What is more than
- * that, such as a look ahead, is left to {@link Pattern}, which backtracks, and for some patterns takes time
- * exponential in the input; so it reads the octets through a view that counts, and that gives up past a bound. Whether
- * the text matches is not known then: whoever asked must not go on as if it did not.
+ * Runs a configured regular expression on untrusted bytes with bounded work. Nearly all patterns use {@link
+ * LinearRegex}. The others, such as those with lookahead, use {@link Pattern}, which backtracks and can take
+ * exponential time; it therefore reads the input through a counting view that aborts at a limit. The result is then
+ * unknown, and the caller must not treat it as a mismatch.
  *
  * <p>Immutable; used by any thread. What the bound does not hold: a pattern that backtracks without reading, such as
  * {@code (?=(||){40}x)}; patterns are the operator's, inputs are not.

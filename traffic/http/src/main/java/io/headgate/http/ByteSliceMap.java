@@ -5,8 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map from octet strings, asked with a slice and its hash so that nothing is allocated, and so that the caller can
- * carry one hash along while it tries every prefix or suffix. Immutable; open addressing, at most half full.
+ * A hash map keyed by byte strings. A lookup takes a slice and its hash, so it allocates nothing and the caller can
+ * extend one hash while it tries every prefix or suffix. Immutable; open addressing, at most half full.
  *
  * <p>The hash is not keyed: keys are the operator's. A stranger who looks for collisions finds at most the longest run
  * of occupied slots, which he cannot lengthen.

@@ -5,8 +5,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the payload and the end of a chunked message in place (RFC 9112, section 7.1). Sans-I/O, resumable at any
- * octet; reusable and confined to one event loop. It copies nothing but trailers and allocates nothing in between.
+ * Finds the payload and the end of a chunked message in place (RFC 9112, section 7.1). Sans-I/O, resumable at any byte;
+ * reusable and confined to one event loop. It copies only trailers and allocates nothing else.
  *
  * <p>Every octet that frames a chunk is checked, and told apart where readers may disagree: sizes have 1 to 16
  * hexadecimal digits, line ends are CRLF, extensions are well formed. A caller may forward what it is given as it is,

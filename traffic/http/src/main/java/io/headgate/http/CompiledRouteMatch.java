@@ -5,7 +5,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** What a route asks of a request but for its path, ready to be asked, and what it leads to. Immutable. */
+/** A route's compiled conditions other than its path, together with the route's target. Immutable. */
 final class CompiledRouteMatch<T> {
     final T target;
     final int index;

@@ -1,7 +1,7 @@
 package io.headgate.http;
 
 /**
- * What a route asks of one header or one query parameter.
+ * A route's condition on one header or one query parameter.
  *
  * @param name a header name, matched in any case, or the name of a parameter once decoded, matched as it is; not empty
  */

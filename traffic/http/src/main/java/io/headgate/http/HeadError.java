@@ -3,8 +3,8 @@ package io.headgate.http;
 import java.util.Locale;
 
 /**
- * Why a message was refused. Constants are only ever added at the end, and a code is never reused: they are metric
- * labels.
+ * The reason why an HTTP message was rejected. The codes are metric labels, so constants are only appended and a code
+ * is never reused.
  *
  * <p>Every refusal is definite: nothing of the message may be forwarded, and since the end of a refused message is not
  * known, its connection must be closed after the answer. {@link #status()} is the answer to a client; whoever refuses a

@@ -1,7 +1,8 @@
 package io.headgate.http;
 
 /**
- * Limits a stranger's head must keep. Each bounds memory held for a connection that has not yet said anything useful.
+ * The size limits on the head of an HTTP message from an untrusted peer. Each bounds the memory held for a connection
+ * that has not yet sent a complete head.
  *
  * @param requestLineBytes longest start line in bytes, its CRLF included, {@code 64..1 MiB}; beyond it 414
  * @param headBytes longest head in bytes, start line and final empty line included, {@code requestLineBytes..1 MiB};

@@ -6,8 +6,9 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The field lines of a head or of a trailer section, as offsets into the caller's bytes: RFC 9112, section 5, without
- * the leniences that smuggling lives on. No bare CR or LF, no folding, no whitespace before the colon, no empty name.
+ * The header lines of a head or trailer section, as offsets into the caller's bytes. It follows RFC 9112, section 5,
+ * without the leniency that request smuggling exploits: no bare CR or LF, no line folding, no whitespace before the
+ * colon, no empty name.
  *
  * <p>Reusable and confined to one event loop. Offsets are indexes into {@link #bytes()} and valid until the next reset
  * or parse. Lines keep their order; an index {@code i} is {@code 0..headerCount()-1}, and an index outside gives an

@@ -3,8 +3,8 @@ package io.headgate.http;
 import java.util.List;
 
 /**
- * Small numbers for the header names a proxy treats by name, so that the hot path compares ints and keeps sets of
- * headers in the bits of one {@code long}.
+ * Small integer ids for the header names that a proxy handles specially, so that the hot path compares ints and stores
+ * sets of headers as the bits of one {@code long}.
  *
  * <p>The numbers may change between versions of Headgate: do not store them. {@link #of} is a perfect hash over the
  * length and three letters, found by search and checked when the class loads, then one comparison with the only

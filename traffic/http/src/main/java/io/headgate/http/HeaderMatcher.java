@@ -3,8 +3,8 @@ package io.headgate.http;
 import java.util.Locale;
 
 /**
- * Asks for one header: any line of its name may match. Immutable; allocates nothing unless it asks a regular
- * expression.
+ * Matches a route's condition on one header; any line with that name may match. Immutable; allocates nothing unless it
+ * runs a regular expression.
  */
 final class HeaderMatcher {
     private final byte[] name;

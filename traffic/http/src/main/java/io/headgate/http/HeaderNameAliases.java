@@ -3,9 +3,9 @@ package io.headgate.http;
 import java.util.stream.Stream;
 
 /**
- * What endpoints take the name of a field for. To many programs a field is a variable, {@code HTTP_X_ROLE} (RFC 3875,
- * section 4.1.18), and what is no letter and no digit becomes an underscore on the way: CGI, WSGI, Rack and PHP take
- * {@code X_Role} for {@code X-Role}, some of them {@code X.Role} too. Stateless.
+ * Detects header names that a backend may treat as the same header. Many programs map a header to a variable such as
+ * {@code HTTP_X_ROLE} (RFC 3875, section 4.1.18), replacing characters other than letters and digits with underscores:
+ * CGI, WSGI, Rack and PHP read {@code X_Role} as {@code X-Role}, and some also {@code X.Role}. Stateless.
  */
 public final class HeaderNameAliases {
     private static final int LETTERS = 32;

@@ -7,9 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds what a host name is served by: the exact name, else the longest {@code *.} suffix, else the default {@code *}.
- * A wildcard stands for one or more whole labels: {@code *.a.example} matches {@code x.a.example} and {@code
- * y.x.a.example}, not {@code a.example}. Names match in any (ASCII) case, and a final dot means nothing.
+ * Looks up a virtual host by name: the exact name, else the longest {@code *.} suffix, else the default {@code *}. A
+ * wildcard matches one or more whole labels: {@code *.a.example} matches {@code x.a.example} and {@code y.x.a.example},
+ * but not {@code a.example}. Matching ignores ASCII case and a trailing dot.
  *
  * <p>Immutable; read by any thread. A lookup is one pass over the name from its end, without allocation.
  */

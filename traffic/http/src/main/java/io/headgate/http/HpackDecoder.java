@@ -3,8 +3,8 @@ package io.headgate.http;
 import java.util.Arrays;
 
 /**
- * Decodes the header blocks of one direction of an HTTP/2 connection (HPACK, RFC 7541). Keeps the dynamic table from
- * one block to the next: every block that arrives has to be decoded, wanted or not. Confined to one event loop.
+ * Decodes the header blocks of one direction of an HTTP/2 connection (HPACK, RFC 7541). The dynamic table carries over
+ * from block to block, so every received block must be decoded, even one that is discarded. Confined to one event loop.
  *
  * <p>The work is linear in the octets of the block. A block may say more than it is long, since an indexed field of one
  * octet stands for up to the table's size: whoever stores fields has to bound what it stores.

@@ -3,10 +3,9 @@ package io.headgate.http;
 import java.util.Arrays;
 
 /**
- * Encodes header blocks of HTTP/2 (HPACK, RFC 7541) into a caller's array. It has no state: it uses the static table
- * only and says so with {@link #NO_TABLE} in front of a connection's first block, so that no block depends on another.
- * Huffman coding and the dynamic table would save octets on the wire and cost time on both sides; a proxy's CPU is the
- * scarcer.
+ * Encodes HTTP/2 header blocks (HPACK, RFC 7541) into a caller's array. It is stateless: it uses only the static table
+ * and announces that with {@link #NO_TABLE} before a connection's first block, so no block depends on another. Huffman
+ * coding and the dynamic table would save bytes but cost CPU on both sides, and CPU is a proxy's scarcer resource.
  *
  * <p>Every method returns the index past what it wrote, and needs room for the octets given plus {@link #OVERHEAD}.
  */

@@ -1,7 +1,7 @@
 package io.headgate.http;
 
 /**
- * The Huffman code of HPACK (RFC 7541, appendix B), decoded.
+ * Decodes the Huffman code of HPACK (RFC 7541, appendix B).
  *
  * <p>The code is canonical: codes of one length are consecutive and in the order of their symbols, so that the lengths
  * alone define it. Codes of up to eight bits, which are all letters, digits and the usual punctuation, are one look

@@ -3,9 +3,9 @@ package io.headgate.http;
 import java.util.Arrays;
 
 /**
- * Writes the fields of an HTTP/2 header block as an HTTP/1 head, so that both versions are read, routed and forwarded
- * by one strict reader. Reusable and confined to one event loop: {@code start…}, then the fields, then {@code finish…},
- * then the head is in {@link #bytes()} until the next start.
+ * Translates the fields of an HTTP/2 header block into an HTTP/1 head, so that one strict parser reads both versions
+ * for routing and forwarding. Reusable and confined to one event loop: call {@code start…}, pass the fields, call
+ * {@code finish…}; the head is then in {@link #bytes()} until the next start.
  *
  * <p>What HTTP/2 forbids is found here (RFC 9113, section 8): pseudo fields that are unknown, repeated, missing or
  * late, names that are not lower-case tokens, values with CR, LF or NUL or with blanks around them, fields that belong

@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The character classes of RFC 9110, section 5.6 and RFC 3986 as tables over octets, and the two scans that every head
+ * The character classes of RFC 9110, section 5.6 and RFC 3986 as byte lookup tables, and the two scans that every head
  * needs. Stateless.
  */
 final class HttpChars {

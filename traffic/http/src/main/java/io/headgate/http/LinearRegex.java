@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A regular expression that goes over a text once, whatever the two are: it never goes back.
+ * A regular expression matcher that reads its input once, without backtracking, whatever the pattern and the input.
  *
  * <p>Source: V. M. Glushkov, The abstract theory of automata, 1961. Each place of the pattern that takes an octet is a
  * state, "the last octet was taken here"; one more is the start. The states that may follow one another are known from

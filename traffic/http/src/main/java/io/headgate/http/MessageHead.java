@@ -4,9 +4,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the heads of requests and responses have in common: the field lines, where the content ends and what becomes of
- * the connection. Reusable and confined to one event loop; what an accessor says is valid after a parse has returned an
- * index and until the next reset.
+ * The part that request and response heads share: header lines, body framing and connection persistence. Reusable and
+ * confined to one event loop; accessors are valid from when a parse returns an index until the next reset.
  *
  * <p>Connection may nominate headers that end at the next recipient. A nomination of a header that is meant for the
  * final recipient (Host, Content-Length, Authorization, Cookie, Cache-Control, Forwarded, X-Forwarded-anything, and

@@ -2,7 +2,10 @@ package io.headgate.http;
 
 import java.nio.charset.StandardCharsets;
 
-/** What a route asks of the path, in the spelling of {@link PathNormalizer}: {@code /%40me} becomes {@code /@me}. */
+/**
+ * A route's condition on the request path, in the canonical form of {@link PathNormalizer}: {@code /%40me} becomes
+ * {@code /@me}.
+ */
 public sealed interface PathMatch {
     /** The whole path, octet by octet. */
     record Exact(String path) implements PathMatch {

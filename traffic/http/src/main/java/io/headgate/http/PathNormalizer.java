@@ -1,10 +1,10 @@
 package io.headgate.http;
 
 /**
- * What the octets of a path mean, and the one spelling in which paths are compared: whatever can stand for itself does,
- * other encodings have upper-case digits, and there is no empty, "." or ".." segment (RFC 3986, sections 5.2.4 and
- * 6.2.2; merging slashes is ours, and that {@code %40} is '@', as all endpoints have it). {@link RequestPath} brings
- * paths into it. Stateless.
+ * Defines the canonical form in which request paths are compared: every byte that may appear unescaped does, other
+ * escapes use upper-case digits, and there are no empty, "." or ".." segments (RFC 3986, sections 5.2.4 and 6.2.2).
+ * Beyond the RFC, it merges slashes, and treats {@code %40} as '@' as all backends do. {@link RequestPath} converts
+ * paths to this form. Stateless.
  */
 public final class PathNormalizer {
     /** Told by {@link #signs}: the path is refused. */

@@ -3,9 +3,9 @@ package io.headgate.http;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Asks for one parameter of a query: the first of its name decides. Parameters are parted by '&amp;', name and value by
- * the first '='; both are decoded as a form is ('+' is a space, {@code %XX} an octet, a '%' without two hexadecimal
- * digits itself). Immutable; allocates a copy of the query only if it holds a '%' or a '+'.
+ * Matches a route's condition on one query parameter; the first parameter with that name decides. Parameters are
+ * separated by '&amp;', name and value by the first '='; both are form-decoded ('+' is a space, {@code %XX} a byte, and
+ * a '%' without two hexadecimal digits is literal). Immutable; copies the query only if it contains '%' or '+'.
  */
 final class QueryMatcher {
     private final byte[] name;

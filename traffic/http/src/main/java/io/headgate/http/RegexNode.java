@@ -3,7 +3,7 @@ package io.headgate.http;
 import java.util.BitSet;
 import java.util.List;
 
-/** What a regular expression means as a set of texts, octet by octet. */
+/** A node in the syntax tree of a regular expression over bytes. */
 sealed interface RegexNode {
     /** One octet of a set. */
     record One(BitSet octets) implements RegexNode {}

@@ -12,9 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Takes apart a pattern that {@link Pattern} accepts, as far as it describes a regular language: no look-around, back
- * reference, word boundary or possessive quantifier. What a character class holds is not read here: {@link Pattern} is
- * asked, so that the two cannot differ. Confined to one parsing.
+ * Parses a pattern that {@link Pattern} accepts into a syntax tree, provided that it describes a regular language: no
+ * lookaround, backreference, word boundary or possessive quantifier. Character classes are evaluated by {@link Pattern}
+ * itself, so the two cannot disagree. Confined to one parse.
  */
 final class RegexParser {
     /** Flags that hold for the whole pattern and change nothing but what a character matches. */

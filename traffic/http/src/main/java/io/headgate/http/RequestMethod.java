@@ -1,6 +1,6 @@
 package io.headgate.http;
 
-/** The request methods a proxy treats by name (RFC 9110, section 9; PATCH: RFC 5789). */
+/** The request methods that a proxy handles specially (RFC 9110, section 9; PATCH: RFC 5789). */
 public enum RequestMethod {
     GET(true, true),
     HEAD(true, true),

@@ -3,7 +3,7 @@ package io.headgate.http;
 import java.util.Arrays;
 
 /**
- * The path of a request: as it is forwarded, and as routes compare it. Reusable; confined to one event loop.
+ * The path of a request, both as it is forwarded and as routes compare it. Reusable; confined to one event loop.
  *
  * <h2>Two needs that pull at each other</h2>
  *

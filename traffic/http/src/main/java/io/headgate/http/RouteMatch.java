@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a route asks of a request; all of it must hold.
+ * The conditions that a request must meet to match a route: path, methods, headers and query. All must hold.
  *
  * @param methods the methods allowed, case-sensitive tokens of at most 32 characters; empty allows all
  * @param headers each must be matched by at least one line of that name

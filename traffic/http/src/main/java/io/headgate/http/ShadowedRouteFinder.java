@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 
-/** Finds routes that another route takes every request from; see {@link RouteTable#shadowed}. Stateless. */
+/** Finds routes whose requests are all matched by another route first; see {@link RouteTable#shadowed}. Stateless. */
 final class ShadowedRouteFinder {
     private ShadowedRouteFinder() {}
 

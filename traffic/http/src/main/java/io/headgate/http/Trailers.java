@@ -5,9 +5,10 @@ import java.util.Arrays;
 import java.util.function.IntPredicate;
 
 /**
- * The fields after a body: behind the last chunk (RFC 9112, section 7.1.2), copied out of the stream because they may
- * arrive in pieces, or in a header block of their own (RFC 9113, section 8.1). Those of a {@link ChunkedScanner} are
- * complete once that has said {@link ChunkedScanner.Step#END} and valid until its reset. Confined to one event loop.
+ * The trailer fields after a body. In HTTP/1 they follow the last chunk (RFC 9112, section 7.1.2) and are copied out of
+ * the stream because they may arrive in pieces; in HTTP/2 they are a separate header block (RFC 9113, section 8.1).
+ * Those of a {@link ChunkedScanner} are complete once it has returned {@link ChunkedScanner.Step#END}, and valid until
+ * its reset. Confined to one event loop.
  *
  * <p>They may have any name, as the trailing metadata of a gRPC call has. A field that would change how the message is
  * framed, routed, authenticated or read comes after the decisions it would have to inform, and some recipients merge

@@ -2,7 +2,7 @@ package io.headgate.http;
 
 import java.util.Objects;
 
-/** What a route asks of the value of a header or a query parameter; values match octet by octet, text is UTF-8. */
+/** A route's condition on the value of a header or query parameter. Values are compared as bytes; text is UTF-8. */
 public sealed interface ValueMatch {
     /** The whole value. */
     record Exact(String value) implements ValueMatch {

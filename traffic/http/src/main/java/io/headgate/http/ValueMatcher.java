@@ -3,7 +3,7 @@ package io.headgate.http;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A {@link ValueMatch} ready to be asked with octets. Immutable. */
+/** A {@link ValueMatch} compiled for matching against bytes. Immutable. */
 sealed interface ValueMatcher {
     boolean matches(byte[] octets, int from, int to);
 

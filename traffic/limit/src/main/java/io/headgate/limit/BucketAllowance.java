@@ -3,8 +3,8 @@ package io.headgate.limit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What each bucket of one limit gets: a {@link RateShare} that may change at any time, for good or until a lease ends.
- * Any thread may read and write it. Reading takes no lock and allocates nothing.
+ * The refill rate and burst of every token bucket of one limit: a {@link RateShare} that can change at any time,
+ * permanently or until a lease expires. Thread-safe; reads take no lock and allocate nothing.
  *
  * <p><b>The promise.</b> What a bucket holds grows by the rate only, never by a change of the share. So over any window
  *

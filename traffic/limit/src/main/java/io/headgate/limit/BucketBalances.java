@@ -1,8 +1,8 @@
 package io.headgate.limit;
 
 /**
- * Reads and changes the tokens in {@link TokenBuckets}, in order to save them or move them to another node. One thread
- * at a time may do so, while any thread takes tokens for requests.
+ * Reads and adjusts the token balances in {@link TokenBuckets}, to save them or move them to another node. One thread
+ * at a time may use it, while any thread takes tokens for requests.
  *
  * <p>Every change lowers balances before it raises any. A concurrent request may find fewer tokens than there are, but
  * never more. No key can hold more than an unused key does; what exceeds that is lost.

@@ -7,8 +7,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * How many requests may be live: let through, and not over. Any thread may use it. None waits for another, and nothing
- * is allocated for a request.
+ * Limits the number of requests in flight. Thread-safe; no thread waits for another, and a request allocates nothing.
  *
  * <pre>{@code
  * if (!limit.enter(rank, false, nowNanos)) {

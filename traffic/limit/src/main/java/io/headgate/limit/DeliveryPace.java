@@ -3,9 +3,9 @@ package io.headgate.limit;
 import java.time.Duration;
 
 /**
- * How fast messages are delivered to a service that may be ill, learnt from what it answers: up by a fifth of what is
- * missing, down by a fifth, and to one message a minute when most of them fail. Immutable; {@link #after} gives the
- * pace of the next {@link #PERIOD}.
+ * An adaptive rate for delivering messages to a service that may be unhealthy. Depending on the responses, it rises by
+ * a fifth of the gap to its maximum, falls by a fifth, or drops to one message a minute when most deliveries fail.
+ * Immutable; {@link #after} returns the rate for the next {@link #PERIOD}.
  *
  * <p>For deliveries that are tried again until they succeed, and for nothing else: a single bad period takes a service
  * down to a request a minute, which nobody who waits for an answer could bear.

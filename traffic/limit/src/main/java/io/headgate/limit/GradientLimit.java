@@ -3,8 +3,8 @@ package io.headgate.limit;
 import io.headgate.limit.LatencyWindows.Window;
 
 /**
- * How many requests a pool should have at a time, learnt from how long it takes for them. Immutable; {@link #after}
- * gives the next one, window by window.
+ * An adaptive concurrency limit for a pool, derived from its latency. Immutable; {@link #after} returns the limit for
+ * the next window.
  *
  * <p>After the gradient limits of Netflix's concurrency-limits and of Envoy's adaptive concurrency filter: a pool that
  * takes much longer than at its best has a queue, and gets fewer requests at a time; one that does not gets a few more.

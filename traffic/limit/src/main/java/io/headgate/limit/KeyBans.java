@@ -10,7 +10,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The banned keys of one limit, and the evidence for banning a key. Any thread.
+ * The banned keys of one rate limit, and the evidence for banning a key. Thread-safe.
  *
  * <p>A rejection alone is no evidence: the node may hold only a share of the quota, or the tokens may belong to
  * requests in flight. So a ledger of buckets with the whole quota counts what each key has done, and a key is banned

@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long answers took, counted over one window after the other. Any thread adds to it; the one that comes first when
- * a window is over gets what it has seen. What others add at that moment may be lost or count in the next window: a
- * median does not notice.
+ * Collects response latencies in consecutive windows. Any thread adds samples, and the first to arrive after a window
+ * ends receives its summary. Samples added at that moment may be lost or count in the next window, which does not
+ * affect a median.
  *
  * <p>Only answers to requests that began in the window count. Those from before have queued behind requests that are
  * gone, and would make each change of a limit look as if it did nothing.

@@ -1,7 +1,7 @@
 package io.headgate.limit;
 
 /**
- * Whose requests are let through when a limit is too small for all. Immutable.
+ * Decides by priority which requests are admitted when a limit is too small for all of them. Immutable.
  *
  * <p>Requests have a rank: 0 is the most important. Each rank leaves a tenth of the limit free for each rank above it
  * that is in use, so whoever is more important finds room although others would fill the limit. Nothing is lost by

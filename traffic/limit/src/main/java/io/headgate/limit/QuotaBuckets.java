@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /**
- * Buckets that hold a whole quota for each key, including keys with a quota of their own. They start full. Any thread
- * may use them; a change of the quotas makes a new instance around the same buckets.
+ * Token buckets that hold a whole quota for each key, including keys with a quota of their own. They start full.
+ * Thread-safe; a change of the quotas creates a new instance around the same buckets.
  */
 public final class QuotaBuckets {
     private final TokenBuckets common;

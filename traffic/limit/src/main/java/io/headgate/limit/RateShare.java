@@ -1,7 +1,7 @@
 package io.headgate.limit;
 
 /**
- * A rate and a burst: the whole of a limit, or the part of it that one node has. Both may be fractions.
+ * A rate and a burst: a whole limit, or one node's share of it. Both may be fractional.
  *
  * @param perSecond tokens that come back each second, {@code 0..MOST_PER_SECOND}
  * @param burst tokens that a full bucket holds, {@code 0..MOST_BURST}. With less than one a bucket admits nothing.

@@ -1,8 +1,8 @@
 package io.headgate.limit;
 
 /**
- * What a pool gets whose endpoints ask for fewer requests, by {@code Retry-After}. Immutable; {@link #after} is asked
- * with each answer.
+ * Throttles the requests to a pool whose endpoints ask for fewer with {@code Retry-After}. Immutable; {@link #after} is
+ * called for each response.
  *
  * <p>One answer decides nothing: it may come from the one endpoint of ten that is ill, which others can serve for, and
  * nobody should be able to close a pool for all by making it refuse them. But where a pool refuses more than it serves,

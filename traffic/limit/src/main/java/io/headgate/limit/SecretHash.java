@@ -5,8 +5,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Makes the 64 bits that a key is known by, of one part or several. Who does not know the secret cannot choose keys
- * that meet in one bucket, or in one corner of the table. Confined to one thread; allocates nothing.
+ * A keyed hash that reduces a rate limit key of one or more parts to 64 bits. Without the secret, a client cannot
+ * choose keys that collide in one bucket or one region of the table. Confined to one thread; allocates nothing.
  *
  * <p>Source: Aumasson and Bernstein, "SipHash: a fast short-input PRF", 2012, with one round for each word and three at
  * the end, as hash tables of several languages have it. Where we differ: a part's length comes before its octets, so

@@ -8,7 +8,7 @@ import java.util.function.LongToDoubleFunction;
 import java.util.stream.LongStream;
 
 /**
- * An amount for every key: one default, and the keys whose amount differs from it. Immutable.
+ * A number of tokens for every key: one default, and the keys whose amount differs from it. Immutable.
  *
  * <p>Most keys of a limit have never been seen, so this is how the contents of all its buckets are saved or sent.
  */

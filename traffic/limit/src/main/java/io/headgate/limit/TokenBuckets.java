@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
 
 /**
- * One bucket for each key, all with the same {@link BucketAllowance}. Any thread may use it, by a {@link TokenClaim} of
- * its own. The memory is fixed: 32 to 64 bytes for each key that there is room for.
+ * A table with one token bucket per key, all with the same {@link BucketAllowance}. Any thread may use it, through its
+ * own {@link TokenClaim}. Memory is fixed: 32 to 64 bytes per key of capacity.
  *
  * <p>A bucket that is full says nothing that its absence would not, so a new key may have its place. A bucket that is
  * in use is never given up: whoever forgets it gives its owner a new burst. When a new key finds no place, it shares

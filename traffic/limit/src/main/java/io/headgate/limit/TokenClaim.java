@@ -3,9 +3,8 @@ package io.headgate.limit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one request wants of one bucket: first it looks whether the bucket has it, then it takes it, and it may give it
- * back. Confined to one thread at a time; used for one request after the other, or kept with a request that may give
- * back later.
+ * One request's claim on one token bucket: it checks for tokens, takes them, and may refund them. Confined to one
+ * thread at a time; reused for successive requests, or kept with a request that may refund later.
  *
  * <pre>{@code
  * claim.want(buckets, key, 1);

@@ -3,8 +3,8 @@ package io.headgate.limit;
 import java.util.Arrays;
 
 /**
- * What one request wants of several limits: it gets all of it, or uses up nothing. Confined to one thread; used for one
- * request after the other, without allocation once it has served the longest list.
+ * One request's claims on several rate limits: it takes the tokens from all of them or from none. Confined to one
+ * thread; reused for successive requests, and allocates nothing once it has grown to the longest list.
  *
  * <pre>{@code
  * claims.clear();

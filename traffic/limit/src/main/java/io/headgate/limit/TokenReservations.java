@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
 /**
- * Cancels the claims of delayed requests that are never sent. Any thread.
+ * Cancels the token claims of delayed requests that are never sent. Thread-safe.
  *
  * <p>Delayed requests hold consecutive time slots of a bucket. Only the last slot can be returned: returning an earlier
  * one would give the next request the same slot as the last, and so exceed the burst. An earlier slot is remembered,

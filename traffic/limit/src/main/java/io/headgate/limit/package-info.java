@@ -1,45 +1,48 @@
 /**
- * How much of something is let through: pure decisions. No thread, no clock, no socket; times are arguments, so every
- * decision can be replayed.
+ * The algorithms of rate and concurrency limiting. The package uses no thread, clock or socket. Times are arguments, so
+ * every decision can be replayed.
+ *
+ * <h2>Rate limits</h2>
  *
  * <pre>{@code
- * BucketAllowance allowance = BucketAllowance.full(new RateShare(100, 50), nowNanos);   // 100 a second, 50 at once, for each key
- * TokenBuckets clients = new TokenBuckets(allowance, 100_000);                    // shared by all threads
+ * // 100 requests a second with a burst of 50, for each key; shared by all threads
+ * BucketAllowance allowance = BucketAllowance.full(new RateShare(100, 50), nowNanos);
+ * TokenBuckets clients = new TokenBuckets(allowance, 100_000);
  *
- * long key = hash.begin().add(address).end();                           // hash and claims belong to one thread
+ * // hash and claims belong to one thread
+ * long key = hash.begin().add(address).end();
  * claims.clear();
  * claims.add(clients, key, 1);
  * if (claims.take(nowNanos) >= 0) {
- *     return refuse(claims.waitNanos());
+ *     return reject(claims.waitNanos());
  * }
  * }</pre>
  *
- * <p>An {@link io.headgate.limit.BucketAllowance} says what each bucket gets, and may be changed at any time; it
- * explains how a change leaves the sum of all nodes' shares within the limit. {@link io.headgate.limit.TokenBuckets}
- * has a bucket for each key, {@link io.headgate.limit.TokenClaims} take from several of them or from none, and a {@link
- * io.headgate.limit.SecretHash} makes the keys.
+ * <p>{@code TokenBuckets} holds one bucket per key, and {@code SecretHash} computes the keys. {@code TokenClaims} takes
+ * tokens from several buckets or from none. A {@code BucketAllowance} sets the rate and burst of every bucket and can
+ * change at any time; its documentation explains how a change keeps the sum of all nodes' shares within the limit. Over
+ * any window, a bucket admits at most {@code rate * window + burst}.
  *
- * <p>Over any window, a bucket admits at most {@code rate * window + burst}.
+ * <p>{@code BucketBalances} reads and moves the {@code TokenAmounts} of all keys at once. {@code KeyBans} bans keys
+ * that have exceeded their whole quota.
  *
- * <p>{@link io.headgate.limit.BucketBalances} reads and moves the {@link io.headgate.limit.TokenAmounts} of all keys at
- * once. {@link io.headgate.limit.KeyBans} bans keys that have exceeded their whole quota.
- *
- * <h2>So many at a time</h2>
- *
- * <p>A {@link io.headgate.limit.ConcurrencyLimit} bounds how many requests are under way, by a number or by what the
- * latency of a pool allows. Where there is too much to do for all, {@link io.headgate.limit.PriorityPolicy} says who
- * goes first.
- *
- * <p>Apart from limits, a {@link io.headgate.limit.DeliveryPace} says how fast to deliver what is tried until it
- * succeeds to a service that may be ill.
- *
- * <h2>A node's share of a limit that several nodes have</h2>
+ * <h2>A node's share of a global limit</h2>
  *
  * <pre>{@code
- * BucketAllowance share = BucketAllowance.empty(nowNanos);             // a node that starts has nothing yet
+ * BucketAllowance share = BucketAllowance.empty(nowNanos);     // a starting node has no share yet
  * TokenBuckets clients = new TokenBuckets(share, 100_000);
- * share.lease(new RateShare(40, 20), untilNanos, floor, now);  // from here on, until the lease ends: then the floor
+ * share.lease(new RateShare(40, 20), untilNanos, floor, now);  // until the lease expires, then the floor
  * }</pre>
+ *
+ * <h2>Concurrency limits</h2>
+ *
+ * <p>A {@code ConcurrencyLimit} bounds the number of requests in flight, by a fixed number or adaptively from a pool's
+ * latency. Under overload, {@code PriorityPolicy} decides which requests are admitted first.
+ *
+ * <h2>Delivery pacing</h2>
+ *
+ * <p>{@code DeliveryPace} is independent of the limits. It sets the rate of deliveries that are retried until they
+ * succeed, to a service that may be unhealthy.
  */
 @NullMarked
 package io.headgate.limit;

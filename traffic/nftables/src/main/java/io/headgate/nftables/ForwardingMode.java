@@ -5,7 +5,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/** How packets get to an endpoint, and replies back to the client. */
+/**
+ * The way in which the kernel forwards packets to an endpoint and replies to the client: NAT or direct server return.
+ */
 public sealed interface ForwardingMode {
     /**
      * The destination is rewritten, connections are tracked: a living one keeps its endpoint whatever happens to the

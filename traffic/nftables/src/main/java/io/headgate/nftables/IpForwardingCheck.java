@@ -8,7 +8,7 @@ import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Whether this machine passes packets on at all: without that, translated connections lead nowhere. Stateless. */
+/** Checks that IP forwarding is enabled on this machine, which NAT requires. Stateless. */
 final class IpForwardingCheck {
     private IpForwardingCheck() {}
 

@@ -18,8 +18,8 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * The rules of ours that this machine's kernel forwards by: a table per {@link NftFamily}, all of one name.
- * Thread-safe; every method runs {@code nft} and waits for it.
+ * Installs and updates the nftables rules by which the kernel forwards Headgate's listeners: one table per {@link
+ * NftFamily}, all with the same name. Thread-safe; every method runs {@code nft} and waits for it.
  *
  * <p>Rules outlive a process that is killed: connections go on, and new ones are forwarded as the last table says. Who
  * comes next under the same name takes over: what is there is replaced in the transaction that installs the first

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An address whose connections the kernel forwards.
+ * A TCP or UDP listener whose connections the kernel forwards.
  *
  * @param name unique among the listeners of a node: letters, digits, {@code -}, {@code _} and {@code .}
  * @param bind what clients connect to; its address may be a wildcard, but not for {@link ForwardingMode.Direct}

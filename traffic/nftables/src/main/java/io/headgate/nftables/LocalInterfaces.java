@@ -11,7 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 
-/** The links that this machine is on. Stateless. */
+/** Finds the network interfaces of this machine to use for direct server return. Stateless. */
 final class LocalInterfaces {
     private LocalInterfaces() {}
 

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A program of this machine, run to its end each time.
+ * Runs an installed command-line tool, such as {@code nft} or {@code conntrack}, and waits for it to exit.
  *
  * @param from the Debian package that brings it
  */

@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 
-/** The program {@code nft}, run to its end for each transaction. Stateless. */
+/** Runs the {@code nft} program, once per transaction, and waits for it to exit. Stateless. */
 final class NftCommand {
     private static final NetfilterTool PROGRAM = new NetfilterTool("nft", "nftables");
 

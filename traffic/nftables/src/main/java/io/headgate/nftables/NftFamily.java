@@ -1,6 +1,6 @@
 package io.headgate.nftables;
 
-/** Where a table of nftables sees packets. */
+/** The nftables address family of a table, which determines the packets that it sees. */
 enum NftFamily {
     /** IPv4 and IPv6, where connections are tracked. */
     INET("inet"),

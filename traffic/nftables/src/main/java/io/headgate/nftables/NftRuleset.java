@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What nftables has to hold for some listeners. Pure and immutable.
+ * The nftables rules required for a set of listeners. Pure and immutable.
  *
  * <pre>
  *   a packet to 192.0.2.10, port 5432

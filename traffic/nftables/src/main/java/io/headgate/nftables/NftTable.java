@@ -11,7 +11,7 @@ import java.util.SequencedSet;
 import java.util.function.BiConsumer;
 
 /**
- * What one table of nftables holds. Immutable; a value, so that what changes between two of them can be told.
+ * The contents of one nftables table. An immutable value, so the difference between two can be computed.
  *
  * @param counters by name
  * @param flows maps that packets fill, by name: their declarations

@@ -23,7 +23,7 @@ import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.function.IntFunction;
 
-/** Writes the rules of one table, listener after listener. Confined to one call of {@link NftRuleset#of}. */
+/** Builds the rules of one nftables table, listener by listener. Confined to one call of {@link NftRuleset#of}. */
 final class NftTableBuilder {
     /** Each a little before what others do at the same place: theirs then sees our connections as they go on. */
     private static final String PREROUTING = "type nat hook prerouting priority -105; policy accept;";

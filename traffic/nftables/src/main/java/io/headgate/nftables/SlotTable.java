@@ -10,9 +10,9 @@ import io.headgate.balance.TriedEndpoints;
 import java.util.List;
 
 /**
- * A pool's choices written down: for each slot of the Maglev table the endpoint that a {@link Balancer} in user space
- * would choose for a key of that slot. So health, draining, weights, sites and panic mean in the kernel what they mean
- * in user space, by the same code. Stateless.
+ * Computes, for each slot of the Maglev table, the endpoint that a user-space {@link Balancer} would select for that
+ * slot's keys. Health, draining, weights, sites and panic mode therefore have the same effect in the kernel as in user
+ * space, through the same code. Stateless.
  *
  * <p>Cost: {@value #SIZE} picks, a few milliseconds. Not for an event loop.
  */

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Knows ours in the kernel's list of TCP connections. Not thread-safe. */
+/** Finds the TCP connections of Headgate's listeners in the kernel's connection tracking table. Not thread-safe. */
 final class TrackedConnections {
     /** Of the thread's network, not of the process's: the same but where somebody has moved a thread. */
     private static final Path LIST = Path.of("/proc/thread-self/net/nf_conntrack");

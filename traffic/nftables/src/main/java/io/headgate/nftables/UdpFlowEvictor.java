@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Lets UDP clients leave an endpoint that is down. The kernel goes on translating a client to the endpoint it had for
- * as long as the client sends, answered or not; where there are no connections nobody else ends that. Not thread-safe.
+ * Deletes the connection tracking entries of UDP clients whose endpoint is down. Otherwise the kernel keeps translating
+ * a client to its old endpoint for as long as it sends, with or without replies, since UDP has no connection to close.
+ * Not thread-safe.
  */
 final class UdpFlowEvictor {
     private static final NetfilterTool PROGRAM = new NetfilterTool("conntrack", "conntrack");

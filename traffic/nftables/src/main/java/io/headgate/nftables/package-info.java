@@ -1,37 +1,36 @@
 /**
- * Layer 4 in the kernel: TCP and UDP listeners whose packets nftables forwards, by the choices that user space would
- * make. Control stays here, packets do not come by.
+ * Layer 4 load balancing in the kernel: nftables forwards the packets of TCP and UDP listeners to the endpoints that
+ * the user-space balancer would select. Headgate only controls the rules; no packet passes through it.
  *
- * <p>A {@link io.headgate.nftables.KernelListener} says what is forwarded and how ({@link
- * io.headgate.nftables.ForwardingMode}). The {@link io.headgate.nftables.KernelDataPlane} keeps the kernel's rules
- * equal to a list of them.
+ * <p>A {@code KernelListener} describes what is forwarded, and its {@code ForwardingMode} how. {@code KernelDataPlane}
+ * keeps the kernel's rules in sync with a list of listeners.
  *
  * <pre>{@code
  * try (var plane = new KernelDataPlane("headgate-front")) {
- *     plane.serve(listeners, listener -> healthOf(listener));      // all of it or an IOException and nothing
- *     // ... a health check changes its mind, or the configuration changes:
- *     plane.serve(listeners, listener -> healthOf(listener));      // writes what differs
+ *     plane.serve(listeners, listener -> healthOf(listener));  // applies everything, or nothing and throws
+ *     // ... an endpoint's health or the configuration changes:
+ *     plane.serve(listeners, listener -> healthOf(listener));  // writes only the differences
  *     plane.drain(Duration.ofSeconds(30));
- * }                                                                // nothing of ours is left
+ * }                                                            // removes all its rules
  * }</pre>
  *
  * <h2>The caller's duties</h2>
  *
  * <ol>
- *   <li>Check health, and call {@code serve} again when it changes: the kernel knows nothing of it.
- *   <li>Give a node the same name after a restart: the next process finds by it what a killed one has left.
- *   <li>Have one node only under a name.
+ *   <li>Run the health checks, and call {@code serve} again when a health status changes. The kernel checks nothing.
+ *   <li>Use the same name after a restart, so that the new process finds the rules that a killed one left behind.
+ *   <li>Never run two nodes under the same name.
  * </ol>
  *
- * <h2>Why nftables</h2>
+ * <h2>Design notes</h2>
  *
- * <p>IPVS and eBPF need modules or a compiler that many machines lack. nftables is there, changes in transactions, and
- * has a hash, {@code jhash}. User space hashes a client's network by the same function, and a pool's choices are
- * written down slot by slot by asking its own {@link io.headgate.balance.Balancer}, so there is no second set of rules
- * for health, weights and sites. The price is a table of 65,537 slots per listener, which takes half a second to
- * install.
+ * <p>IPVS and eBPF need kernel modules or a compiler that many machines lack. nftables is widely installed, applies
+ * changes in transactions, and has a hash function, {@code jhash}. User space hashes a client's network with the same
+ * function, and a pool's table is filled slot by slot by querying its own {@link io.headgate.balance.Balancer}, so
+ * health, weights and sites have only one implementation. The cost is a table of 65,537 slots per listener, which takes
+ * half a second to install.
  *
- * <p>What is pure, {@link io.headgate.nftables.KernelDataPlane#plan} among it, needs neither rights nor Linux.
+ * <p>The pure parts, including {@code KernelDataPlane.plan}, need neither privileges nor Linux.
  */
 @NullMarked
 package io.headgate.nftables;

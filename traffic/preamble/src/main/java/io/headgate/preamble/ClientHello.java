@@ -1,8 +1,8 @@
 package io.headgate.preamble;
 
 /**
- * The name that a TLS client asks for (RFC 8446 section 4.1.2, RFC 6066 section 3), read without taking part in the
- * handshake.
+ * The server name (SNI) in a TLS ClientHello (RFC 8446 section 4.1.2, RFC 6066 section 3), read without taking part in
+ * the handshake.
  *
  * <p>The message may be cut into records anywhere, and its extensions and cipher suites may be unknown ones (GREASE,
  * RFC 8701): only the server name is looked at. With Encrypted Client Hello that is the outer name. What two readers

@@ -7,7 +7,7 @@ import io.headgate.preamble.ClientHello.Fault;
 import io.headgate.preamble.ClientHello.Incomplete;
 import io.headgate.preamble.ClientHello.Malformed;
 
-/** Takes the records apart, then the message that lies in them. Stateless. */
+/** Parses TLS records and the ClientHello message that they contain. Stateless. */
 final class ClientHelloReader {
     private static final int HANDSHAKE_RECORD = 22;
     private static final int MAJOR_VERSION = 3;

@@ -3,9 +3,9 @@ package io.headgate.preamble;
 import java.net.InetSocketAddress;
 
 /**
- * The header of the PROXY protocol, by which a proxy says whose connection it passes on. Both versions, as the
- * specification of HAProxy has them (The PROXY protocol, versions 1 &amp; 2): a line of text, or 16 bytes and what they
- * announce.
+ * A PROXY protocol header, by which a proxy passes on the original addresses of a connection. It covers both versions
+ * of HAProxy's specification (The PROXY protocol, versions 1 &amp; 2): a line of text, or 16 bytes followed by the data
+ * that they announce.
  *
  * <p>Whatever is not exactly such a header is {@link Malformed}; no byte behind it is touched. Additional fields of
  * version 2 are skipped.

@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads both versions of a {@link ProxyProtocolHeader}. Stateless. */
+/** Parses both versions of a {@link ProxyProtocolHeader}. Stateless. */
 final class ProxyProtocolReader {
     static final byte[] SIGNATURE_V1 = {'P', 'R', 'O', 'X', 'Y', ' '};
     static final byte[] SIGNATURE_V2 = {0x0D, 0x0A, 0x0D, 0x0A, 0x00, 0x0D, 0x0A, 0x51, 0x55, 0x49, 0x54, 0x0A};

@@ -1,23 +1,23 @@
 /**
- * What a connection says before its own protocol begins: who it is from ({@link
- * io.headgate.preamble.ProxyProtocolHeader}) and which name it asks for ({@link io.headgate.preamble.ClientHello}).
- * Bytes in, facts out; no socket, no clock, nothing kept between two calls.
+ * Parsers for what a connection sends before its application protocol: the PROXY protocol header with the client's
+ * address ({@code ProxyProtocolHeader}), and the server name in a TLS ClientHello ({@code ClientHello}). They use no
+ * socket or clock, and keep no state between calls.
  *
- * <h2>What the caller does</h2>
+ * <h2>The caller's duties</h2>
  *
  * <ol>
- *   <li>Keeps what has been received and calls {@code read} with all of it, again with more while the answer is {@code
- *       Incomplete}. Neither reader asks for more than its {@code MAX_BYTES}, so that is all a stranger can make one
- *       hold.
- *   <li>Gives up after a time of its own choosing: time is not known here.
- *   <li>Believes a PROXY header only of a peer it trusts. Whoever may send one can claim to be anybody.
+ *   <li>Buffer the received bytes and call {@code read} with all of them, and again with more while the result is
+ *       {@code Incomplete}. Neither parser needs more than its {@code MAX_BYTES}, which bounds the memory that an
+ *       untrusted client can occupy.
+ *   <li>Enforce a timeout.
+ *   <li>Accept a PROXY header only from a trusted peer, because its sender can claim any address.
  * </ol>
  *
  * {@snippet :
  * switch (ClientHello.read(bytes, 0, received)) {
- *     case ClientHello.Incomplete() -> {} // and again with more bytes
- *     case ClientHello.Complete(var name) -> connect(name.isEmpty() ? otherwise : pools.get(name));
- *     case ClientHello.Malformed(var why) -> close(why);
+ *     case ClientHello.Incomplete() -> {} // call again with more bytes
+ *     case ClientHello.Complete(var name) -> connect(name.isEmpty() ? defaultPool : pools.get(name));
+ *     case ClientHello.Malformed(var reason) -> close(reason);
  * }
  * }
  */

@@ -24,7 +24,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetSocketAddress;
 import java.util.function.Function;
 
-/** Builds the pipeline of a client's connection: TLS where the listener has it, then HTTP/2 or HTTP/1. */
+/** Builds the Netty pipeline of a client connection: TLS if the listener uses it, then HTTP/2 or HTTP/1. */
 final class DownstreamChannelInitializer extends ChannelInitializer<Channel> {
     private final Function<EventLoop, ProxyWorker> workers;
     private final String listenerName;

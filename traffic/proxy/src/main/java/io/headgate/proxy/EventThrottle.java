@@ -5,8 +5,8 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets through what happens for the first time in a minute, so that what fails with every request does not fill a log.
- * For any thread.
+ * Lets each distinct event through once per minute, so that a failure on every request does not flood the log.
+ * Thread-safe.
  *
  * @param <K> what is told from other things; as many are remembered as happened within a minute
  */

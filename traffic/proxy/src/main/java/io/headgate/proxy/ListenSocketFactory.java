@@ -35,8 +35,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Gets the sockets of listeners, one or more for each worker: binds them, or takes over those of the process before.
- * Confined to whoever changes the configuration.
+ * Creates the listening sockets of listeners, one or more per worker, by binding them or inheriting them from the
+ * previous process. Confined to the thread that changes the configuration.
  */
 final class ListenSocketFactory {
     private static final int ACCEPT_BACKLOG = 4096;

@@ -4,8 +4,8 @@ import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.channel.Channel;
 
 /**
- * A client's connection while nothing reads its requests yet: its PROXY header or its TLS handshake is under way. So a
- * drain waits for it as well, and its first response is its last one. Confined to one event loop.
+ * A client connection whose PROXY header or TLS handshake is still in progress. A drain waits for it too, and its first
+ * response is then its last. Confined to one event loop.
  */
 final class PendingConnection implements ProxyWorker.Drainable {
     private final Channel channel;

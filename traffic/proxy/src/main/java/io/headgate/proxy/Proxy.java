@@ -46,7 +46,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The running data plane: workers, their sockets, and the snapshot they serve.
+ * The running data plane: the workers, their sockets and the configuration snapshot that they serve.
  *
  * <p>Methods that change something are for one control thread at a time ({@code synchronized}); those that only look
  * are for any thread. None may be called from an event loop.

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the PROXY header that a trusted peer begins with, and lets the rest of the pipeline be built for the client
- * that it names. Confined to one event loop.
+ * Reads the PROXY protocol header of a trusted peer, then has the rest of the pipeline built for the client that it
+ * names. Confined to one event loop.
  */
 final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
     private final ProxyWorker worker;

@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where requests of a scaled pool pass. While the pool has no replica it is closed, and they wait before it. Event
- * loops ask it; whoever serves the configuration opens and closes it.
+ * Counts the requests of a scaled pool, and queues them while the pool has no replica (scale to zero). Event loops pass
+ * requests through it; the thread that applies the configuration opens and closes it.
  *
  * <p>A request that passes while the pool has a replica costs two additions and no allocation.
  */

@@ -24,8 +24,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The doors of all scaled pools. One opens when the pool has a replica that serves, and closes before the last one
- * goes, so that no request finds nobody. Guarded by this object's lock; event loops have the doors themselves.
+ * Provides the scale-to-zero HTTP filter, and opens and closes the {@link ActivationQueue} of every scaled pool. A
+ * queue opens when its pool has a serving replica, and closes before the last replica is removed, so that no request
+ * reaches an empty pool. Guarded by this object's lock; event loops use the queues directly.
  */
 public final class ActivationQueues implements FilterProvider {
     private final Runnable called;

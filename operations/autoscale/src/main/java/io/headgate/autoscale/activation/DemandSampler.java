@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks ten times a second how many requests are in progress, on a thread of its own, and says at once when somebody
- * finds no capacity. Any thread may ask.
+ * Samples the in-flight requests of scaled pools ten times a second, on its own thread, and signals immediately when
+ * requests are queued or rejected for lack of capacity. Thread-safe.
  */
 public final class DemandSampler {
     private static final Duration SAMPLE = Duration.ofMillis(100);

@@ -7,7 +7,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Makes averages of what it is shown every now and then. Sans-I/O; guarded by this object's lock.
+ * Averages periodic samples of a pool's in-flight requests into a {@link PoolLoad}. Sans-I/O; guarded by this object's
+ * lock.
  *
  * <p>How many requests are in progress is asked ten times a second: over a minute that is the average to a few parts in
  * a hundred, and costs the requests nothing.

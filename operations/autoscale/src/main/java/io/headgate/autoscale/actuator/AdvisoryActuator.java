@@ -5,7 +5,10 @@ import io.headgate.autoscale.control.Actuator;
 import io.headgate.autoscale.control.ScalingDecision;
 import io.headgate.autoscale.control.ScalingPlan;
 
-/** Changes nothing: what it is told stands in the log and in the status. */
+/**
+ * An {@link Actuator} that changes nothing, for targets whose scaling decisions are only logged and shown in the
+ * status.
+ */
 public final class AdvisoryActuator implements Actuator {
     private ScalingPlan plan;
 

@@ -13,8 +13,8 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a command of the user's for each change, once for each order; whoever has the turn after this node runs it again
- * if it cannot know that it has ended. Confined to the thread that runs the loops.
+ * Applies each scaling decision by running a user-defined command once. The next leader runs the command again if it
+ * cannot know that it finished. Confined to the controller thread.
  */
 public final class CommandActuator implements Actuator {
     private final Path folder;

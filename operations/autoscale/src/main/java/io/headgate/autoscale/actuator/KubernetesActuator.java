@@ -16,7 +16,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Has orders carried out in a cluster of Kubernetes, on a thread of its own. Any thread. */
+/** Applies scaling decisions to a Kubernetes workload, on its own thread. Thread-safe. */
 public final class KubernetesActuator implements Actuator {
     /** How soon a change is seen to be carried out, and how often a size that stays is compared. */
     private static final Duration SOON = Duration.ofSeconds(1);

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The clusters that a node knows, and the services whose pods are its endpoints. Any thread. */
+/** Holds a node's Kubernetes clients, and watches the Services whose pods are endpoints of its pools. Thread-safe. */
 public final class KubernetesClusters implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(5);
 

@@ -27,7 +27,8 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
 /**
- * Starts and stops replicas on the node's own machine. Guarded by this object's lock, under which nobody is waited for.
+ * Applies scaling decisions by starting and stopping replica processes on the node's own machine. Guarded by this
+ * object's lock, which is never held while waiting.
  *
  * <p>Processes whose command is no longer the configured one go on until as many new ones serve.
  */

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 
-/** The targets whose replicas the node runs itself, also those that are on their way out. Any thread. */
+/**
+ * Holds the {@link LocalActuator} of each target whose replicas this node runs, including targets that are being
+ * removed. Thread-safe.
+ */
 public final class LocalActuators {
     private final LocalReplicaHost place;
     private final Duration grace;

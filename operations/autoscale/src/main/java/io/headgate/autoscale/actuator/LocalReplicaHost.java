@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where a node runs replicas: its address, their logs, and a list of those that run. The list is a file, so that the
- * next process of the node goes on with them, or ends them. Any thread.
+ * The machine on which a node runs replicas: its address, the replicas' log files, and a registry of running processes.
+ * The registry is a file, so that the node's next process can adopt or stop them. Thread-safe.
  */
 public final class LocalReplicaHost {
     private static final Logger LOG = LoggerFactory.getLogger(LocalReplicaHost.class);

@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * How large the pods of a workload are, while they run. Pods that come later have the size of the workload's template,
- * and get theirs as soon as they are seen.
+ * Applies scaling decisions to the size of a workload's running pods. Pods created later start with the size in the
+ * workload's template, and are resized as soon as they are seen.
  */
 public final class PodSizeAdjuster implements WorkloadAdjuster {
     private final ScalingPlan plan;

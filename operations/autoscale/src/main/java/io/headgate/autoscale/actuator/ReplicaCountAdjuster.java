@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.IntPredicate;
 
 /**
- * How many pods a workload has. The number is changed only from one that an order has left there: whoever put another
- * one there decides from then on.
+ * Applies scaling decisions to the replica count of a Kubernetes workload. It replaces only a count that an earlier
+ * decision set; if another party has changed the count, that party controls it from then on.
  */
 public final class ReplicaCountAdjuster implements WorkloadAdjuster {
     private final Kubernetes config;

@@ -18,7 +18,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One replica on this machine: has its process do what {@link ReplicaProcessPolicy} says, on a thread of its own. */
+/** Supervises the process of one local replica as {@link ReplicaProcessPolicy} directs, on its own thread. */
 final class ReplicaProcess {
     private static final Duration SOON = Duration.ofMillis(10);
     private static final Duration LATER = Duration.ofMillis(500);

@@ -1,7 +1,7 @@
 package io.headgate.autoscale.actuator;
 
 /**
- * When a process of a replica is started, restarted and stopped. Sans-I/O; confined to one thread.
+ * Decides when the process of a local replica is started, restarted and stopped. Sans-I/O; confined to one thread.
  *
  * <pre>
  *            start              answers             to end, not served and idle        ended

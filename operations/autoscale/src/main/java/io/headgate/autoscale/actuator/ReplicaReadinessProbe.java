@@ -10,8 +10,8 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 
 /**
- * Whether a process that has just been started takes clients. Asked a hundred times a second, so that the first request
- * does not wait for the next health check. Stateless.
+ * Checks whether a newly started replica accepts clients. It is polled a hundred times a second, so that the first
+ * request does not wait for the next health check. Stateless.
  */
 final class ReplicaReadinessProbe {
     private static final int CONNECT_MILLIS = 200;

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a user's command, on a thread of its own. Any thread may ask how it stands. */
+/** One execution of a user-defined scaling command, on its own thread. Any thread may poll its result. */
 final class ScalingCommandRun implements AutoCloseable {
     /** The end of what it says: that is where it says what is wrong. */
     private static final int MOST_OUTPUT = 2_000;

@@ -5,7 +5,10 @@ import io.headgate.autoscale.control.ScalingDecision;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** What orders change in a cluster of Kubernetes. Blocks; confined to one thread. */
+/**
+ * Reads and changes one dimension of a Kubernetes workload: its replica count or its pod size. Blocking; confined to
+ * one thread.
+ */
 public interface WorkloadAdjuster {
     /**
      * How a workload was found.

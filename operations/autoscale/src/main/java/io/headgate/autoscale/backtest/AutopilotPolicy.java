@@ -4,9 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The moving window of Google's Autopilot for processors: K. Rzadca et al., "Autopilot: workload autoscaling at Google"
- * (2020). A percentile of usage with a half-life of twelve hours and a margin, and of that the greatest within the last
- * hour. The paper weighs usage by its height for some jobs; here every minute counts alike.
+ * Simulates the moving-window CPU recommender of Google's Autopilot for a backtest: K. Rzadca et al., "Autopilot:
+ * workload autoscaling at Google" (2020). It takes a usage percentile with a half-life of twelve hours, adds a margin,
+ * and uses the maximum of that over the last hour. For some jobs the paper weights samples by their usage; here every
+ * minute has the same weight.
  */
 final class AutopilotPolicy implements SimulatedPolicy {
     private static final int HALF_LIFE = 12 * 60;

@@ -15,7 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replays recorded loads and says what each way to choose sizes would have cost, and what it would have been short of.
+ * Replays recorded load traces against several autoscaling policies, and reports the cost and the unserved load of
+ * each.
  *
  * <p>Everybody sees the whole load, that for which there was no capacity included, as a front door does that counts
  * whom it refuses. Memory grows with the number of services, not with the length of their traces. Confined to one

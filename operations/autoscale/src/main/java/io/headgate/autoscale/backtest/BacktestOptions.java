@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How traces are replayed.
+ * The parameters of a backtest: recommender settings, start-up and warm-up time, step size and acceptable load loss.
  *
  * @param settings of the two windows; their watermarks are varied
  * @param startUp until new capacity serves

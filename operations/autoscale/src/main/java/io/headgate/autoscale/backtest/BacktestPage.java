@@ -16,7 +16,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
-/** A report as one HTML page, which needs nothing else: it can be sent by mail. Stateless. */
+/** Renders a {@link BacktestReport} as one self-contained HTML page that can be sent by email. Stateless. */
 public final class BacktestPage {
     /** In the order of {@link PolicyKind}. */
     private static final List<String> COLORS =

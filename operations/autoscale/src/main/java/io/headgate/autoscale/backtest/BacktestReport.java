@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How each way to choose sizes has done.
+ * The result of a backtest: the cost and the unserved load of each autoscaling policy and setting.
  *
  * @param mostLostPercent of the load: what the ways are compared at
  * @param startUpMinutes until new capacity served

@@ -13,9 +13,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The rows of a CSV file, one after the other, as RFC 4180 and people have them: in UTF-8 or UTF-16, separated by
- * commas, semicolons or tabs, with any line ends, with or without quotes. Cells are looked at where they stand, since a
- * month of minutes of a thousand services has fifty million of them. Confined to its owner.
+ * Reads a CSV file row by row. Accepts RFC 4180 and its common variants: UTF-8 or UTF-16, comma, semicolon or tab
+ * separators, any line ending, and optional quotes. Cells are parsed in place, because a month of per-minute data for a
+ * thousand services has fifty million of them. Confined to its owner.
  */
 final class CsvReader implements Closeable {
     /** A row of all services that a backtest takes, with room for long numbers. */

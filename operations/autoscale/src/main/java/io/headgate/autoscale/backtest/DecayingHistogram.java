@@ -4,10 +4,10 @@ import java.math.BigDecimal;
 import java.util.Arrays;
 
 /**
- * How often a load was how high, where older minutes count less and less: half as much after each half-life. Buckets
- * are as Kubernetes' VerticalPodAutoscaler has them, the first a hundredth wide and each 5% wider than the one before,
- * so an answer is at most 5% too high. Newer samples get greater weights, instead of older ones smaller ones; all are
- * divided before they get too large. Confined to its owner.
+ * A histogram of load in which a sample's weight halves with each half-life. The buckets are those of Kubernetes'
+ * VerticalPodAutoscaler: the first is 0.01 wide and each is 5% wider than the previous one, so a percentile is at most
+ * 5% too high. Decay is implemented by giving newer samples larger weights; all weights are scaled down before they get
+ * too large. Confined to its owner.
  */
 final class DecayingHistogram {
     private static final double FIRST = 0.01;

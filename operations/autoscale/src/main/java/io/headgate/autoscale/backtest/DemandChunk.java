@@ -4,7 +4,8 @@ import io.headgate.autoscale.recommend.MonotonicQueue;
 import java.util.Arrays;
 
 /**
- * Minutes of one service's demand, with what each setting of each rival asks of them. Nobody writes to its arrays.
+ * A run of consecutive minutes of one service's demand, with the peak index that all simulated policies query. Callers
+ * must not modify its arrays.
  *
  * <p>Rivals go through a chunk one setting after the other, so that the few numbers of a setting stay in the
  * processor's registers. So the peaks before any minute have to be there when all minutes are known: each minute points

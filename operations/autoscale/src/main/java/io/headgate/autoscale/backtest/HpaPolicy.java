@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Kubernetes' HorizontalPodAutoscaler with its default behaviour: so many replicas that they are used to a target on
- * average, where a tenth more or less is near enough; upwards at once, downwards to the most that was wanted within
- * five minutes. It looks every 15 seconds; traces have minutes, so here it may take four of its steps upwards at a
- * time.
+ * Simulates Kubernetes' HorizontalPodAutoscaler with its default behaviour for a backtest. It chooses the replica count
+ * that meets a target utilization, with a tolerance of 10%; it scales up immediately, and down to the highest
+ * recommendation of the last five minutes. The real HPA runs every 15 seconds and traces have one value per minute, so
+ * this one may take four scale-up steps at once.
  */
 final class HpaPolicy implements SimulatedPolicy {
     private static final double TOLERANCE = 0.1;

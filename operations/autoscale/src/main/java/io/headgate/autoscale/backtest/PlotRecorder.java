@@ -7,7 +7,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** The load of one service, kept so that the settings that turn out best can be drawn. Confined to its owner. */
+/**
+ * Retains the load of one service during a backtest, so that the best settings can be plotted afterwards. Confined to
+ * its owner.
+ */
 final class PlotRecorder implements TraceResampler.Reader {
     /** Values along a picture, more than anybody can tell apart. */
     private static final int MOST_VALUES = 700;

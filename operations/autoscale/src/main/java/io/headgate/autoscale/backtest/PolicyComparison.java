@@ -13,8 +13,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All ways to choose a size, with all their settings, at work on one service at once. Memory does not grow with the
- * length of the trace. Confined to its owner.
+ * Simulates all autoscaling policies, with all their settings, on one service in a single pass. Memory use does not
+ * grow with the length of the trace. Confined to its owner.
  */
 final class PolicyComparison implements TraceResampler.Reader {
     /** As many steps has the greatest demand of the warm-up, if nobody says how large a step is. */

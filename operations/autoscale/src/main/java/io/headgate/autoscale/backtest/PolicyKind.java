@@ -3,7 +3,7 @@ package io.headgate.autoscale.backtest;
 import io.headgate.autoscale.backtest.WindowPolicy.Windows;
 import io.headgate.autoscale.recommend.RecommenderSettings;
 
-/** The ways to choose a size that a backtest compares. */
+/** The autoscaling policies that a backtest compares. */
 public enum PolicyKind {
     TWO_WINDOWS("two windows"),
     ONE_WINDOW("one window"),

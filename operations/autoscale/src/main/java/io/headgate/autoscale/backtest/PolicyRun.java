@@ -3,9 +3,9 @@ package io.headgate.autoscale.backtest;
 import java.util.Arrays;
 
 /**
- * One setting of one rival at work on one service: what it has ordered, what of that is there, and how that went. What
- * is ordered is paid for at once and serves after the start-up time; what is given back is gone at once. Confined to
- * its owner.
+ * Tracks the simulated capacity of one policy setting on one service: the size requested, the size available, and the
+ * resulting {@link PolicyTally}. Requested capacity is paid for immediately and serves after the start-up time;
+ * released capacity is gone immediately. Confined to its owner.
  */
 final class PolicyRun {
     /** A change that takes the one before back within this time is an oscillation. */

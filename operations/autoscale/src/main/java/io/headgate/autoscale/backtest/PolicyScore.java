@@ -3,8 +3,9 @@ package io.headgate.autoscale.backtest;
 import io.headgate.autoscale.backtest.BacktestReport.Outcome;
 
 /**
- * How one setting has done on all services so far. They count as if all had the same greatest load: otherwise the
- * largest would decide alone, or, if each had the same load on average, one that is idle but for a minute a day.
+ * Accumulates the backtest results of one policy setting over all services. Services are normalized to the same peak
+ * load. Without that the largest service would dominate, and normalizing by average load would favour one that is idle
+ * except for a minute a day.
  */
 final class PolicyScore {
     private double used;

@@ -1,6 +1,9 @@
 package io.headgate.autoscale.backtest;
 
-/** What has become of one setting on one service, in steps of size and minutes. Confined to its owner. */
+/**
+ * The cost and shortage counters of one policy setting on one service in a backtest, in size steps and minutes.
+ * Confined to its owner.
+ */
 final class PolicyTally {
     /** Steps that were paid for, times minutes in which the demand was known. */
     double paid;

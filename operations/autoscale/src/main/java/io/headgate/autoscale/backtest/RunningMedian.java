@@ -3,9 +3,8 @@ package io.headgate.autoscale.backtest;
 import java.util.Arrays;
 
 /**
- * The median of the last minutes, of those that are known: what {@code ResourceDemand} makes of one replica whose
- * minutes come in order. What leaves and what comes changes a sorted list, which is not made anew. Confined to its
- * owner.
+ * The median of the known values of the last few minutes. It matches what {@code ResourceDemand} computes for one
+ * replica whose samples arrive in order, and updates a sorted list incrementally. Confined to its owner.
  */
 final class RunningMedian {
     /** In the order of time, round and round. */

@@ -3,8 +3,9 @@ package io.headgate.autoscale.backtest;
 import java.util.List;
 
 /**
- * A way to choose the size of one service, tried with several settings at once, since what they remember of the load is
- * the same. Sizes and demand are in steps of size; a size is a whole number of them, at least 1. Confined to its owner.
+ * An autoscaling policy as a backtest simulates it for one service. It runs several settings at once, because they
+ * share the same load history. Sizes and demand are measured in size steps; a size is a whole number of steps, at least
+ * 1. Confined to its owner.
  */
 interface SimulatedPolicy {
     /** One for each setting, for people. */

@@ -3,7 +3,10 @@ package io.headgate.autoscale.backtest;
 import java.util.Arrays;
 import java.util.List;
 
-/** A size for ever: the greatest demand of the first hours, times a factor. */
+/**
+ * Simulates fixed provisioning for a backtest: the peak demand of the first hours, multiplied by a factor, and never
+ * changed.
+ */
 final class StaticSizePolicy implements SimulatedPolicy {
     private static final double[] FACTORS = {0.5, 0.6, 0.7, 0.8, 0.9, 1, 1.1, 1.25, 1.5, 1.75, 2, 2.5, 3, 4, 6, 8};
 

@@ -3,7 +3,7 @@ package io.headgate.autoscale.backtest;
 import java.io.IOException;
 import java.io.Serial;
 
-/** A trace that cannot be read: where, what stands there, and what was expected. */
+/** Thrown when a load trace cannot be parsed. The message gives the position, the text found and what was expected. */
 public final class TraceException extends IOException {
     @Serial
     private static final long serialVersionUID = 1;

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the columns of a trace are, found out from its first rows: a time, numbers, and perhaps the names of the
- * services that the numbers are of. Whatever could be read in two ways is refused.
+ * The column layout of a CSV load trace, detected from its first rows: a timestamp, numeric columns, and optionally
+ * service names. Ambiguous input is rejected.
  *
  * @param firstLine of the data; what is above it are titles and heads
  * @param columns how many there are

@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Reads what was used. Stateless. */
+/** Parses the usage values in the cells of a load trace. Stateless. */
 final class TraceNumberParser {
     /** What is no number. */
     static final double NONE = Double.NEGATIVE_INFINITY;

@@ -9,8 +9,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a trace row by row and gives each number to the timeline of its service. It keeps nothing itself. Confined to
- * its owner.
+ * Reads a CSV load trace row by row and passes each value to the {@link TraceResampler} of its service. It retains no
+ * rows. Confined to its owner.
  */
 final class TraceReader {
     private final String file;

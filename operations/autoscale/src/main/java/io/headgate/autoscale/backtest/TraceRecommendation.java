@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link Recommender} would say at the end of a trace of a target that had the same size all the time.
+ * The recommendation that a {@link Recommender} gives at the end of a trace, for a target whose size never changed.
  *
  * @param service of the trace
  * @param recommendation for it

@@ -3,8 +3,8 @@ package io.headgate.autoscale.backtest;
 import io.headgate.autoscale.recommend.Minutes;
 
 /**
- * One service's samples as the demand of each minute, in order. A sample holds until the next one, if that is not much
- * later than samples are apart; after that nothing is known, which is NaN. Confined to its owner.
+ * Converts one service's trace samples into one demand value per minute, in order. A sample holds until the next one
+ * unless the gap is much longer than the sampling interval; the minutes of such a gap are NaN. Confined to its owner.
  */
 final class TraceResampler {
     /** Minutes that are given on at once: the state of a service then stays in the processor's cache. */

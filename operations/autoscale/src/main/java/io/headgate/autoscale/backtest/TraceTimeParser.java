@@ -4,10 +4,10 @@ import java.time.DateTimeException;
 import java.time.LocalDate;
 
 /**
- * Reads times as exports have them: ISO 8601 with a space or a T, with or without seconds and zone (UTC unless given),
- * {@code 14.02.2014 14:30}, or the time since 1970 in seconds, milliseconds, microseconds or nanoseconds, told apart by
- * their size. {@code 02/03/2014} means one day here and another there, and is refused. Confined to its owner: it
- * remembers the last date, which most rows share.
+ * Parses the timestamps of a load trace: ISO 8601 with a space or a T, with optional seconds and zone (default: UTC),
+ * {@code 14.02.2014 14:30}, or Unix time in seconds, milliseconds, microseconds or nanoseconds, distinguished by
+ * magnitude. {@code 02/03/2014} is ambiguous and is rejected. Confined to its owner, because it caches the last date,
+ * which most rows share.
  */
 final class TraceTimeParser {
     static final String EXPECTED = "2014-02-14 14:30:00, or seconds since 1970";

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Kubernetes' VerticalPodAutoscaler for processors, with its default flags but for the percentile and the margin. A
- * size is changed at once when it is out of bounds, and after twelve hours when it is a tenth away. Every minute counts
- * alike; the real one gives those more weight in which a pod has requested more.
+ * Simulates Kubernetes' VerticalPodAutoscaler for CPU in a backtest, with its default flags except for the percentile
+ * and the margin. The size changes immediately when it is out of bounds, and after twelve hours when it is 10% off.
+ * Every minute has the same weight; the real VPA gives more weight to minutes in which a pod had a larger request.
  */
 final class VpaPolicy implements SimulatedPolicy {
     private static final int HALF_LIFE = 24 * 60;

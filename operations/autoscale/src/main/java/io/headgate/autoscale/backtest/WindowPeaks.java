@@ -7,8 +7,8 @@ import io.headgate.autoscale.recommend.RecommenderSettings;
 import io.headgate.autoscale.recommend.SampleCoverage;
 
 /**
- * What the two windows see of one service's demand whenever they are looked at. {@code ResourceDemand} would say the
- * same, but it has several replicas, and samples that come late. Confined to its owner.
+ * Computes the peak demand of the small and the large window at each evaluation of a backtest. The results equal those
+ * of {@code ResourceDemand}, which also has to handle several replicas and late samples. Confined to its owner.
  */
 final class WindowPeaks {
     private final int everyMinutes;

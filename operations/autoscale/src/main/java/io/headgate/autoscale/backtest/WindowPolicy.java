@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What {@link Recommender} does with one resource and no triggers, or the same with a single window. A test holds that
- * the two agree.
+ * Simulates {@link Recommender} in a backtest, for one resource and without triggers, with both windows or only one. A
+ * test checks that the two agree.
  */
 final class WindowPolicy implements SimulatedPolicy {
     /** From much room to little. The low watermark is half the high one, until there is no higher one. */

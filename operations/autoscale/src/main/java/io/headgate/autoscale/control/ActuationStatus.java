@@ -1,6 +1,9 @@
 package io.headgate.autoscale.control;
 
-/** How a {@link ScalingDecision} stands with who carries it out. */
+/**
+ * An actuator's progress in applying a {@link ScalingDecision}: working, done, failed, or contested by another
+ * autoscaler.
+ */
 public sealed interface ActuationStatus {
     ActuationStatus WORKING = new Working("");
     ActuationStatus DONE = new Done();

@@ -4,8 +4,8 @@ import io.headgate.autoscale.metrics.UsageSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one target as large as it is told. It is told the same order again and again, and by whoever has the turn: what
- * counts is how many replicas there are to be, so that nothing is done twice.
+ * Applies scaling decisions to one target. It receives the same decision repeatedly, possibly from different leaders. A
+ * decision gives an absolute size, so repeating it is harmless.
  */
 public interface Actuator extends AutoCloseable {
     /**

@@ -18,7 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What replicas use, as the Prometheus of a configuration knows it. Confined to one thread at a time. */
+/**
+ * Reads a target's resource usage from the Prometheus server and the queries in its configuration. Confined to one
+ * thread at a time.
+ */
 public final class ConfiguredPrometheusSource implements UsageSource, AutoCloseable {
     private final Metrics metrics;
     private final Path folder;

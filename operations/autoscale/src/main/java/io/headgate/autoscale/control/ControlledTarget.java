@@ -5,7 +5,9 @@ import java.time.Instant;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A target while it is this node's turn. Confined to the thread that runs the loops. */
+/**
+ * The state that the scaling leader keeps for one target while it holds the lease. Confined to the controller thread.
+ */
 final class ControlledTarget {
     private final long token;
     private final TargetSizer demand;

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /**
- * A size that a person wants, whatever the load is. It stands in the store until then.
+ * A size that an operator has set for a target regardless of load. It is kept in the store until it expires.
  *
  * @param untilMillis milliseconds since 1970
  * @param by who has asked for it

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What the clients of a node have wanted, as it stands in the store under the node's lease.
+ * The request load of all scaled pools on one node, as stored under the node's lease.
  *
  * @param process by which two runs of a node are told apart: their counters begin anew
  * @param pools by their names

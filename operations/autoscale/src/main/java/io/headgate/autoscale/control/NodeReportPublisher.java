@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node tells the others by the store, under its lease: what its clients want, whether some of them wait, and
- * where it runs replicas. Nothing is written that they know. Confined to the thread that runs the loops.
+ * Publishes a node's scaling inputs to the store, under the node's lease: its request load, whether requests are
+ * queued, and the replicas that it runs. Unchanged values are not written again. Confined to the controller thread.
  */
 final class NodeReportPublisher {
     private final String node;

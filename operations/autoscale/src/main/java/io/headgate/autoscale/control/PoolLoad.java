@@ -3,7 +3,7 @@ package io.headgate.autoscale.control;
 import java.util.List;
 
 /**
- * What the clients of one node have wanted of a pool. Immutable; stands in the store.
+ * The request load of one pool on one node: in-flight averages and request counters. Immutable; kept in the store.
  *
  * @param begunMinute when the node began to count, as minutes since 1970
  * @param minutes the last ones that are over, oldest first

@@ -1,7 +1,7 @@
 package io.headgate.autoscale.control;
 
 /**
- * Where a replica serves that is no part of the configuration.
+ * The address of a replica that was started by scaling and is not listed in the configuration.
  *
  * @param host an address
  * @param isLeaving whether it only keeps the clients that it has

@@ -3,7 +3,7 @@ package io.headgate.autoscale.control;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many replicas a target should have, or how large they should be.
+ * The replica count or replica size that a target's load calls for, with the reason.
  *
  * @param why for people
  * @param notice what is not known of the load; null: nothing

@@ -25,8 +25,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has capacity follow demand. Every node tells the store what its clients want, and hears how large the targets are;
- * the node that has the turn decides.
+ * The control loop of autoscaling. Every node publishes its request load to the store and reads the targets' sizes from
+ * it; the node that holds the leader lease makes the decisions.
  *
  * <p>For each target, at each look: the order in force is read, {@link TargetSizer} says what is needed, {@link
  * ScalingStateMachine} what follows from that, and this is written down before the {@link Actuator} hears of it. So

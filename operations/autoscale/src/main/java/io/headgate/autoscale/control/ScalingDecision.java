@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was decided about the size of a target, and how far that has come. It stands in the store, so that whoever has
- * the turn next goes on with it. Immutable.
+ * A decision about the size of a target, and the progress of applying it. It is kept in the store, so that the next
+ * leader can continue with it. Immutable.
  *
  * @param number one more for each decision: whoever carries orders out refuses one with a smaller number
  * @param size replicas that there are to be, or how large they are to be

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Where it all is in the store. Stateless.
+ * Defines the store keys and value encodings of autoscaling. Stateless.
  *
  * <ul>
  *   <li>{@code /headgate/scaling/sizes/orders/TARGET}: the {@link ScalingDecision} in force, written by whoever has the

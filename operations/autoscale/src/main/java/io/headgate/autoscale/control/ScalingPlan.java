@@ -20,7 +20,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A target as a configuration has it.
+ * The configuration of one scaling target: its scaling settings, its pool, and whether its size is currently held.
  *
  * @param pool as it is written down
  * @param isOnly whether no other target scales that pool

@@ -7,7 +7,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How large the targets are, as a node knows it. Immutable.
+ * A node's view of the scaling state in the store: the active decisions, the manual overrides and the running replicas.
+ * Immutable.
  *
  * @param orders in force, by target
  * @param wishes of people, by target; some may be over

@@ -5,8 +5,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what becomes of a target's size: one order after the other, the next only when the last is carried out or has
- * come to nothing. Sans-I/O and stateless: all that it knows is the last order.
+ * Derives a target's next {@link ScalingDecision} from the required size and the actuator's progress. A new decision is
+ * made only after the previous one has been applied or has failed. Sans-I/O and stateless: the last decision is its
+ * entire state.
  *
  * <p>Whatever has come to nothing is tried again, later each time: an API or a program that was away comes back without
  * a word to anybody.

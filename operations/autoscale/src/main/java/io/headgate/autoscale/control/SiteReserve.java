@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Keeps each site's part of a pool so large that it can bear what comes from another one when that is lost: by the time
- * that its own load asks for more, clients would be refused. Stateless.
+ * Sets each site's minimum size of a pool so that it can absorb the load of a lost site. Scaling up only after that
+ * load arrives would reject clients. Stateless.
  */
 final class SiteReserve {
     private SiteReserve() {}

@@ -16,8 +16,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says how many replicas a target needs: what the {@link Recommender} does, and none while a pool that may sleep is not
- * wanted. Sans-I/O; confined to whoever has the turn.
+ * Computes the size that a target needs: the {@link Recommender}'s recommendation, or zero while a pool that may scale
+ * to zero is idle. Sans-I/O; confined to the scaling leader.
  */
 final class TargetSizer {
     private static final long MINUTE_MILLIS = 60_000;

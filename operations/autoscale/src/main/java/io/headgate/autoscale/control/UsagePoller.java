@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a source of usage twice a minute, on a thread of its own: it may take its time. Whoever owns this never waits;
- * confined to its thread.
+ * Polls a usage source twice a minute on its own thread, so that a slow source never blocks the owner. Confined to the
+ * owner's thread.
  */
 final class UsagePoller implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofSeconds(30);

@@ -1,7 +1,8 @@
 package io.headgate.autoscale.kubernetes;
 
 /**
- * Who else decides how large a {@link Workload} is. Two of them undo one another's work.
+ * An HPA, a VPA or a KEDA ScaledObject that already manages a {@link Workload}. Two autoscalers on one workload undo
+ * each other's changes.
  *
  * @param kind {@code HorizontalPodAutoscaler}, {@code VerticalPodAutoscaler} or {@code ScaledObject}
  * @param what it changes

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The endpoints of a service, put together from its slices. Sans-I/O; confined to its owner.
+ * Merges the EndpointSlices of a Kubernetes Service into one list of endpoints. Sans-I/O; confined to its owner.
  *
  * <p>While an endpoint moves from one slice to another it stands in both, or, for a moment, in none.
  */

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Follows the endpoints of a service. While the cluster's API is away, they stay as they were last. Confined to one
- * thread.
+ * Watches the endpoints of a Kubernetes Service. While the API server is unreachable, the last known endpoints stay in
+ * use. Confined to one thread.
  */
 public final class EndpointWatch {
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);

@@ -21,8 +21,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
- * A kubeconfig, as kubectl reads it, with a client certificate or a token. What would start a program or switch off the
- * check of the server is refused: a service that nobody watches must not do either.
+ * Reads a kubeconfig file as kubectl does, for a client certificate or a token. Entries that would run a program or
+ * disable server verification are rejected, because an unattended service must do neither.
  */
 public final class Kubeconfig {
     /** Those of people with hundreds of clusters have some hundred KiB. */

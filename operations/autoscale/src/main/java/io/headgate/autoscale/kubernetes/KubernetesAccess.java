@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * How a cluster's API is reached.
+ * The address, credentials, TLS settings and default namespace of a Kubernetes API server.
  *
  * @param address such as {@code https://10.0.0.1:6443}
  * @param namespace that is meant where none is named

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The API of a cluster. Whatever goes wrong is a {@link RemoteApiException}, which says whether the cluster may have
- * done what was asked. Any thread may use it.
+ * A client of the Kubernetes API. Every failure is a {@link RemoteApiException}, which reports whether the request may
+ * have taken effect. Thread-safe.
  */
 public final class KubernetesClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

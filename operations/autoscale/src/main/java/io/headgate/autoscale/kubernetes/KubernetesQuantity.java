@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An amount as Kubernetes writes it: {@code 250m} is a quarter, {@code 1.5Gi} are 1,610,612,736, {@code 1e3} are 1,000.
- * An {@code E} with digits after it is an exponent, one without is exa.
+ * Parses and formats Kubernetes resource quantities: {@code 250m} is 0.25, {@code 1.5Gi} is 1,610,612,736 and {@code
+ * 1e3} is 1,000. An {@code E} followed by digits is an exponent; without digits it means exa.
  */
 public final class KubernetesQuantity {
     private static final Pattern FORM =

@@ -1,7 +1,7 @@
 package io.headgate.autoscale.kubernetes;
 
 /**
- * Where a pod answers.
+ * The address, port and readiness of one pod behind a Kubernetes Service.
  *
  * @param address of IPv4 or IPv6
  * @param pod its name; nothing if it is no pod

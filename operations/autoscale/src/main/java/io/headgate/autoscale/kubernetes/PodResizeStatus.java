@@ -1,7 +1,7 @@
 package io.headgate.autoscale.kubernetes;
 
 /**
- * Where a pod stands on its way to another size.
+ * The progress of one pod's in-place resize.
  *
  * @param why in the cluster's words; nothing if there is nothing to say
  */

@@ -15,8 +15,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Gives the pods of a workload another size while they run, by their subresource {@code resize}. Pods that are made
- * later have the size of the workload's template again. Any thread may use it.
+ * Resizes the running pods of a workload in place, through their {@code resize} subresource. Pods created later have
+ * the size in the workload's template. Thread-safe.
  */
 public final class PodResizer {
     private final KubernetesClient cluster;

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What the pods of a workload use, from the cluster's metrics API. That knows only the newest figures, so it has to be
- * asked once a minute. Confined to one thread.
+ * Reads the resource usage of a workload's pods from the Kubernetes metrics API. That API has only the latest values,
+ * so it must be polled once a minute. Confined to one thread.
  *
  * <p>Pods are measured at different moments. All samples of a reading get one time, so that load which they share is
  * added up whole.

@@ -3,7 +3,7 @@ package io.headgate.autoscale.kubernetes;
 import java.util.regex.Pattern;
 
 /**
- * Something that has replicas.
+ * A reference to a Kubernetes object that has replicas, such as a Deployment or a StatefulSet.
  *
  * @param api its group and version, such as {@code apps/v1}
  * @param plural its kind in addresses, such as {@code deployments}

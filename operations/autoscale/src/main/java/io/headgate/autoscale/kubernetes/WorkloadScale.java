@@ -1,7 +1,7 @@
 package io.headgate.autoscale.kubernetes;
 
 /**
- * How many replicas a {@link Workload} has.
+ * The desired and current replica counts of a {@link Workload}, from its {@code scale} subresource.
  *
  * @param wanted by whoever wrote last
  * @param present whether they are ready or not

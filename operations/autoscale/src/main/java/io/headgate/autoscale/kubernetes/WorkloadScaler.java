@@ -9,7 +9,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Sets how many replicas workloads have, by their subresource {@code scale}. Any thread may use it. */
+/**
+ * Reads and sets the replica counts of Kubernetes workloads through their {@code scale} subresource, and finds
+ * competing autoscalers. Thread-safe.
+ */
 public final class WorkloadScaler {
     /** The status of a workload changes with each of its pods, and every change is a new version. */
     private static final int MOST_TRIES = 10;

@@ -1,40 +1,37 @@
 /**
- * Services that run in Kubernetes: what their pods use, how many there are and how large, and where they answer.
+ * A small Kubernetes client for autoscaling: reads the usage and the endpoints of pods, and changes their number and
+ * size.
  *
  * {@snippet lang=java :
- * try (Kubernetes cluster = Kubernetes.of(KubernetesAccess.ofPod())) {
- *     var workloads = new Workloads(cluster);
+ * try (KubernetesClient cluster = KubernetesClient.of(KubernetesAccess.ofPod())) {
+ *     var scaler = new WorkloadScaler(cluster);
  *     Workload api = Workload.deployment("shop", "api");
- *     List<Steerer> others = workloads.steerers(api); // with any of them, leave it alone
- *     Scale scale = workloads.scale(api);
+ *     List<CompetingAutoscaler> others = scaler.steerers(api); // if there are any, do not scale the workload
+ *     WorkloadScale scale = scaler.scale(api);
  *     UsageSource usage = new PodUsageSource(cluster, "shop", scale.selector(), InstantSource.system());
- *     switch (workloads.scale(api, Set.of(scale.wanted()), 5)) {
- *         case Scale.Outcome.Ordered(Scale now) -> {} // until now.present() is 5, pods come and go
- *         case Scale.Outcome.Changed(Scale now) -> {} // somebody else wants now.wanted()
+ *     switch (scaler.scale(api, Set.of(scale.wanted()), 5)) {
+ *         case WorkloadScale.Outcome.Ordered(WorkloadScale now) -> {} // in progress until now.present() is 5
+ *         case WorkloadScale.Outcome.Changed(WorkloadScale now) -> {} // another party has set now.wanted()
  *     }
  * }
  * }
  *
  * <ul>
- *   <li>{@link io.headgate.autoscale.kubernetes.WorkloadScaler}: how many replicas there are, and who else decides
- *       that.
- *   <li>{@link io.headgate.autoscale.kubernetes.PodResizer}: how large each one is, while it runs.
- *   <li>{@link io.headgate.autoscale.kubernetes.PodUsageSource}: what they use, and who ran out of memory.
- *   <li>{@link io.headgate.autoscale.kubernetes.EndpointWatch}: where a service's pods answer, as it changes.
- *   <li>{@link io.headgate.autoscale.kubernetes.Kubeconfig}, {@link io.headgate.autoscale.kubernetes.KubernetesAccess}:
- *       how a cluster is reached.
+ *   <li>{@code WorkloadScaler} reads and sets replica counts, and finds competing autoscalers.
+ *   <li>{@code PodResizer} resizes running pods in place.
+ *   <li>{@code PodUsageSource} reads the pods' usage and their out-of-memory kills.
+ *   <li>{@code EndpointWatch} follows the endpoints of a Service.
+ *   <li>{@code Kubeconfig} and {@code KubernetesAccess} describe how to connect to a cluster.
  * </ul>
  *
- * <h2>What the caller has to keep to</h2>
+ * <p>A request that fails with a {@code RemoteApiException} whose outcome is {@code UNKNOWN} may have taken effect.
+ * Retry it: all operations are idempotent.
  *
- * <p>A {@link io.headgate.autoscale.metrics.RemoteApiException} with the outcome {@code UNKNOWN} may have been carried
- * out. Give the same order again: all of them may be given twice.
+ * <h2>Design notes</h2>
  *
- * <h2>Why it is so</h2>
- *
- * <p>Of Kubernetes' API some ten addresses are used, and of their objects a few fields, which are read from the tree of
- * their JSON. fabric8's client has classes for every object that there is: 27 MB in 56 jars, where all of Headgate has
- * 34. What would change our mind: a need for plugins that log in, or for objects whose fields depend on one another.
+ * <p>Headgate uses about ten paths of the Kubernetes API and a few fields of their objects, which it reads from the
+ * JSON tree. The fabric8 client has classes for every object type: 27 MB in 56 jars, compared with 34 for all of
+ * Headgate. A need for credential plugins, or for objects with interdependent fields, would justify using it.
  */
 @NullMarked
 package io.headgate.autoscale.kubernetes;

@@ -8,8 +8,8 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * As whom a {@link JsonApiClient} is asked. Files are read for each request, so a secret that was renewed is used at
- * once.
+ * The credentials for a remote HTTP API: none, basic authentication or a bearer token. Files are read for each request,
+ * so a rotated secret takes effect immediately.
  */
 public sealed interface ApiCredentials {
     /** As nobody, or by a certificate. */

@@ -27,9 +27,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * An HTTP API of somebody else's that answers in JSON. Whatever that server does, who asks gets a whole answer of
- * bounded size in bounded time, or a {@link RemoteApiException} that says why not. Redirects are not followed: a secret
- * would go with them. Any thread may ask.
+ * A blocking client for a third-party HTTP API that returns JSON. Whatever the server does, the caller gets a complete
+ * response of bounded size in bounded time, or a {@link RemoteApiException} with the reason. Redirects are not
+ * followed, because they would forward the credentials. Thread-safe.
  */
 public final class JsonApiClient implements AutoCloseable {
     /** An answer of 11,000 points has 400 KB for each series; ten thousand pods have some 20 MB. */

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Reads counters of Linux: control groups of version 2, and {@code /proc}. Immutable. */
+/** Reads the CPU and memory counters of local replicas from cgroup v2 and {@code /proc}. Immutable. */
 final class LinuxUsageCounters {
     /** Linux tells user space so, whatever it counts itself. */
     private static final double TICKS_PER_SECOND = 100;

@@ -2,7 +2,7 @@ package io.headgate.autoscale.metrics;
 
 import java.nio.file.Path;
 
-/** Where a replica runs on this machine. */
+/** Identifies a replica on this machine for usage measurement, by its cgroup or its process tree. */
 public sealed interface LocalReplica {
     /**
      * In a control group of its own, as systemd gives one to each unit and a container engine to each container. Only

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What replicas have used between two looks at their counters. Sans-I/O; confined to its owner.
+ * Computes the usage of local replicas from consecutive readings of their counters. Sans-I/O; confined to its owner.
  *
  * <p>Counters begin anew when a replica does, so they are compared only with those of the same run. Memory is known at
  * each look, processor time only from the second one of a run.

@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * What replicas on this machine use. Each reading looks at their counters, so it has to be asked at least once a
- * minute; it remembers the last hour of what it has seen. Confined to one thread.
+ * Measures the resource usage of replicas on this machine. Each read samples their counters, so it must be called at
+ * least once a minute. It retains the last hour of samples. Confined to one thread.
  */
 public final class LocalUsageSource implements UsageSource, OomKillSource {
     private static final long REMEMBERED_MILLIS = 60 * 60_000;

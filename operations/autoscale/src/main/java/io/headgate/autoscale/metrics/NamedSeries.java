@@ -9,8 +9,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Series by the value of the label that tells them apart. Two with the same name are left out: their sum is right for
- * the containers of a pod, and wrong for what two servers have measured of it.
+ * Indexes the series of a Prometheus result by the label that names them. Series with the same name are dropped: their
+ * sum would be right for the containers of a pod, but wrong for two servers that measure the same pod.
  */
 final class NamedSeries {
     /** Where no label tells series apart. */

@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to ask a Prometheus for.
+ * A PromQL expression for usage, with the label that names its series and the interval of its samples.
  *
  * @param text in PromQL, as its author wrote it; it has to give one series for each value of the label
  * @param label whose value is the name that a sample gets, such as {@code pod}; null: there is one series, of all

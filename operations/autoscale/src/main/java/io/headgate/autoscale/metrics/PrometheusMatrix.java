@@ -10,8 +10,8 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**
- * What a Prometheus answers to a range query: its format {@code matrix}. It is read token by token, for a tree of it
- * would take ten times its length.
+ * The result of a Prometheus range query, in the {@code matrix} format. It is parsed as a stream, because a JSON tree
+ * would take ten times the size of the response.
  */
 record PrometheusMatrix(List<Series> series, List<String> warnings) {
     /** Enough for people; a server may have one for each of its parts. */

@@ -11,8 +11,8 @@ import java.util.OptionalLong;
 import tools.jackson.core.JacksonException;
 
 /**
- * The values of an expression at each minute of a time, from a Prometheus or whoever speaks its API. Confined to one
- * thread.
+ * Fetches the per-minute values of an expression over a time range, from Prometheus or a server with a compatible API.
+ * Confined to one thread.
  *
  * <p>By itself a server repeats a value for five minutes when nothing newer is there. That would make load of a gap, so
  * each query names how long a value holds. Prometheus before version 2.43 does not listen to that; what it has repeated

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a Prometheus knows of the usage of one resource. A part of which it says that something is wrong, and a series
- * that could be read in two ways, is missing: too little load is worse than none.
+ * Reads the usage of one resource from Prometheus. Results that carry warnings, and ambiguous series, are left out,
+ * because underreported load is worse than missing data.
  */
 public final class PrometheusSource implements UsageSource {
     /** Some 100 MB: a thousand replicas for a day, and a half. */

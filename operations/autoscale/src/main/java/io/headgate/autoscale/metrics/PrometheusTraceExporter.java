@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Writes what a Prometheus knows of a long time as a trace, in CSV, as {@code Backtest} reads it. It
- * keeps one answer at a time, whatever the length. Confined to one thread, but for {@link #reached}.
+ * Exports a long time range from Prometheus as a CSV trace for {@link io.headgate.scale.Backtest}. It holds one
+ * response in memory at a time, whatever the length of the range. Confined to one thread, except for {@link #reached}.
  */
 public final class PrometheusTraceExporter {
     private final JsonApiClient api;

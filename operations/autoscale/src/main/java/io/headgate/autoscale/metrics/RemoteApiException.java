@@ -1,6 +1,6 @@
 package io.headgate.autoscale.metrics;
 
-/** A {@link JsonApiClient} gave no answer that can be used. The message names the server and says why. */
+/** Thrown when a {@link JsonApiClient} gets no usable response. The message names the server and the reason. */
 public final class RemoteApiException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -13,8 +13,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * By what a {@link JsonApiClient} is known, and what it is shown. Files are looked for only where TLS is spoken: a
- * machine without authorities can ask a server at {@code http:}.
+ * The TLS settings of a {@link JsonApiClient}: the trusted CAs and the client certificate. Files are read only for
+ * HTTPS, so a machine without CA certificates can still query an {@code http:} server.
  *
  * @param files names those that {@code making} reads: when they change it is made anew
  */

@@ -12,8 +12,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * An answer of a {@link JsonApiClient} while it comes in. The JDK's client has no time-out for that part, so a thread
- * of its own ends it at the deadline. Confined to one thread.
+ * A response of a {@link JsonApiClient} whose body is still being read. The JDK's client has no timeout for the body,
+ * so a separate thread aborts the read at the deadline. Confined to one thread.
  */
 public final class RemoteResponse implements AutoCloseable {
     private final JsonApiClient api;

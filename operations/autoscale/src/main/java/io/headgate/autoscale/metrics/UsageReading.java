@@ -4,7 +4,7 @@ import io.headgate.autoscale.recommend.RecommenderInput;
 import java.util.List;
 
 /**
- * What a {@link UsageSource} knows.
+ * The samples that a {@link UsageSource} returned, and any problems that make them incomplete.
  *
  * @param problems for people, such as "Prometheus has data since ..., not since ..."; with any of them a size is not
  *     lowered

@@ -2,7 +2,10 @@ package io.headgate.autoscale.metrics;
 
 import java.time.Instant;
 
-/** Where samples come from. Blocking; each call is made on a virtual thread, and ends when that is interrupted. */
+/**
+ * A source of resource usage samples for the recommender. Blocking; each call runs on a virtual thread and ends when
+ * that thread is interrupted.
+ */
 public interface UsageSource {
     /**
      * What is known of the time from {@code since} to before {@code until}; what is missing is not there. Samples come

@@ -1,39 +1,33 @@
 /**
- * What services use: samples for {@link io.headgate.autoscale.recommend.Recommender}, from whoever measures them.
+ * Sources of resource usage samples for the {@code Recommender}.
  *
  * {@snippet lang=java :
- * try (JsonApiClient prometheus = JsonApiClient.of("https://prometheus:9090", new Login.Nobody(),
- * RemoteApiTls.ofMachine())) {
+ * try (var prometheus = JsonApiClient.of("https://prometheus:9090", new Anonymous(), RemoteApiTls.ofMachine())) {
  *     var cores = new PrometheusExpression("sum by (pod) (rate(cpu_seconds_total[2m]))", "pod", INTERVAL);
- *     var source = new PrometheusSource(prometheus, cores, Resource.CPU, InstantSource.system());
- *     Reading reading = source.read(now.minus(lateness), now); // every minute
+ *     var source = new PrometheusSource(prometheus, cores, ScalingResource.CPU, InstantSource.system());
+ *     UsageReading reading = source.read(now.minus(lateness), now); // every minute
  *     reading.samples().forEach(sample -> recommender.step(sample, now.toEpochMilli()));
  * }
  * }
  *
- * <h2>Sources</h2>
- *
  * <ul>
- *   <li>{@link io.headgate.autoscale.metrics.PrometheusSource}: an expression of the user's, with a sample for each
- *       minute.
- *   <li>{@link io.headgate.autoscale.metrics.LocalUsageSource}: processes and control groups on this machine.
- *   <li>{@code PodUsageSource} of {@code operations/autoscale}: a cluster's metrics API.
+ *   <li>{@code PrometheusSource} evaluates a user-defined PromQL expression, with one sample per minute.
+ *   <li>{@code LocalUsageSource} measures processes and cgroups on this machine.
+ *   <li>{@code PodUsageSource}, in {@code autoscale.kubernetes}, reads a cluster's metrics API.
+ *   <li>{@code PrometheusTraceExporter} writes a long time range as a trace for a {@code Backtest}.
  * </ul>
  *
- * <p>{@link io.headgate.autoscale.metrics.PrometheusTraceExporter} writes a long time as a trace for {@link
- * io.headgate.autoscale.backtest.Backtest}.
+ * <h2>The contract of a source</h2>
  *
- * <h2>What a source promises</h2>
+ * <p>Underreported load would shrink a service too far. A {@code UsageSource} therefore omits uncertain data and
+ * reports a problem instead: for a stale value that the server repeats, a response that has warnings or is truncated,
+ * or two series where one was expected. The caller must not scale down while a reading has problems.
  *
- * <p>Load that is not there makes a service smaller than it may be, so a source leaves out what it does not know for
- * sure, and says so: a value that a server repeats because nothing newer came, an answer with warnings or without its
- * end, two series where one was expected. Whoever reads it lowers nothing while there are such problems.
+ * <h2>Design notes</h2>
  *
- * <h2>Why it is so</h2>
- *
- * <p>HTTP is spoken by the JDK's own client. Netty's event loops serve requests, and no control loop is to wait on
- * them; {@code HttpURLConnection} has no PATCH, which Kubernetes wants. Its class is loaded with the first {@link
- * io.headgate.autoscale.metrics.JsonApiClient}, so a node that scales nothing does without.
+ * <p>Requests use the JDK's {@code HttpClient}. Netty's event loops serve traffic, and no control loop may wait on
+ * them; {@code HttpURLConnection} lacks PATCH, which Kubernetes requires. The client's classes are loaded with the
+ * first {@code JsonApiClient}, so a node that scales nothing does not load them.
  */
 @NullMarked
 package io.headgate.autoscale.metrics;

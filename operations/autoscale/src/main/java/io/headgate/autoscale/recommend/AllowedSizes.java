@@ -2,7 +2,7 @@ package io.headgate.autoscale.recommend;
 
 import java.util.List;
 
-/** The sizes that there are: replica counts, or what a replica can have. */
+/** The sizes that a target can be scaled to: multiples of a step, such as replica counts, or a fixed list. */
 public sealed interface AllowedSizes {
     /** Whatever is smaller than a billionth of a step comes from the arithmetic and asks for no further one. */
     double ROUNDING = 1e-9;

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** All that is known of a target's demand: of each resource, and what triggers have found. Confined to its owner. */
+/**
+ * The demand history of one scaling target: a {@link ResourceDemand} per resource, and the demand implied by shortages
+ * and out-of-memory kills. Confined to its owner.
+ */
 final class DemandHistory {
     private final RecommenderSettings settings;
     private final Map<ScalingResource, ResourceDemand> resources = new EnumMap<>(ScalingResource.class);

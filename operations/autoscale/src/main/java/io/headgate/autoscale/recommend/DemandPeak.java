@@ -1,7 +1,7 @@
 package io.headgate.autoscale.recommend;
 
 /**
- * The greatest demand of a time.
+ * The highest demand of a period, and the minute in which it occurred.
  *
  * @param units of size that would have been full
  * @param atMillis the minute in which it was, as milliseconds since 1970

@@ -4,9 +4,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What each site has to have so that it can bear its part of another one's load while nothing has been scaled yet. The
- * clients of a lost site come to the others in proportion to what these serve already; to equal parts where they serve
- * nothing. Only one site is lost at a time. Stateless.
+ * Computes the capacity that each site needs to absorb its share of a lost site's load before anything has scaled up.
+ * The lost site's clients are assumed to spread over the others in proportion to their current load, or equally if they
+ * have none. Only one site is lost at a time. Stateless.
  */
 public final class FailoverReserve {
     /**

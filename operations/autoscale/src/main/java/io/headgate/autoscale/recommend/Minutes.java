@@ -2,7 +2,7 @@ package io.headgate.autoscale.recommend;
 
 import java.time.Duration;
 
-/** Time as the windows count it. Stateless. */
+/** Converts timestamps and durations to whole minutes, the time unit of the recommender's windows. Stateless. */
 public final class Minutes {
     public static final long MILLIS = 60_000;
 

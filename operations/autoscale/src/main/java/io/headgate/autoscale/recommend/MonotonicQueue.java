@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The greatest, or the least, since any minute of a window: a monotonic queue. A value that is followed by a greater
- * one can never be the greatest again, so what is kept falls from the oldest to the newest, and the greatest since a
- * minute is the first that is not older. Several windows look at the same queue.
+ * Tracks the maximum or minimum of a sliding window, starting at any minute in it. A value that is followed by a larger
+ * one can never be the maximum again, so the retained values decrease from oldest to newest, and the maximum since a
+ * minute is the first entry that is not older. Several windows share one queue.
  *
  * <p>Cost: constant time to add, amortized; the logarithm of what is kept to look up. At most one value for each minute
  * is kept, of usual loads some twenty. Confined to its owner.

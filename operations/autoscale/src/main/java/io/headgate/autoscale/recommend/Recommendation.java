@@ -7,7 +7,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The size that a target should have, and why.
+ * The size that the {@link Recommender} proposes for a target, with the reasons.
  *
  * @param size that it should have
  * @param before that it has

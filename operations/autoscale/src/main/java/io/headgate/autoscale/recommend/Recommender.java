@@ -11,8 +11,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says how large one target should be. It changes nothing itself: it recommends the same again until it hears by {@link
- * RecommenderInput.Resized} that the target has that size, so an order that got lost is repeated and never doubled.
+ * Recommends the size of one scaling target from its usage, with the two-window algorithm. It changes nothing itself,
+ * and repeats a recommendation until {@link RecommenderInput.Resized} reports that the target has that size, so a lost
+ * scaling action is retried and never applied twice.
  *
  * <p>Confined to its owner. The same inputs at the same times always give the same recommendations. Cost: constant time
  * for a sample; for an evaluation, as many steps as there are replicas, times the minutes of median and lateness.

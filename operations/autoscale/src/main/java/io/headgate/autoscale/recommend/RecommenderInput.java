@@ -1,6 +1,9 @@
 package io.headgate.autoscale.recommend;
 
-/** What a {@link Recommender} hears of its target. */
+/**
+ * An input of the {@link Recommender} state machine: a usage sample, a resize, a shortage, a manual override or a clock
+ * tick.
+ */
 public sealed interface RecommenderInput {
     /** Something to remember until the next evaluation. */
     sealed interface Fact extends RecommenderInput {}

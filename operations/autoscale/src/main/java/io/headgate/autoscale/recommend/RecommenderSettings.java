@@ -3,7 +3,7 @@ package io.headgate.autoscale.recommend;
 import java.time.Duration;
 
 /**
- * How a target is scaled.
+ * The tuning of a {@link Recommender}: window lengths, utilization watermarks, memory headroom and the pace of changes.
  *
  * @param windows how far it looks back
  * @param load watermarks of {@link ScalingResource#CPU} and {@link ScalingResource#REQUESTS}

@@ -6,8 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a {@link Recommender} knows, as plain data to be stored: one that is made of it goes on as if nothing had
- * happened. Without it a day passes until the large window is full again.
+ * A storable snapshot of a {@link Recommender}. A recommender restored from it continues as if it had not stopped;
+ * without it, the large window takes a day to fill again.
  *
  * @param size of the target
  * @param changedAtMillis when it last changed

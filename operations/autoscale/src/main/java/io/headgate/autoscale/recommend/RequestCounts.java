@@ -1,7 +1,7 @@
 package io.headgate.autoscale.recommend;
 
 /**
- * What became of the requests of the last seconds, as far as it tells whether there is enough capacity.
+ * The numbers of recently admitted, rejected and queued requests, which show whether a target is short of capacity.
  *
  * @param admitted that reached an endpoint
  * @param refused because the target had no capacity for them

@@ -10,7 +10,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a target's replicas use of one resource, as one demand for each minute and its peaks.
+ * Aggregates the usage samples of a target's replicas for one resource into one demand value per minute, and tracks its
+ * peaks.
  *
  * <p>A minute stays open until no sample of it can come any more, so that samples in any order make the same peaks. Of
  * open minutes there is what is known so far. Smoothing is a median, not a mean: a burst shorter than half of it is not

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Of which minutes of a window something is known: a bit for each. Nothing known is not the same as nothing used.
- * Confined to its owner.
+ * A bitmap of the minutes of a window that have samples. It distinguishes missing data from zero usage. Confined to its
+ * owner.
  */
 public final class SampleCoverage {
     private final long[] words;

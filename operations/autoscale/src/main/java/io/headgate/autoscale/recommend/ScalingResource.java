@@ -1,6 +1,6 @@
 package io.headgate.autoscale.recommend;
 
-/** What a target may run short of. */
+/** A resource whose usage drives scaling, such as CPU or memory. */
 public enum ScalingResource {
     /** Cores in use. */
     CPU,

@@ -4,7 +4,8 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * What is scaled: the replicas of a pool at one site.
+ * Describes the replicas of a pool at one site to the recommender: the resources of one unit, the allowed sizes and the
+ * bounds.
  *
  * @param name for people, such as {@code api@east}
  * @param shape whether there are more replicas or larger ones

@@ -3,9 +3,9 @@ package io.headgate.autoscale.recommend;
 import java.util.List;
 
 /**
- * Makes one recommendation of those of the two windows, after "Smarter Auto-Scaling for ClickHouse: The Two-Window
- * Approach". {@link WindowMergeRule} has the table. Three of its nine rows ask whether the small window's
- * recommendation rises, and the article compares it with the one before.
+ * Merges the recommendations of the small and the large window into one, following "Smarter Auto-Scaling for
+ * ClickHouse: The Two-Window Approach". {@link WindowMergeRule} has the table. Three of its nine rows depend on whether
+ * the small window's recommendation is rising, which the article decides by comparing it with the one before.
  *
  * <p>What "before" means decides everything. Compared with the evaluation five minutes ago a recommendation hardly ever
  * rises, since a peak stays in its window for hours. So the step up to yesterday's peak is undone at the next look, and

@@ -1,8 +1,9 @@
 package io.headgate.autoscale.recommend;
 
 /**
- * When a size fits its usage, and which one is chosen when it does not. Usage between the watermarks, both included,
- * changes nothing. Usage outside asks for the size that it fills to the {@link #aim}, the geometric mean of the two.
+ * The low and high utilization thresholds that trigger a resize, and the size chosen then. Usage between the
+ * watermarks, inclusive, changes nothing. Usage outside them selects the size at which utilization equals {@link #aim},
+ * their geometric mean.
  *
  * <p>Why the geometric mean: after a change, usage has to rise by the same factor as it would have to fall before
  * anything changes again. So the size depends on the usage alone, and the same usage gives the same size back. With

@@ -1,8 +1,9 @@
 package io.headgate.autoscale.recommend;
 
 /**
- * How the recommendations of the two windows become one: the merge table of "Smarter Auto-Scaling for ClickHouse: The
- * Two-Window Approach". A row says whether the large and the small window ask for a larger size, a smaller one or none.
+ * A row of the table that merges the recommendations of the small and the large window, from "Smarter Auto-Scaling for
+ * ClickHouse: The Two-Window Approach". Each row is one combination of the two windows asking for a larger size, a
+ * smaller size or no change.
  */
 public enum WindowMergeRule {
     /** One step to the longer peak, instead of several. */

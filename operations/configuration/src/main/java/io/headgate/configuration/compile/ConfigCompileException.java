@@ -10,7 +10,9 @@ import java.io.Serial;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/** A part of a configuration cannot be served; says where it is written. */
+/**
+ * Thrown when a part of a validated configuration cannot be compiled. Carries the position of that part in the file.
+ */
 public final class ConfigCompileException extends IOException {
     @Serial
     private static final long serialVersionUID = 1;

@@ -21,8 +21,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compiles listeners: gives them their certificates, the hosts that they serve and the pools that they pass connections
- * on to.
+ * Compiles listener configurations for the data plane, with their certificates, the hosts that they serve and the pools
+ * to which they forward connections.
  */
 final class ListenerCompiler {
     private ListenerCompiler() {}

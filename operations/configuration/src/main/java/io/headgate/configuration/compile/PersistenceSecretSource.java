@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Where the secrets come from that sign persistence cookies. */
+/** Supplies the secrets that sign session persistence cookies. */
 @FunctionalInterface
 public interface PersistenceSecretSource {
 

@@ -30,7 +30,10 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Compiles pools: names their endpoints, reads authorities, builds the plan by which endpoints are chosen. */
+/**
+ * Compiles pool configurations for the data plane: names their endpoints, loads CA certificates and builds the
+ * load-balancing plan.
+ */
 final class PoolCompiler {
     private static final int MAGLEV_TABLE_SIZE = 65_537;
     private static final int JITTER_PERCENT = 20;

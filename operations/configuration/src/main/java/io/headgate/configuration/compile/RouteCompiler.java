@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Compiles the routes of a host into the table that finds one for a request. */
+/** Compiles the routes of a virtual host into the table that matches requests to routes. */
 final class RouteCompiler {
     private RouteCompiler() {}
 

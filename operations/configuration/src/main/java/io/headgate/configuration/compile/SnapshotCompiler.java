@@ -40,8 +40,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compiles a validated {@link Configuration} into what the data plane serves. What a change leaves alone is kept from
- * one compilation to the next. Not thread-safe; one per node.
+ * Compiles a validated {@link Configuration} into the immutable snapshot that the data plane serves. Unchanged parts
+ * are reused from one compilation to the next. Not thread-safe; one per node.
  */
 public final class SnapshotCompiler {
     /**

@@ -7,8 +7,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of work on something that others have written: a file, a certificate, a database, an answer of the store.
- * Whatever is wrong with it, a serving process has a reason in its hands and goes on with what it had.
+ * The result of processing external input, such as a file, a certificate, a database or a response from the store: a
+ * value, or the reason it was rejected. Whatever is wrong with the input, a serving process can report the reason and
+ * continue.
  *
  * <p>Libraries say in many ways that they cannot read something, and some of these say nothing else than that a program
  * is wrong. What takes more memory than there is ends in an error of the JVM, and so does what is nested too deeply;

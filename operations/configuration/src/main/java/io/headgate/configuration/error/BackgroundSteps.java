@@ -5,8 +5,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.LoggerFactory;
 
 /**
- * Steps of threads that nobody waits for, such as whoever looks for edited files or writes what is logged. Whatever is
- * thrown there is counted, told once, and the thread goes on with its next step. Any thread.
+ * Runs one step of a background thread, such as the file watcher or the log writer, and catches whatever it throws.
+ * Each failure is counted and logged once, and the thread continues with its next step. Thread-safe.
  */
 public final class BackgroundSteps {
     /** What is told for itself; reasons can be different each time, and must not fill the memory. */

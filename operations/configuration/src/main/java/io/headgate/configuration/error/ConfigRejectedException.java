@@ -3,7 +3,9 @@ package io.headgate.configuration.error;
 import java.io.Serial;
 import java.util.List;
 
-/** A change of the shared configuration was refused: definitely not made, and why. */
+/**
+ * Thrown when a change to the shared configuration is rejected, with the reasons. The change was definitely not made.
+ */
 public final class ConfigRejectedException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The folders of a node in which all files are that a shared configuration names. Who may change that configuration
- * could otherwise have each node read, or append to, whatever its process may.
+ * The directories of a node that must contain every file that a shared configuration names. Without this restriction,
+ * the right to change the configuration would include reading, or appending to, any file that a node's process can
+ * access.
  *
  * @param folders absolute; at least one
  * @param own the node's own file, as a {@link SourcePosition} calls it: what that names is its owner's business

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Files as they were when they were read last. Confined to one thread at a time. */
+/** Detects whether any of a set of files has changed since it was last read. Confined to one thread at a time. */
 public final class FileChangeDetector {
     /** A file that was not there is there without a stamp. */
     private final Map<Path, Optional<FileStamp>> stamps = new HashMap<>();

@@ -8,7 +8,9 @@ import java.nio.file.attribute.FileTime;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What tells one version of a file from the next without reading it; through symbolic links. */
+/**
+ * The modification time, size and identity of a file, which reveal a change without reading it. Follows symbolic links.
+ */
 public record FileStamp(
         FileTime modified, long size, @Nullable Object key) {
 

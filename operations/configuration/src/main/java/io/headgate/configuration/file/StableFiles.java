@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Files as they were before something was made of them. Not thread-safe while files are added.
+ * Guards against loading a half-written file: waits until a file has stopped changing, and checks afterwards that it is
+ * still the same. Not thread-safe while files are added.
  *
  * <p>Half a zone is a zone. So a file that somebody writes into its place, instead of moving it there, must not be
  * taken before its end: one that takes the place of another version has to have stood still for a moment, and none may

@@ -3,7 +3,7 @@ package io.headgate.configuration.model;
 import io.headgate.configuration.yaml.SourcePosition;
 import java.nio.file.Path;
 
-/** Where requests are logged. */
+/** The destination of the access log: standard output or a file. */
 public sealed interface AccessLogConfig {
 
     /** The standard output. */

@@ -4,7 +4,7 @@ import io.headgate.configuration.yaml.IntRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a route does with a request. */
+/** The configured action of a route: forward to a pool, split between pools, redirect, or send a fixed response. */
 public sealed interface ActionConfig {
 
     /** Forwards to one pool. */

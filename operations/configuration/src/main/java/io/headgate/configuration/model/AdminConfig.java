@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The admin listener.
+ * The configuration of the admin API listener: its address, certificate and tokens.
  *
  * @param bind a loopback address, unless there are a certificate and tokens
  * @param certificate null: it speaks in plain text

@@ -3,7 +3,7 @@ package io.headgate.configuration.model;
 import io.headgate.configuration.yaml.ConfigKeyword;
 import java.util.Locale;
 
-/** What a token allows; each one also what those before it do. */
+/** The role of an admin API token. Each role includes the permissions of those before it. */
 public enum AdminRole implements ConfigKeyword {
     /** To look. */
     READ,

@@ -1,6 +1,6 @@
 package io.headgate.configuration.model;
 
-/** How a pool chooses an endpoint. */
+/** The configuration of the load-balancing algorithm by which a pool chooses an endpoint. */
 public sealed interface BalancingPolicyConfig {
 
     /** In turn, in proportion to weights. */

@@ -6,7 +6,7 @@ import java.net.InetAddress;
 import java.util.List;
 
 /**
- * A range of addresses, such as {@code 10.0.0.0/8}.
+ * A range of IP addresses, such as {@code 10.0.0.0/8}.
  *
  * @param network the first address of the range: bits after the prefix are zero
  * @param prefixLength bits, {@code 0..32} for IPv4, {@code 0..128} for IPv6

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * How many requests may be under way at a time.
+ * The configuration of a concurrency limit, which bounds the number of requests in flight.
  *
  * @param min the limit is never below, {@code 1..max}; equal to {@code max}: it is fixed
  * @param max and never above, {@code 1..1000000}

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What clients miss in a configuration, as far as it can tell by itself. Stateless. */
+/** Finds the hosts that a valid configuration leaves without an endpoint or a site for new clients. Stateless. */
 public final class ConfigRisks {
 
     private ConfigRisks() {}

@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A whole, valid configuration. Immutable; every name in it refers to something in it; lists are in the order of the
- * file.
+ * A complete, validated Headgate configuration. Immutable. Every name in it refers to an object that exists, and lists
+ * are in the order of the file.
  *
  * @param source where it begins
  * @param objects those of the kinds that {@link ObjectKind} lists

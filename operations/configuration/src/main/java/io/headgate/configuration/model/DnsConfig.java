@@ -10,7 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * Authoritative DNS.
+ * The configuration of the authoritative DNS server: addresses, limits, maps and zones.
  *
  * @param bind where it answers, over UDP and TCP; at least one, each once, no wildcard
  * @param rise how long a host has to be up at a site before clients are sent there again, {@code 0s..1h}

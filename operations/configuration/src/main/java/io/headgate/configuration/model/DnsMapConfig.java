@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which sites suit which clients, for hosts whose policy is nearest.
+ * A named GeoDNS map from client networks to sites, for hosts with the policy {@code nearest}.
  *
  * @param file where it stands by itself, so that {@code headgate dns solve} can write it; null: nowhere
  */

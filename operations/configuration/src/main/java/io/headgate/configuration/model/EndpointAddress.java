@@ -4,7 +4,7 @@ import io.headgate.configuration.yaml.IntRange;
 import io.headgate.pki.AddressText;
 
 /**
- * Where an endpoint listens.
+ * The host and port of an upstream endpoint.
  *
  * @param host an IP literal or a lower-case DNS name without a trailing dot. IPv6 has no brackets, and is
  *     {@linkplain AddressText#expanded expanded} if it comes from a configuration

@@ -6,7 +6,7 @@ import io.headgate.pki.AddressText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One server of a pool.
+ * The configuration of one upstream server of a pool.
  *
  * @param site the site it stands in; null: the unnamed one
  * @param weight its share against the pool's others, {@code 1..1000}

@@ -3,8 +3,8 @@ package io.headgate.configuration.model;
 import java.util.List;
 
 /**
- * Changes to header fields, in this order: remove, set, add. Names are lower case and never hop-by-hop; values hold no
- * control characters.
+ * The configured changes to HTTP headers, applied in this order: remove, set, add. Names are lower case and never
+ * hop-by-hop; values contain no control characters.
  *
  * @param set replaces all fields of that name
  * @param add appends a field

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How endpoints are checked. */
+/** The configuration of a pool's active health check: HTTP, TCP, gRPC, UDP or DNS. */
 public sealed interface HealthCheckConfig {
 
     Target target();

@@ -8,8 +8,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is served under a name. Either it has routes, for requests that name it; or it is only a name that DNS answers,
- * for clients of layer 4 who name nobody.
+ * The configuration of a virtual host. It has routes for HTTP requests, or it is only a name that DNS answers, for
+ * layer 4 clients, which send no host name.
  *
  * @param listeners names of the listeners it is served on; none without routes, and on a node that only answers DNS
  * @param dns what DNS answers for the name; null: not answered by this node, or by a record of its zone

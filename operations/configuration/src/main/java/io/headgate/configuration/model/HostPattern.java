@@ -4,7 +4,10 @@ import io.headgate.configuration.yaml.TextRule;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The names a host answers to. Names are lower case without a trailing dot. */
+/**
+ * The names that a virtual host matches: one exact name, a wildcard, or any name. Names are lower case without a
+ * trailing dot.
+ */
 public sealed interface HostPattern {
 
     /** One name. */

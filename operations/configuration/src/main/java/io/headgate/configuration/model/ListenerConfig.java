@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** An address on which clients are served. */
+/** The configuration of a listener: an address on which clients are served, and its protocol. */
 public sealed interface ListenerConfig {
 
     /** How long a client may take for what it says first. */

@@ -5,7 +5,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What a request must look like for a route. Two equal matches match the same requests.
+ * The conditions that a request must meet to match a route: path, methods, headers and query. Two equal matches match
+ * the same requests.
  *
  * @param methods any of them; empty: every method
  * @param headers all of them; names are lower case

@@ -2,7 +2,7 @@ package io.headgate.configuration.model;
 
 import io.headgate.configuration.yaml.SourcePosition;
 
-/** What routes and pools name to bound their requests. */
+/** The configuration of a named rate limit or concurrency limit, to which routes and pools refer. */
 public sealed interface NamedLimit permits RateLimitConfig, ConcurrencyLimitConfig {
     SourcePosition source();
 

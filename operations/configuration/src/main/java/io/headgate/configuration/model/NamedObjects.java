@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The objects of a configuration whose kinds are in {@link ObjectKind#ALL}.
+ * The sites, limits and other objects of a configuration whose kinds are listed in {@link ObjectKind#ALL}.
  *
  * @param byKind for each kind a list of what its reader gives
  */

@@ -1,6 +1,6 @@
 package io.headgate.configuration.model;
 
-/** How a path is replaced. The query is kept. */
+/** The configured replacement of a request's whole path or of its prefix. The query is kept. */
 public sealed interface PathRewriteConfig {
 
     /** The whole path. */

@@ -5,7 +5,7 @@ import io.headgate.configuration.yaml.IntRange;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** How a client is brought back to the endpoint it had before. */
+/** The configuration of a pool's session persistence (sticky sessions): by cookie, source address or header. */
 public sealed interface PersistenceConfig {
 
     /**

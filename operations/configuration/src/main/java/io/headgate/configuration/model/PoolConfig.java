@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of interchangeable endpoints.
+ * The configuration of a pool: a set of interchangeable upstream endpoints.
  *
  * @param persistence null: none
  * @param tls TLS to the endpoints; null: clear text

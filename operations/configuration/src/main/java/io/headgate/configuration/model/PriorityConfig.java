@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How important the requests of a route are.
+ * The configuration of the load-shedding priority of a route's requests.
  *
  * @param otherwise of requests that do not say it themselves, or whose clients may not
  * @param header where requests say it, in lower case; null: nowhere

@@ -12,7 +12,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many requests are let through, of each key or of all together. Routes and pools name the limits that they have.
+ * The configuration of a rate limit: how many requests are admitted, per key or in total. Routes and pools refer to it
+ * by name.
  *
  * @param quota of each key
  * @param key what tells one client from another, joined from all parts; at least one

@@ -4,7 +4,7 @@ import io.headgate.configuration.yaml.ConfigKeyword;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Where a redirect points. {@link #status} is 301, 302, 303, 307 or 308. */
+/** The configured target of an HTTP redirect. {@link #status} is 301, 302, 303, 307 or 308. */
 public sealed interface RedirectConfig {
 
     /** The statuses that redirect. */

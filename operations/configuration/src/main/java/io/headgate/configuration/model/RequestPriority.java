@@ -2,7 +2,7 @@ package io.headgate.configuration.model;
 
 import io.headgate.configuration.yaml.ConfigKeyword;
 
-/** How important a request is: where there is too much to do, those that come later in this list are refused first. */
+/** The priority of a request for load shedding. Under overload, priorities later in this list are rejected first. */
 public enum RequestPriority implements ConfigKeyword {
     CRITICAL("critical", 0),
     HIGH("high", 1),

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * When a try is repeated, on another endpoint where there is one.
+ * The configuration of when a failed upstream attempt is retried, on another endpoint if there is one.
  *
  * @param attempts repetitions after the first try, {@code 0..5}
  * @param on what is repeated

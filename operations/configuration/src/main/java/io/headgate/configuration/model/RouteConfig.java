@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One route of a host: what it matches and what happens then.
+ * The configuration of one route of a virtual host: the requests that it matches and how they are handled.
  *
  * @param name unique within its host; without a name in the file {@code shop.example.com[0]}, counted from 0
  * @param limits names of the limits that its requests are counted against; only on a route to a pool

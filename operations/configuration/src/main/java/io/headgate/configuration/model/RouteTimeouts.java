@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long forwarding may take.
+ * A route's timeouts for the whole request and for each upstream attempt.
  *
  * @param request the whole request, response body included, {@code 1ms..24h}; null: not bounded as a whole
  * @param perTry one try, until the head of its response, {@code 1ms..24h}, at most {@code request}; null: the pool's,

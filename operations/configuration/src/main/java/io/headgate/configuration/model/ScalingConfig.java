@@ -8,7 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many replicas a pool has at a site, or how large they are, and who sees to that.
+ * The autoscaling configuration of a pool at one site: the number or size of its replicas, and the actuator that
+ * changes them.
  *
  * @param pool whose requests they serve
  * @param site where they are; null: the unnamed one, or wherever endpoints without a site are

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A data centre.
+ * The configuration of a site (a data centre).
  *
  * @param addresses what DNS answers for hosts that are served here; none when DNS never sends anybody here
  * @param drain since when and how DNS sends no new clients here unless there is nowhere else, or not all of them; null:

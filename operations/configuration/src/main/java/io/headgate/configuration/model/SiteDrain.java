@@ -9,8 +9,8 @@ import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a site is emptied, wholly or in part: its clients leave one after the other from a moment on, or all at once, and
- * may come back by themselves.
+ * The schedule for draining all or some clients from a site: gradually from a start time or all at once, and optionally
+ * for a limited time.
  *
  * @param since when it begins, by the clock of whoever asked for it
  * @param over how long it takes; zero: at once

@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a person says of a zone's SOA record.
+ * The configured fields of a DNS zone's SOA record.
  *
  * @param primary null: the first name server
  * @param mailbox null: hostmaster at the zone

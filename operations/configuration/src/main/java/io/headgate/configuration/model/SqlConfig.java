@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where clients of PostgreSQL may ask.
+ * The configuration of the SQL listener for PostgreSQL clients.
  *
  * @param bind a loopback address, unless there is a certificate
  * @param certificate null: it speaks in plain text

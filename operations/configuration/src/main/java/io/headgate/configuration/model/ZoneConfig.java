@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A zone that this node is an authority for.
+ * A configured DNS zone for which this node is authoritative.
  *
  * @param soa what the zone says of itself
  * @param ttlSeconds of records of the configuration that have none of their own

@@ -11,7 +11,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one object differs between two configurations.
+ * The difference in one object between two configurations.
  *
  * @param fields what is different within it, in the order of the file; none if it is only there or gone
  */

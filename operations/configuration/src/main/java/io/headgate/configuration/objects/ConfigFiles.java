@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Files, and folders of files, that are objects of one configuration together.
+ * The configuration objects read from several YAML files and directories.
  *
  * @param objects each with its place
  * @param folder where names of other files are taken from: that of the first one

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What one object of a configuration is called: {@code pools/api} for an entry of {@code pools}, {@code dns} for a
- * top-level key of which there is one. Ordered as people write a file.
+ * The identifier of one configuration object: {@code pools/api} for an entry of {@code pools}, or {@code dns} for a
+ * top-level key that has a single value. Identifiers sort in the usual order of a configuration file.
  *
  * @param kind a top-level key
  * @param name the entry's key; empty for the whole of a top-level key

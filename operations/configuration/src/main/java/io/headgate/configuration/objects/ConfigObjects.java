@@ -22,7 +22,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
-/** A configuration taken apart into objects, and put together again. Stateless. */
+/**
+ * Splits a configuration document into its objects, such as single pools and hosts, and joins them again. Stateless.
+ */
 public final class ConfigObjects {
 
     private ConfigObjects() {}

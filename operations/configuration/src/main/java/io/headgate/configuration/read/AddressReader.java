@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads addresses. Never asks a resolver. */
+/** Reads listen addresses, endpoint addresses and CIDR blocks from the configuration. Never resolves a name. */
 public final class AddressReader {
 
     private static final Pattern IPV4 = Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}");

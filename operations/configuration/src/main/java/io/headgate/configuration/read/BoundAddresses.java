@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses that a file binds. A socket on {@code [::]} takes IPv4 too, so any wildcard address takes its port on
- * all addresses. Constant time per address. Confined to one reading.
+ * Detects overlaps between the addresses that a configuration binds. A socket on {@code [::]} accepts IPv4 too, so any
+ * wildcard address takes its port on all addresses. Constant time per address. Used for one read of a configuration.
  */
 public final class BoundAddresses {
 

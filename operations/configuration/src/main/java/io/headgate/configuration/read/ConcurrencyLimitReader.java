@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a limit on the requests that are under way at a time. */
+/** Reads a concurrency limit from the configuration. */
 final class ConcurrencyLimitReader {
     /** Statuses that come with {@code Retry-After} where somebody has too much to do. */
     private static final List<Integer> OVERLOADED = List.of(429, 503);

@@ -24,8 +24,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is costly in the last configuration that was accepted: its zones, its maps from databases, its certificates, its
- * pools, and its hosts' routes. Another reading does again only what has changed. Confined to one thread.
+ * Caches the expensive parts of the last accepted configuration: zones, maps from GeoIP databases, certificates, pools
+ * and routes. A reload rebuilds only those that have changed. Confined to one thread.
  */
 public final class ConfigCache {
     /**

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /**
- * A zone file on disk.
+ * Opens a zone file on disk, and the files that it includes, for the zone file parser.
  *
  * @param opening told of it before it is looked at
  * @param seen gets it, and those that it includes

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the top-level {@code dns}, after its maps and the hosts. Confined to one reading. */
+/** Reads the top-level key {@code dns}, after its maps and the hosts. Used for one read of a configuration. */
 final class DnsConfigReader {
 
     private final SequencedMap<String, DnsMapConfig> maps;

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A map of sites as text: a network and its sites in each line, the best one first. What stands behind {@code #} is for
- * people.
+ * Parses and formats a GeoDNS map file: each line has a network and its sites, the best one first. {@code #} starts a
+ * comment.
  *
  * <pre>
  * 192.0.2.0/24 east west # nearest, 12 ms

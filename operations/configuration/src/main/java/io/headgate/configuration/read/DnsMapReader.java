@@ -22,7 +22,7 @@ import java.util.SequencedMap;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the maps of {@code dns}, which hosts refer to and so have to be there before them. */
+/** Reads the GeoDNS maps under {@code dns}. It runs before the hosts are read, because they refer to the maps. */
 final class DnsMapReader {
 
     private final DeclaredNames sites;

@@ -19,7 +19,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the records of a zone that stand in the configuration. Confined to one reading. */
+/**
+ * Reads the DNS records of a zone that are written inline in the configuration. Used for one read of a configuration.
+ */
 final class DnsRecordsReader {
     /** Before the number of a type that has no name here (RFC 3597). */
     private static final String NUMBERED = "TYPE";

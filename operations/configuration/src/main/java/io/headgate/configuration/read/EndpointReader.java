@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the endpoints of a pool: a list, or a list per site. */
+/** Reads the endpoints of a pool from the configuration: one list, or a list per site. */
 final class EndpointReader {
 
     private final DeclaredNames sites;

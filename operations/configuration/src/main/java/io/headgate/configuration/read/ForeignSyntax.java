@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Warns about syntax of nginx, Caddy, Traefik and HAProxy in a host name or a route, where it has no special meaning.
- * It inspects the YAML rather than the parsed route, so that a rejected value gets the advice too. Confined to one
- * reading.
+ * It inspects the YAML rather than the parsed route, so that a rejected value gets the advice too. Used for one read of
+ * a configuration.
  */
 final class ForeignSyntax {
     private static final Pattern TRAEFIK_RULE = Pattern.compile("(?:Path|Host)\\w{0,10}\\(`");

@@ -7,7 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Recognises the variables of other proxies in a value, and names what replaces them here. Stateless.
+ * Recognises the variables of other proxies in a configuration value, and names their replacement in Headgate.
+ * Stateless.
  *
  * <p>A warning cannot be switched off, so only names that those proxies define are recognised. Prices, JSON, OData's
  * {@code $metadata} and URI templates such as {@code /users/{id}} are ordinary text.

@@ -22,8 +22,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which sites suit a country or a continent, over a database in MaxMind's format that says where networks are.
- * GeoLite2-Country, GeoLite2-City and DB-IP's lite databases have what is read of it.
+ * Builds a GeoDNS map from the sites configured for countries and continents, and a GeoIP database in MaxMind's format.
+ * GeoLite2-Country, GeoLite2-City and DB-IP's lite databases have the fields that it reads.
  *
  * @param countries sites by ISO 3166-1 code, such as {@code DE}
  * @param continents sites by code, such as {@code EU}; for countries that are not in {@code countries}

@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads changes to headers. */
+/** Reads the changes to request and response headers from the configuration. */
 final class HeaderEditsReader {
 
     /**

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads how endpoints are checked. */
+/** Reads a pool's health check from the configuration. */
 final class HealthCheckReader {
 
     private static final Pattern STATUSES =

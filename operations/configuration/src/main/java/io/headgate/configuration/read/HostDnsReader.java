@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what DNS answers for a host. Confined to one reading. */
+/** Reads a host's DNS steering settings from the configuration. Used for one read of a configuration. */
 final class HostDnsReader {
 
     static final int DEFAULT_TTL_SECONDS = 30;

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the hosts. Confined to one reading. */
+/** Reads the virtual hosts from the configuration. Used for one read of a configuration. */
 final class HostReader {
 
     private final DeclaredNames listeners;

@@ -26,7 +26,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one limit. */
+/** Reads one rate limit or concurrency limit from the configuration. */
 final class LimitReader {
     private static final String RATE_EXPECTED = "a rate such as 100/s, 30/m, 1000/h or 1/d; here 1..10000000";
     private static final TextRule RATE = new TextRule(Pattern.compile("([0-9]{1,8})/([smhd])"), 10, RATE_EXPECTED);

@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one listener. */
+/** Reads one listener from the configuration. */
 final class ListenerReader {
 
     enum Protocol implements ConfigKeyword {

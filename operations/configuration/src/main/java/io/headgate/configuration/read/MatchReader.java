@@ -18,7 +18,7 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what a route matches. */
+/** Reads a route's match conditions from the configuration. */
 final class MatchReader {
 
     private static final TextRule QUERY_NAME =

@@ -14,8 +14,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the objects whose kinds are in {@link ObjectKind#ALL}: their names first, so that everything else can refer to
- * them, then the objects. Confined to one reading.
+ * Reads the configuration objects whose kinds are listed in {@link ObjectKind#ALL}: first their names, so that
+ * everything else can refer to them, then the objects. Used for one read of a configuration.
  */
 final class NamedObjectsReader {
     private static final Map<ObjectKind<?>, YamlValue.Reader<Named, ?>> READERS = Map.ofEntries(

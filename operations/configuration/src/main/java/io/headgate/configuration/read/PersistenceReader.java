@@ -8,7 +8,7 @@ import io.headgate.configuration.yaml.YamlValue;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Reads how clients are brought back to their endpoints. */
+/** Reads a pool's session persistence (sticky sessions) from the configuration. */
 final class PersistenceReader {
 
     private PersistenceReader() {}

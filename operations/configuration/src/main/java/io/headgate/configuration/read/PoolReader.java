@@ -33,7 +33,7 @@ import java.util.Locale;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one pool. */
+/** Reads one upstream pool from the configuration. */
 final class PoolReader {
 
     private enum Policy implements ConfigKeyword {

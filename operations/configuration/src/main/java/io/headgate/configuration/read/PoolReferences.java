@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What each pool is used for, because not every setting of a pool suits every use. Not changed once made. */
+/**
+ * Records which listeners and routes refer to each pool, because not every pool setting suits every use. Not modified
+ * after construction.
+ */
 final class PoolReferences {
 
     private final Map<String, String> connections = new HashMap<>();

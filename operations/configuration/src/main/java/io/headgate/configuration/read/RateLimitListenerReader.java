@@ -25,7 +25,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a listener that answers proxies elsewhere. Confined to one reading. */
+/**
+ * Reads the configuration of a listener that serves Envoy's rate limit service. Used for one read of a configuration.
+ */
 final class RateLimitListenerReader {
     private static final String PLACE_EXPECTED =
             "a loopback address, such as 127.0.0.1:8081, or trusted-proxies or client-ca beside it";

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warns of records at their places in a configuration.
+ * Reports warnings about DNS records at the positions of those records in the configuration.
  *
  * @param nameServers of the zone, or the file that has them
  * @param places where the records of some names begin

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Reads redirects, and the path and host that redirects and rewrites have in common. */
+/** Reads redirects from the configuration, and the path and host settings that redirects and rewrites share. */
 final class RedirectReader {
 
     private static final List<String> PARTS = List.of("scheme", "host", "port", "path", "prefix");

@@ -28,7 +28,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the files that a configuration names. Relative names are taken from the configuration's folder.
+ * Resolves and validates the files that a configuration refers to, such as certificates and keys. Relative names are
+ * resolved against the configuration's directory.
  *
  * @param folder absolute
  * @param now when certificates have to be valid

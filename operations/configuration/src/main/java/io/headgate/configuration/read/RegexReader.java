@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads regular expressions in the syntax of {@link Pattern}. */
+/** Reads a regular expression in the syntax of {@link Pattern} from the configuration. */
 final class RegexReader {
 
     /** What the route table bears. */

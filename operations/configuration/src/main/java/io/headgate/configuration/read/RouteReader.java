@@ -31,7 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the routes of one host, in order. Confined to one reading. */
+/** Reads the routes of one virtual host from the configuration, in order. Used for one read of a configuration. */
 final class RouteReader {
 
     private static final List<String> FORWARDING_KEYS =

@@ -20,7 +20,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads how a pool is scaled. What only shows with pools and sites in sight is up to {@link ScalingValidator}. */
+/**
+ * Reads a pool's autoscaling settings from the configuration. {@link ScalingValidator} does the checks that involve
+ * pools and sites.
+ */
 final class ScalingReader {
     private static final String ADVISE = "advise";
 

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What only shows of scaled pools when the other objects are in sight. Confined to one reading. */
+/**
+ * Validates autoscaling settings against the pools and sites that they refer to. Used for one read of a configuration.
+ */
 final class ScalingValidator {
     /** Pools whose endpoints come and go, so that there may be none at first. */
     private final Set<String> filled = new HashSet<>();

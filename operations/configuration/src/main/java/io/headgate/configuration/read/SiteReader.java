@@ -11,7 +11,7 @@ import java.time.format.DateTimeParseException;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one site. */
+/** Reads one site (data centre) from the configuration. */
 final class SiteReader {
 
     private static final TextRule TIME = new TextRule(

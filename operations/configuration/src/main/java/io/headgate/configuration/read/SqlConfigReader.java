@@ -9,7 +9,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Reads where clients of PostgreSQL may ask. */
+/** Reads the SQL listener for PostgreSQL clients from the configuration. */
 public final class SqlConfigReader {
     private static final String PLACE_EXPECTED = "a loopback address, such as 127.0.0.1:5432, or cert and key beside"
             + " it, and client-ca or admin.tokens for who may ask";

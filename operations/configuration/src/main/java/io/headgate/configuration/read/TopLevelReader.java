@@ -26,7 +26,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the top level: names first, so that everything after can refer to them. */
+/**
+ * Reads the top level of a configuration file and calls the reader of each section. It collects all names first, so
+ * that any section can refer to them.
+ */
 public final class TopLevelReader {
 
     private static final TextRule HASH =

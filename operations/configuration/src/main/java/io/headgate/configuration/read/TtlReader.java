@@ -5,7 +5,7 @@ import io.headgate.configuration.yaml.YamlValue;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** How long resolvers may keep a record: whole seconds. */
+/** Reads the TTL of a DNS record, in whole seconds, from the configuration. */
 final class TtlReader {
     static final DurationBounds RANGE = new DurationBounds(Duration.ZERO, Duration.ofDays(365));
 

@@ -10,7 +10,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
 
-/** Warns of certificates that no client is ever shown. */
+/** Warns about a listener's TLS certificates that are never presented to any client. */
 final class UnusedCertificates {
     private UnusedCertificates() {}
 

@@ -26,7 +26,9 @@ import java.util.stream.Collectors;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one zone and compiles it, if it was not compiled before. Confined to one reading. */
+/**
+ * Reads one DNS zone from the configuration and compiles it, unless it is cached. Used for one read of a configuration.
+ */
 final class ZoneConfigReader {
 
     static final int DEFAULT_TTL_SECONDS = 3_600;

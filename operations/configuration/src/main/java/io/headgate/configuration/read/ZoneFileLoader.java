@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Compiles a zone from the file that the configuration names. Confined to one reading. */
+/** Compiles a DNS zone from the zone file that the configuration names. Used for one read of a configuration. */
 final class ZoneFileLoader {
     /**
      * Of an octet in the file, until the zone is served: short lines take as much again for names and for records, and

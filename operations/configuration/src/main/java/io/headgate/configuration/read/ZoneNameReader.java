@@ -7,9 +7,9 @@ import io.headgate.dns.wire.DnsName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How names are written in a zone: one without a dot is below the zone, {@code @} is the zone itself, and any other is
- * whole. A zone file would take {@code shop.example.net} for {@code shop.example.net.example.com}, which nobody ever
- * meant.
+ * Reads a domain name in a zone's configuration: a name without a dot is relative to the zone, {@code @} is the apex,
+ * and any other name is absolute. A zone file would read {@code shop.example.net} as {@code
+ * shop.example.net.example.com}, which is never intended.
  *
  * @param apex the zone's name
  */

@@ -10,7 +10,8 @@ import java.util.SequencedMap;
 import java.util.function.Consumer;
 
 /**
- * Warns of records that lead nowhere, once all zones are read: a name may be in another one. Confined to one reading.
+ * Warns about DNS records whose targets do not resolve. It runs after all zones are read, because a target may be in
+ * another zone. Used for one read of a configuration.
  */
 final class ZoneWarnings {
     private final SequencedMap<Zone, Consumer<List<Finding>>> authors = new LinkedHashMap<>();

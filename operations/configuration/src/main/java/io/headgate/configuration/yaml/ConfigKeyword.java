@@ -1,6 +1,6 @@
 package io.headgate.configuration.yaml;
 
-/** A choice that is written as one word in the configuration. */
+/** An enum constant that is written as one word in the configuration. */
 public interface ConfigKeyword {
 
     /** As written: lower case with hyphens. */

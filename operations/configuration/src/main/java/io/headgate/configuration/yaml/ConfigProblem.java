@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Something wrong, or worth knowing, at one place of a configuration file.
+ * An error or a warning at one position in a configuration file.
  *
  * @param severity whether the file is refused for it
  * @param kind what sort of problem it is, for programs

@@ -10,7 +10,10 @@ import java.util.SequencedMap;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The names of one kind that a file declares, and which of them it uses. Confined to one reading. */
+/**
+ * The names of one kind of object that a configuration declares. Checks references to them and finds the unused ones.
+ * Used for one read of a configuration.
+ */
 public final class DeclaredNames {
 
     private final String noun;

@@ -5,7 +5,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The durations a setting accepts, both ends included, and how durations are written: {@code 250ms 1.5s 1m30s 2h}. */
+/**
+ * The inclusive range of durations that a setting accepts, and the syntax of durations: {@code 250ms 1.5s 1m30s 2h}.
+ */
 public record DurationBounds(Duration min, Duration max) {
 
     /** What every duration may look like, for messages. */

@@ -6,9 +6,9 @@ import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 
 /**
- * Whether a document will fit into memory, asked while it is read: one that will not is refused before it has taken
- * what those need who serve. An estimate that is never too careful: what passes and is too much all the same ends in an
- * {@code Attempt}. Confined to one reading.
+ * Estimates, while a document is being read, whether it will fit into the heap, so that an oversized one is rejected
+ * before it takes the memory needed for serving. The estimate errs towards accepting: a document that passes and is
+ * still too large fails in an {@code Attempt}. Used for one read.
  */
 public final class HeapBudget {
     /**

@@ -1,6 +1,6 @@
 package io.headgate.configuration.yaml;
 
-/** The whole numbers a setting accepts, both ends included. */
+/** The inclusive range of integers that a setting accepts. */
 public record IntRange(int min, int max) {
 
     public boolean contains(long value) {

@@ -11,7 +11,7 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Records as JSON and back, for what an operator asks about. */
+/** Converts records to and from JSON, for operator output and stored values. */
 public final class Json {
     /** Made at the first use, of 700 classes: a start does without it. */
     private static final class Mapper {

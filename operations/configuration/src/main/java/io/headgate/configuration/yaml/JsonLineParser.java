@@ -16,8 +16,9 @@ import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Reads the line of JSON that {@code ConfigObjects.text} writes into the tree that {@link YamlReader} makes of it,
- * places included, in a fraction of the time: a node reads as many as it has hosts and pools. Confined to one reading.
+ * Parses the one-line JSON form of a stored configuration object, which {@code ConfigObjects.text} writes. It builds
+ * the same tree as {@link YamlReader}, positions included, in a fraction of the time; a node parses one line for each
+ * host and pool. Used for one read.
  */
 public final class JsonLineParser {
     /** Of its own: what {@link Json} makes records with takes tens of milliseconds of a start. */

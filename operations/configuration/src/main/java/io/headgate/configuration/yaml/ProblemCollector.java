@@ -7,7 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Collects what is wrong while one file is read. Confined to that reading. */
+/** Collects the errors and warnings found while one configuration file is read. Used for one read. */
 public final class ProblemCollector {
 
     /** Errors, and warnings, kept. More nobody reads, and a file of a million wrong keys must not fill the memory. */

@@ -2,7 +2,7 @@ package io.headgate.configuration.yaml;
 
 import java.util.regex.Pattern;
 
-/** The sizes in bytes a setting accepts, both ends included, and how sizes are written: {@code 512 16KiB 1MiB}. */
+/** The inclusive range of sizes in bytes that a setting accepts, and the syntax of sizes: {@code 512 16KiB 1MiB}. */
 public record SizeRange(int minBytes, int maxBytes) {
 
     /** What {@link #parse} gives for text that is not a size. */

@@ -1,7 +1,7 @@
 package io.headgate.configuration.yaml;
 
 /**
- * A place in a configuration file.
+ * A position in a configuration file: file name, line and column.
  *
  * @param file the file's name as the person gave it
  * @param line 1-based, or 0 when the file as a whole is meant

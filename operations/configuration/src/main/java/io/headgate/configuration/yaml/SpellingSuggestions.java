@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The names nearest to a misspelt one.
+ * Finds the known names closest to a misspelt one, for "did you mean" hints.
  *
  * <p>Distance: optimal string alignment (Damerau 1964; Wagner and Fischer's table with transpositions of neighbours),
  * so that a letter too many, missing, wrong or swapped with its neighbour each cost one; case costs nothing. A name is

@@ -11,9 +11,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
 /**
- * Text as people's editors and shells save it: UTF-8 with or without a byte-order mark, or UTF-16, as Windows'
- * PowerShell writes it. Other encodings cannot be told from one another, and a guess would change names and tokens; so
- * they are refused with their place.
+ * Decodes a text file as editors and shells save it: UTF-8 with or without a byte-order mark, or UTF-16 as Windows
+ * PowerShell writes it. Other encodings are rejected with the position of the error, because they cannot be told apart
+ * and a guess would change names and tokens.
  */
 public final class TextFile {
     private static final char REPLACEMENT = '\uFFFD';

@@ -3,7 +3,7 @@ package io.headgate.configuration.yaml;
 import java.util.regex.Pattern;
 
 /**
- * What a piece of text must look like.
+ * The pattern and maximum length that a text setting must satisfy, with a description for error messages.
  *
  * @param pattern for the whole text
  * @param maxLength in UTF-16 units; checked first, so that no pattern runs on long text

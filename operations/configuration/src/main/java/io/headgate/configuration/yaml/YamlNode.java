@@ -3,7 +3,7 @@ package io.headgate.configuration.yaml;
 import java.util.List;
 import java.util.SequencedMap;
 
-/** A YAML document as a tree in which every key and value knows its place. Not modified once read. */
+/** A node of a parsed YAML document, in which every key and value has its position. Not modified after parsing. */
 public sealed interface YamlNode {
 
     /** Where the value begins. */

@@ -38,8 +38,8 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /**
- * Reads one YAML 1.2 document into a {@link YamlNode} tree, from parser events, so that nothing is resolved, expanded
- * or constructed that is not asked for here. Confined to one reading.
+ * Parses one YAML 1.2 document into a {@link YamlNode} tree. It works on parser events, so that the library resolves,
+ * expands and constructs nothing on its own. Used for one read.
  *
  * <p>Refused, each with its place: a second document, tags, keys that are not text, a key twice in one mapping, and
  * whatever exceeds the limits. An alias stands for the very node it names; what it would expand to counts against

@@ -16,9 +16,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A mapping with known keys, being read. The keys asked for are the keys there are: when the reading ends, every other
- * key of the file is refused, with the nearest one asked for. So the accepted keys are written down once, where they
- * are read. Confined to one reading.
+ * Reads the keys of one YAML mapping and rejects unknown ones. When reading ends, every key that was not requested is
+ * reported, with the closest requested key as a suggestion. The accepted keys are thus written down once, where they
+ * are read. Used for one read.
  */
 public final class YamlSection {
 

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One value of the file together with the key path that leads to it. Every reading method gives the value in its own
- * type, or records what is wrong with it and gives null; so a caller reads on and all problems come out at once.
+ * One value of a YAML file, with the key path that leads to it. Each reading method returns the value as its type, or
+ * records a problem and returns null, so the caller continues and all problems are reported at once.
  *
  * @param path keys joined by dots, list positions in brackets, such as {@code hosts.shop.example.com.routes[0].pool}
  */

@@ -10,9 +10,9 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a program wants of one object of the shared configuration. Whatever a change says nothing of stays as its author
- * wrote it, in the same order. {@link ConfigEditor#apply(List, boolean, ConfigEditor.Attribution)} makes changes, and
- * checks the whole configuration as it does for people.
+ * A typed change that a program makes to one object of the shared configuration. Everything that it does not mention
+ * stays as its author wrote it, in the same order. {@link ConfigEditor#apply(List, boolean, ConfigEditor.Attribution)}
+ * applies changes and validates the whole configuration, as it does for an operator's edits.
  */
 public sealed interface ConfigChange {
     /** The object that it changes. */

@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Makes of an object what a {@link ConfigChange} wants. Stateless. */
+/** Applies a {@link ConfigChange} to one configuration object. Stateless. */
 final class ConfigChangeApplier {
     private static final String ENDPOINTS = "endpoints";
 

@@ -29,8 +29,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the shared configuration on somebody's behalf: puts their objects into it, checks the whole as a node would,
- * and says what differs. Confined to one thread.
+ * Edits the shared configuration: merges the given objects into it, validates the result as a node would, and reports
+ * the differences. Confined to one thread.
  */
 public final class ConfigEditor {
     private final ConfigRepository shared;

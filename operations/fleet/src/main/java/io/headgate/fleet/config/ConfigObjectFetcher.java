@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.NavigableSet;
 
 /**
- * Reads many keys that may lie anywhere among others: one after the other, or all of a batch, or all there are. It goes
- * from one wanted key to the next and reads on behind each: more at a time as long as that is of use, less where it is
- * not. So no answer is large, and both few keys and all of them cost what they have to. Any thread; blocks.
+ * Fetches many configuration objects from the store, whether their keys are scattered, form one batch, or are all there
+ * are. It seeks to each wanted key and reads ahead from there: more while that finds wanted keys, less while it does
+ * not. No response is large, and the cost suits both a few keys and all of them. Thread-safe; blocks.
  */
 final class ConfigObjectFetcher {
     /** Keys in an answer, which may have a MiB each but hardly ever do. */

@@ -27,7 +27,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The configuration that nodes share, in a store, revision by revision. May be used by any thread, and blocks. */
+/** Reads and commits the revisions of the fleet's shared configuration in a store. Thread-safe; blocks. */
 public final class ConfigRepository {
     /** Revisions that are kept, at least. */
     public static final int KEPT = RevisionLimits.USUAL.kept();

@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A configuration that nodes share, as it was from one change to the next. Immutable.
+ * One revision of the shared configuration: its number, author, message and list of objects. Immutable.
  *
  * @param number one more than that of the revision before; 0 for the empty one before the first
  * @param id drawn at random: another store, or the same one emptied, has other revisions of the same numbers

@@ -5,7 +5,7 @@ import io.headgate.store.Bytes;
 import io.headgate.store.KeyRange;
 import java.util.Locale;
 
-/** Where it all is in the store; the package's page says what. Stateless. */
+/** The store keys of the shared configuration; the package documentation describes their layout. Stateless. */
 final class ConfigStoreKeys {
     /** All that Headgate itself keeps in a store. */
     static final KeyRange HEADGATE = KeyRange.prefix(Bytes.of("/headgate/"));

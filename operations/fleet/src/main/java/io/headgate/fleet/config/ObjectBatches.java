@@ -9,9 +9,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What is written before the revision that names it, because one transaction would not take it. Each batch has a key
- * that says so from its first write to its revision, which takes the key away: what somebody has left who never came so
- * far is found by it. Any thread; blocks.
+ * Writes configuration objects to the store ahead of their revision when they do not fit into one transaction. Each
+ * batch has a marker key from its first write until its revision deletes the marker, so the batches of a writer that
+ * never finished can be found. Thread-safe; blocks.
  */
 final class ObjectBatches {
     private final Store store;

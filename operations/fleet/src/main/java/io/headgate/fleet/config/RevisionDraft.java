@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A revision that is to be made of the newest one.
+ * A new revision of the shared configuration, based on the latest one and not yet committed.
  *
  * @param changes what it has otherwise, null for what it has no more
  * @param values its new objects, by key

@@ -1,7 +1,8 @@
 package io.headgate.fleet.config;
 
 /**
- * How much goes where. A test that wants much of everything takes little for much.
+ * The size and retention limits for storing configuration revisions. Tests use small values to reach every case with
+ * little data.
  *
  * @param kept revisions that are kept, at least
  * @param forgottenAtOnce old revisions are forgotten together, since it costs reading those that are kept

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Gives back what old revisions take. Any thread; blocks.
+ * Deletes old revisions of the shared configuration from the store. Thread-safe; blocks.
  *
  * <p>Only whole stretches go, from one list of all objects to the next, as a revision may stand on those before it: so
  * a few more than those that have to be kept are there. They go from the oldest one on, each after the objects that no

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads revisions, in whichever layout they are. Any thread; blocks. */
+/** Reads revisions of the shared configuration from the store, in either storage layout. Thread-safe; blocks. */
 final class RevisionReader {
     /** Of the first layout one has up to a MiB. */
     private static final int READ_AT_ONCE = 16;

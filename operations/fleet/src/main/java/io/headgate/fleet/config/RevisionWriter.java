@@ -12,7 +12,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how a revision is written down, so that it costs what it changes. Stateless.
+ * Chooses whether a configuration revision is stored as a full list of objects or as a delta, so that its cost follows
+ * the size of the change. Stateless.
  *
  * <p>Few objects are listed in each revision: that is what every release reads, and the list is short. Of many, a
  * revision says what has changed. When there is more to read of that than twice the list, the list is written again: so

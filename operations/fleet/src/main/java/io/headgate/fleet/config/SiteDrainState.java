@@ -17,9 +17,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What people and loops decide about a site for the moment, and keep in its object of the shared configuration: whether
- * it is drained, and how. It is the one thing there that is state and not written down by an author, so a file that
- * says nothing of it does not change it. Stateless.
+ * Reads and edits the drain state in a site's object of the shared configuration. It is the only part that operators
+ * and controllers set at run time, so applying a file that does not mention it leaves it unchanged. Stateless.
  */
 public final class SiteDrainState {
     private static final String DRAIN = "drain";

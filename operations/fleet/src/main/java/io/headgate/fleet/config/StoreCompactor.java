@@ -6,9 +6,9 @@ import io.headgate.store.Store;
 import java.util.Objects;
 
 /**
- * What a store remembers of values that were overwritten or deleted. Nodes read the newest ones only, and would fill
- * their store with the others. But a store has one history for all that it holds, so it is theirs to give back only
- * where nobody else keeps anything. Any thread; blocks.
+ * Compacts the store's history of overwritten and deleted values, which nodes never read and which would fill the
+ * store. A store has one history for all its keys, so it is compacted only if it holds nothing but Headgate's keys.
+ * Thread-safe; blocks.
  */
 final class StoreCompactor {
     private static final KeyRange BEFORE_OURS = new KeyRange(Bytes.EMPTY, ConfigStoreKeys.HEADGATE.from());

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A revision as the store has it, in either layout. Immutable. */
+/** A configuration revision in its stored form: a full list of objects, or a delta. Immutable. */
 sealed interface StoredRevision {
     /** The newest layout there is. */
     int LAYOUT = 2;

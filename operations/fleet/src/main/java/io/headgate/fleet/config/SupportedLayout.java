@@ -5,7 +5,7 @@ import io.headgate.store.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which revisions a node can read, of all that its report says.
+ * The newest storage layout of configuration revisions that a node can read, parsed from its report.
  *
  * @param layout the newest one that it knows; null: it is of a release that knows the first one only
  */

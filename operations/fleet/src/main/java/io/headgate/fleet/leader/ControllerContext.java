@@ -7,7 +7,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * How things stand when a {@link SingletonController} looks.
+ * The state that a {@link SingletonController} observes in one iteration: the store, the latest configuration, the
+ * nodes' reports and the time.
  *
  * @param store for what else the loop has to read
  * @param newest the newest configuration that this node knows

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's part in a {@link SingletonController}, as long as one connection to the store lasts: has the loop look,
- * and act when it is this node's turn. Confined to one thread.
+ * Runs one {@link SingletonController} on this node for the duration of one store connection: always lets it observe,
+ * and lets it act while this node is the leader. Confined to one thread.
  */
 public final class ControllerRunner<D> {
     private final SingletonController<D> loop;

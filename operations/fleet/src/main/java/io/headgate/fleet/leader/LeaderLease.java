@@ -26,9 +26,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's right to act for all of them at a {@link SingletonController}. It stands under the loop's name in the
- * store, with the lease by which the node says that it is there: so it ends with the node, and another one takes it.
- * Confined to one thread.
+ * One node's leadership of a {@link SingletonController}. It is stored under the controller's name with the node's own
+ * lease, so it ends with the node, and another node takes over. Confined to one thread.
  *
  * <p>A node can lose its turn and not know it yet, since it was stopped for a while, say. Therefore whatever is done in
  * a turn is fenced. What is written to the store goes through {@link #change}, or through a transaction that begins

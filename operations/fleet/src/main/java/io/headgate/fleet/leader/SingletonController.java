@@ -5,8 +5,9 @@ import io.headgate.store.KeyRange;
 import java.util.List;
 
 /**
- * Something that one node does for all of them, such as taking a lost site out of DNS. Every node looks at how things
- * stand, so that whichever has to act knows what was before; the node that has the {@link LeaderLease} acts.
+ * A control loop that one elected node runs for the whole fleet, such as removing a lost site from DNS. Every node
+ * observes the state, so that a new leader knows the recent history; only the node that holds the {@link LeaderLease}
+ * acts.
  *
  * <p>Called by one thread, which may wait for the store. A loop lives as long as its node: it keeps what it has seen,
  * and nothing of a {@link ControllerContext} or a {@link LeaderLease}, since these belong to one connection to the

@@ -21,7 +21,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Takes lost sites out of the shared configuration, and brings them back, as {@link SiteFailureDetector} decides. */
+/**
+ * Drains lost sites in the shared configuration and restores them when they return, as {@link SiteFailureDetector}
+ * decides.
+ */
 public final class SiteFailoverController implements SingletonController<SiteFailoverController.Decision> {
     private static final String NAME = "sites";
 

@@ -12,7 +12,8 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when a site is lost, and when it is back: whether its nodes are there. Sans-I/O; confined to one thread.
+ * Decides from the presence of a site's nodes when the site is lost and when it has returned. Sans-I/O; confined to one
+ * thread.
  *
  * <p>Every node runs one, so that whoever gets to decide has seen what was before. A site whose nodes are all gone for
  * {@link #LOST_NANOS} is drained, if another one that is not drained has nodes that are there, and the store has

@@ -4,9 +4,9 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an object has to do with others after it has changed under its lock. Added under that lock, so that the order is
- * that of the changes; run without it, so that nobody can be waited for. For any thread: one at a time runs them, and
- * who comes meanwhile leaves its own to that one.
+ * A queue of callbacks that an object adds under its lock and runs after releasing it. They run in the order of the
+ * changes, and never while the lock is held. Thread-safe: one thread at a time runs the queue, including the callbacks
+ * that other threads add meanwhile.
  */
 public final class DeferredCallbacks {
     /** Guarded by this object's monitor, as is {@link #isBusy}. */

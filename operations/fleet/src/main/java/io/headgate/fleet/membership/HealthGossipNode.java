@@ -39,9 +39,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's part in the gossip about endpoints, on a UDP socket: what it finds goes to the others, and what most have
- * found is the verdict. A few nodes check each endpoint; this one also checks what it has heard nothing of. The store
- * only says who the nodes are.
+ * Exchanges endpoint health with the other nodes by gossip over a UDP socket. It sends this node's check results, and
+ * the majority decides an endpoint's health status. A few nodes check each endpoint; this node also checks those about
+ * which it has received nothing. The store supplies only the list of nodes.
  *
  * <p>Guarded by {@link #lock}'s monitor, since the prober's thread asks and this one's own thread hears. Nobody is
  * called under it: what follows from a step goes into {@link #errands}, which are run after it.

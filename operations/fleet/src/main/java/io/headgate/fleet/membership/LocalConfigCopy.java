@@ -18,7 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A whole shared configuration as a node has it, in memory and in its data folder. Immutable.
+ * A node's complete copy of the shared configuration and the fleet secrets, in memory and in its data directory.
+ * Immutable.
  *
  * @param objects texts by {@link ConfigObjectId}; as many as {@code revision} has
  * @param secret the one that nodes used then, in hexadecimal: all that earlier releases have kept

@@ -23,7 +23,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which nodes belong to a store, so that one that has died is missed. Blocks; confined to one thread.
+ * The persistent list of the nodes that belong to a fleet, from which a dead node is detected as missing. Blocks;
+ * confined to one thread.
  *
  * <p>A {@link NodeReport} ends with its node. The roster has an entry for each node until somebody removes it, and all
  * nodes keep it: whichever sees that others are there than before writes down who has come and who has gone. If nodes

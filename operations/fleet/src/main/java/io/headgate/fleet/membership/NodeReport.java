@@ -14,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node that shares its configuration says of itself, in the store and under a lease: it is gone soon after the
- * node is.
+ * The status that a node publishes in the store, such as the configuration revision that it serves. It is stored under
+ * a lease, so it disappears soon after the node does.
  *
  * @param site null: its configuration has no sites
  * @param identity drawn once and kept in the node's data folder: tells it from another one with the same name

@@ -24,8 +24,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What operators see of the nodes that share a configuration. Those that are there and those that are not have other
- * columns for programs, and the same table for people.
+ * The columns that operators see for each node of a fleet. Present and absent nodes have different columns in JSON, and
+ * share one text table.
  */
 public final class NodeRow {
     private static final String SINCE = "SINCE";

@@ -10,10 +10,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the nodes say of a revision of the shared configuration. A number alone says nothing: after a store was lost and
- * began anew, nodes go on serving revisions of the old one, which had numbers, too. So the revision that a node names
- * has to be one of this store; and of a node that names none, what it said before the revision was made is no answer.
- * Confined to one thread.
+ * Determines from the nodes' reports whether each has applied or rejected a revision of the shared configuration. A
+ * revision number is not enough: after a store is lost and recreated, nodes keep serving the old store's revisions,
+ * which had numbers too. The revision that a node reports must therefore belong to this store; for a node that reports
+ * no revision id, a report from before the revision was made does not count. Confined to one thread.
  */
 public final class RolloutStatus {
     private final Store store;

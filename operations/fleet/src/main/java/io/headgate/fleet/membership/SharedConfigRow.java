@@ -15,7 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a node's configuration comes from, if it shares it with others.
+ * The status that operators see of a node's shared configuration and of its connection to the store.
  *
  * @param site null: none was given
  * @param store addresses of its members

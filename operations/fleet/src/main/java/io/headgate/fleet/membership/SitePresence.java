@@ -8,8 +8,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which sites have no front door any more: none of their nodes answers. Their endpoints may be well, but nobody can be
- * sent there. Confined to its owner's thread.
+ * Finds the sites in which no node responds. Their endpoints may be healthy, but no client can be sent there. Confined
+ * to its owner's thread.
  *
  * <p>A site of which no node was ever heard is left alone: others may serve it, or the nodes cannot reach one another
  * by UDP.

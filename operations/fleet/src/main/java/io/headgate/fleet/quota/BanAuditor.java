@@ -12,7 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Finds keys that exceed their quota at several nodes together. Sans-I/O; confined to the divider's thread.
+ * Finds the keys of a global rate limit that exceed their quota across several nodes together, so that they can be
+ * banned. Sans-I/O; confined to the divider's thread.
  *
  * <p>The divider starts an audit for each negotiated key of a limit with bans. A node that hears of it reports what the
  * key had used there at that moment, plus what it uses afterwards. All of that lies after the audit's start, however

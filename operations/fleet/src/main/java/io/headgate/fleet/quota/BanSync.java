@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Exchanges the bans of global limits through the store. Blocks; confined to one thread.
+ * Exchanges the bans of global rate limits between nodes through the store. Blocks; confined to one thread.
  *
  * <p>A node appends its new bans as one batch, {@code /headgate/share/bans/NUMBER}, and every node reads the batches
  * that it has not seen. {@code /headgate/share/bans} holds the last number. The divider is not involved, so bans also

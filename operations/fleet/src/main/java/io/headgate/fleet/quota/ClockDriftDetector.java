@@ -8,7 +8,8 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds nodes whose clocks run faster or slower than shares allow for. Sans-I/O; confined to one thread.
+ * Detects nodes whose clocks run faster or slower than the leases of rate limit shares allow for. Sans-I/O; confined to
+ * one thread.
  *
  * <p>Each node says what its clock shows whenever it says something. How far that is from the clock of this one changes
  * by the time that the word was under way, and by the drift. The first has a bound, the second grows: a clock that is

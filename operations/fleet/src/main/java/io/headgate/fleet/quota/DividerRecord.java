@@ -7,7 +7,8 @@ import java.util.SortedSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The divider's record in the store, from which it knows when buckets may be filled without taking tokens from a node.
+ * The stored record from which the divider of global rate limits knows when buckets may be filled without taking tokens
+ * from a node.
  *
  * @param limits the limits that have been divided; any other is new, and starts with full buckets
  * @param activeUntilMillis the wall-clock time by which a divider renews this record. If that has passed and all nodes

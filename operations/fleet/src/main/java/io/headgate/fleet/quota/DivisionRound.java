@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * One division of one limit: computes the next share of every node. Sans-I/O; used once.
+ * One division of one global rate limit: computes the next share of every node. Sans-I/O; used once.
  *
  * <p>Of each key, a node has a floor, which it keeps without a lease, and an equal part of the rest. A negotiated part
  * replaces the equal part for keys of which some node wants more. So a client that uses one node of 50 gets its whole

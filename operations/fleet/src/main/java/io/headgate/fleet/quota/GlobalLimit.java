@@ -21,8 +21,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A global limit as one node applies it: its share of every key, and its shares of the negotiated keys. Any thread may
- * look up buckets and count requests. Everything else is called by {@link GlobalLimits}, under its monitor.
+ * A global rate limit as one node enforces it: its share of every key, and its shares of the negotiated keys. Any
+ * thread may look up buckets and count requests. Everything else is called by {@link GlobalLimits}, under its monitor.
  *
  * <pre>{@code
  * claims.add(limit.buckets(key), key, 1);

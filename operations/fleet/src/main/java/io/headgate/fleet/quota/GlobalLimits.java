@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The global limits of a node's configuration. Guarded by its monitor, which requests never take. */
+/** The global rate limits of a node's configuration. Guarded by its monitor, which requests never take. */
 public final class GlobalLimits {
     /** The bans that one node announces at a time: about 60 KB. */
     private static final int MAX_ANNOUNCED = 2_000;

@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.stream.LongStream;
 
 /**
- * The quotas of a global limit: what all nodes together admit of each key.
+ * The quotas of a global rate limit: what all nodes together admit for each key.
  *
  * @param whole the quota of every key without an override
  * @param overrides by the key's hash

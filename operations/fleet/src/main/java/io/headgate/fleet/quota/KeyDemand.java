@@ -5,7 +5,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The demand for one key at this node. Any thread counts requests; one thread at a time measures.
+ * Measures the request rate of one key of a global rate limit at this node. Any thread may count requests; one thread
+ * at a time measures.
  *
  * <p>The mean rate of a slow limit takes a minute to fall, so it cannot show that a client has moved to another node.
  * This class therefore also follows runs of requests: a run ends with a silence that is long for its pace.

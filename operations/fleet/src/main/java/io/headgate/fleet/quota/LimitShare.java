@@ -6,8 +6,8 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /**
- * What one node has of one limit. Each key of the limit, such as each client, has a bucket of its own on each node, and
- * this says how large its part is. Immutable.
+ * One node's share of one global rate limit. Each key of the limit, such as each client, has its own bucket on each
+ * node, and the share sets that bucket's size and rate. Immutable.
  *
  * @param floor of every key, and for ever: it is there without a lease
  * @param rest of each key that is not in {@code keys}, on top of the floor and as long as the node's lease lasts

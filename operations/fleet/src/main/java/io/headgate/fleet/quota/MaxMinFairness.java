@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Divides a whole among claims: exact weighted max-min fairness.
+ * Divides a total among claims by exact weighted max-min fairness.
  *
  * <p>Source: D. Bertsekas, R. Gallager, "Data Networks", 2nd edition, 6.5.2. The picture is water that is filled into
  * vessels side by side: it rises in all of them alike, and a vessel that is full takes no more. So a claim below the

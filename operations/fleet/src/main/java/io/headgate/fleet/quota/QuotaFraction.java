@@ -1,7 +1,7 @@
 package io.headgate.fleet.quota;
 
 /**
- * A part of a limit: how much of its rate and how much of its burst, in billionths.
+ * A fraction of a rate limit's rate and of its burst, in billionths.
  *
  * <p>Parts are what nodes agree on, not requests a second: so a limit may be changed in the configuration, and the
  * parts still add up to no more than the whole.

@@ -34,9 +34,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node does at the store for the limits that all nodes keep together, again and again: it hears what its shares
- * are, says what it wants, and divides, if it holds the lease of that. Blocks; confined to one thread. Made anew for
- * each connection.
+ * Synchronizes a node's global rate limits with the store: reads its shares, reports its demand, and divides the limits
+ * if it holds the leader lease. Blocks; confined to one thread. Created for each connection.
  *
  * <p>Keys below {@code /headgate/share/}: {@code given/NODE} is a {@link ShareGrant}, {@code wanted/NODE} a {@link
  * ShareDemand} under the node's lease. Who divides has the {@link LeaderLease} of the loop {@code shares}. What keys

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a node's shares of limits, on a thread of its own that outlives every failure of the store. As long as no limit
- * is shared, the store is not asked for anything.
+ * Keeps a node's shares of the global rate limits up to date, on a thread of its own that survives any failure of the
+ * store. It sends no request to the store while there is no global limit.
  */
 public final class QuotaSyncLoop implements AutoCloseable {
     /** Between two looks at what clients want. */

@@ -9,7 +9,8 @@ import io.headgate.telemetry.Relation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node stands with limits that all nodes keep together.
+ * The status that operators see of a node's participation in global rate limits: the divider, the remaining lease and
+ * the number of nodes.
  *
  * @param divider the node that divides them; null if this one has not heard of any
  * @param leaseSeconds how long its parts hold if it does not reach the store again; 0: each limit does what its {@code

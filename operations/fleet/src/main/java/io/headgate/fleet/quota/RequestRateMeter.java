@@ -5,7 +5,7 @@ import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How many requests a second there are, from a counter that is looked at now and then. Confined to one thread.
+ * Estimates requests per second from occasional samples of a counter. Confined to one thread.
  *
  * <p>A short look back makes a figure that never rests, a long one hears of a new load too late. So it takes the mean
  * since the last change of the load, which rests the more the longer that lasts. The load has changed when what came

@@ -3,8 +3,8 @@ package io.headgate.fleet.quota;
 import io.headgate.limit.TokenAmounts;
 
 /**
- * Tokens that a node owns but has no bucket for: after a restart, or while its lease has lapsed. They fill its buckets
- * when it has a share again. Amounts are fractions of each key's burst. Confined to one thread at a time.
+ * Rate limit tokens that a node owns but has no bucket for: after a restart, or while its lease has lapsed. They fill
+ * its buckets when it has a share again. Amounts are fractions of each key's burst. Confined to one thread at a time.
  *
  * <p>Meanwhile other nodes may hold the node's former share and refill it. Savings therefore decay at the limit's whole
  * rate. While there are any, the total of all tokens cannot grow, and so it stays within the burst.

@@ -6,7 +6,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * A node's report on one global limit, in addition to its demand.
+ * A node's report on one global rate limit, in addition to its demand: busy and quiet keys, saved tokens and tallies
+ * for bans.
  *
  * @param busy the keys that are sending a run of requests to this node now
  * @param quiet the keys that have stopped sending, although their mean rate has not fallen yet

@@ -15,7 +15,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's buckets of a global limit. Any thread may look up a key's bucket; one thread at a time does the rest.
+ * One node's token buckets of a global rate limit. Any thread may look up a key's bucket; one thread at a time does the
+ * rest.
  *
  * <p>A key has a separate bucket if it is negotiated or has a quota of its own. Its tokens move with it between that
  * bucket and the common table, so a key never has two bursts. All amounts are fractions of the key's whole burst.

@@ -4,8 +4,8 @@ import java.util.Collections;
 import java.util.SortedMap;
 
 /**
- * The instructions for one limit that come with a version of a node's shares. The node carries them out once, when it
- * adopts that version.
+ * The instructions for one global rate limit that come with a version of a node's shares, such as tokens to add. The
+ * node carries them out once, when it adopts that version.
  *
  * @param tokens fill the part by which the node's buckets grow
  * @param isLevelling whether a node whose equal share shrinks gives up tokens in proportion, because another node has

@@ -9,7 +9,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a node says about its shares, in the store and under its lease. Immutable.
+ * A node's demand for the global rate limits and the version of its shares that it has confirmed, stored under its
+ * lease. Immutable.
  *
  * @param confirmed the version of {@link ShareGrant} that it has taken up: it uses nothing older
  * @param clockMillis its monotonic clock when it said so, from an origin of its own

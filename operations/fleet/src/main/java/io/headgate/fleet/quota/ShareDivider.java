@@ -21,7 +21,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides limits among nodes. Sans-I/O; confined to one thread. Runs at the node that holds the leader lease.
+ * Divides the global rate limits into a share for each node. Runs on the node that holds the leader lease. Sans-I/O;
+ * confined to one thread.
  *
  * <p>The safety of shares depends only on the store: what each node was given ({@link ShareGrant}), and what each has
  * confirmed ({@link ShareDemand}). Both may be stale: a node that has confirmed a version never goes back, and a lease

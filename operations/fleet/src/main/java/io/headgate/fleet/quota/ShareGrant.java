@@ -10,7 +10,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The shares of one node, as they stand in the store. Only who holds the lease of the loop writes them. Immutable.
+ * The shares of the global rate limits that one node has been granted, in their stored form. Only the holder of the
+ * leader lease writes them. Immutable.
  *
  * <p>A node takes them up when it hears of them, which may be late, and confirms the version. Until then it may use
  * what it was given before. So that the next one who divides knows that too, it stands here.

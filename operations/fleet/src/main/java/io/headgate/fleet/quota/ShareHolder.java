@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's side of the shares of limits: what it may use, and what it tells the store. Sans-I/O; confined to one
- * thread.
+ * The state machine of a node that holds shares of global rate limits: decides what the node may use and what it
+ * reports to the store. Sans-I/O; confined to one thread.
  *
  * <p>Its shares hold as long as its lease surely does, by its own clock. When that is over, each limit says what it
  * does ({@link GlobalLimit.Away}). Whoever carries out the effects does so in their order: what is used has changed

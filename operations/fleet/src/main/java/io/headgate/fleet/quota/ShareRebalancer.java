@@ -5,9 +5,9 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * One thing that is divided among nodes, such as the rate that a key has under leases: what each node may use of it,
- * and what it shall have. A part moves in two steps: first its holder is given less, and confirms that or loses its
- * lease; then another is given more. Stateless.
+ * Moves one divided quantity of a global rate limit, such as a key's rate, from what each node may use now towards its
+ * target. A part moves in two steps: first its holder is given less, and confirms that or loses its lease; then another
+ * node is given more. Stateless.
  */
 final class ShareRebalancer {
     private ShareRebalancer() {}

@@ -15,8 +15,8 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tokens that nodes have released and that the divider has not delivered yet. Sans-I/O; confined to one thread,
- * and to one term of the divider. Amounts are fractions of each key's burst.
+ * The rate limit tokens that nodes have released and that the divider has not delivered yet. Sans-I/O; confined to one
+ * thread, and to one term of the divider. Amounts are fractions of each key's burst.
  *
  * <p>Invariant: the pool never holds more of a key than the part of its burst that no node may use. Tokens arrive with
  * the confirmation that frees a part, and leave with the version that gives it to another node. So the tokens of all

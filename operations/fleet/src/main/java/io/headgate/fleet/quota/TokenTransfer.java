@@ -5,7 +5,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Tokens on their way between a node and the divider, in their stored form. Amounts are fractions of each key's burst.
+ * Rate limit tokens in transit between a node and the divider, in their stored form. Amounts are fractions of each
+ * key's burst.
  *
  * @param others the amount of every key that is not in {@code keys}
  */

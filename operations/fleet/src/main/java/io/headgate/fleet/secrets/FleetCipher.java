@@ -2,7 +2,10 @@ package io.headgate.fleet.secrets;
 
 import java.security.GeneralSecurityException;
 
-/** Closes texts so that only nodes of one store can write and read them: they share a secret. Any thread. */
+/**
+ * Encrypts and decrypts messages with the fleet secret, so that only nodes of the same store can write and read them.
+ * Thread-safe.
+ */
 public interface FleetCipher {
     /**
      * Closes a text for the other nodes.

@@ -20,9 +20,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The secrets of nodes at one moment. One is used: it signs persistence cookies, and the key is derived from it by
- * which nodes seal what they tell one another. Immutable; no method asks for the time or for anything else that is not
- * an argument.
+ * The secrets that the nodes of a fleet share, and the state of their rotation. One secret is active: it signs session
+ * persistence cookies, and the key that encrypts messages between nodes is derived from it. Immutable; the time and all
+ * other inputs are arguments.
  *
  * <h2>How one takes the place of another</h2>
  *

@@ -10,9 +10,9 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Closes datagrams so that only who has the nodes' secret can read or write them: AES-256-GCM with a random nonce
- * before the text. An old datagram that comes again is opened like a new one; {@code Gossip} makes
- * nothing of it. Confined to no thread: nothing is kept between calls.
+ * Encrypts and authenticates gossip datagrams with the fleet secret: AES-256-GCM, with a random nonce before the
+ * ciphertext. A replayed datagram decrypts like a new one; {@link io.headgate.gossip.Gossip} ignores it. Thread-safe:
+ * it keeps no state between calls.
  */
 public final class GossipCipher {
     /** Longer than any datagram of ours. */

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes' secrets as one node has them: what the store said last, and what others' messages tell since. Gives
- * workers those for cookies, and seals and opens messages. Any thread.
+ * One node's current view of the fleet secrets: the last state read from the store, advanced by what other nodes'
+ * messages reveal. Supplies the cookie secrets to the workers, and encrypts and decrypts messages. Thread-safe.
  */
 public final class NodeKeyring implements Supplier<List<CookieSecret>>, FleetCipher {
     private final Consumer<FleetSecrets> changed;

@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes' secrets in the store. Any thread; blocks.
+ * Reads and rotates the fleet secrets in the store. Thread-safe; blocks.
  *
  * <p>{@code persistence} is the one that is used, as every release reads it; {@code all} is there once it was changed.
  * Both are written in one transaction.

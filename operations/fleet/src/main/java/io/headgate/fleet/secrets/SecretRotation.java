@@ -14,9 +14,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * That somebody had another secret drawn for the nodes. It stands in the history beside the revisions of the
- * configuration, longer than the secret itself is kept, and apart from the secrets: whoever may read it can forge
- * nothing.
+ * The audit record of one rotation of the fleet secret. It appears in the history beside the configuration's revisions
+ * and outlives the secret. It is stored apart from the secrets, so the right to read it allows no forgery.
  *
  * @param secret the number of the new one
  * @param revision the revision of the configuration that was the newest then; 0 for none

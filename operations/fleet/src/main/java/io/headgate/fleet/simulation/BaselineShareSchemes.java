@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Other ways to share a limit, in a {@link ShareSimulation}. Nothing fails for them: no message is late or lost. */
+/**
+ * Baseline schemes for dividing a limit in a {@link ShareSimulation}: equal parts, and the algorithm of Hermes. They
+ * run without faults: no message is late or lost.
+ */
 final class BaselineShareSchemes {
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(15);
     private static final long BALANCE_NANOS = TimeUnit.SECONDS.toNanos(30);

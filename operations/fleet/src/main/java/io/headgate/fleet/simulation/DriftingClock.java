@@ -1,6 +1,6 @@
 package io.headgate.fleet.simulation;
 
-/** A clock in a simulation that runs fast or slow. Confined to one thread. */
+/** A simulated clock that runs fast or slow. Confined to one thread. */
 final class DriftingClock {
     private long sinceNanos;
     private double shownNanos;

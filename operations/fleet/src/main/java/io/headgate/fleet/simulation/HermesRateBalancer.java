@@ -6,10 +6,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The published way to divide a limit, to compare ours with: "Distributed rate limiting of delivery attempts" (2017)
- * and the sources of Hermes, Allegro's message broker. Each consumer reports which part of its rate it uses; every 30
- * seconds those that are busy get something from those that are not. Nobody knows how much a busy one wants, as
- * attempts that were not made cannot be counted. Stateless.
+ * Divides a rate limit as Hermes, Allegro's message broker, does, as a baseline for ours. It follows "Distributed rate
+ * limiting of delivery attempts" (2017) and the sources of Hermes. Each consumer reports the fraction of its rate that
+ * it uses, and every 30 seconds rate moves from idle consumers to busy ones. The demand of a busy consumer is unknown,
+ * because attempts that were not made cannot be counted. Stateless.
  *
  * <p>Worked number: of 200, two consumers have 100 each. One is idle, the other busy: the next time they have 1 and
  * 199.

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a described load gets of a limit, by the way in which nodes share it. Nothing runs for real, and the same load
- * gives the same numbers.
+ * Simulates a given load on a global rate limit under each scheme of dividing it among nodes, for {@code headgate limit
+ * simulate}. The same load always gives the same results.
  *
  * @param limit of all nodes together, with a rate of more than 0 and a burst of at least 1
  * @param nodes {@code 1..MOST_NODES}

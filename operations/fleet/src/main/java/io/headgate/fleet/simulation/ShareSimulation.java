@@ -10,8 +10,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Requests that come to many nodes, one limit for all of them, and whoever is protected by it, in simulated time. What
- * decides is a {@link Scheme}. Two runs with the same calls are the same. Confined to one thread.
+ * A deterministic simulation of requests that arrive at many nodes under one global rate limit. A {@link Scheme}
+ * decides which requests are admitted. Confined to one thread.
  */
 final class ShareSimulation {
     private static final double NANOS_PER_SECOND = 1e9;

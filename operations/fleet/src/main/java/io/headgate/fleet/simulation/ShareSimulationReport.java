@@ -10,7 +10,7 @@ import java.util.function.ToIntBiFunction;
 import java.util.stream.IntStream;
 
 /**
- * How well nodes have shared a limit.
+ * The utilization, fairness, overshoot and convergence time of one simulated run of a global rate limit.
  *
  * @param use what was admitted, of what could have been: the limit, or the load where that was less
  * @param fairness Jain's index of what each node got of its max-min fair part, from {@code 1/n} to 1: R. Jain, D. Chiu,

@@ -29,9 +29,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Nodes with leased shares in a {@link ShareSimulation}: the classes that a real node runs, around a store that is a
- * map, on a network that takes its time. Nodes may end, begin again, be cut off and have clocks that run wrong.
- * Confined to one thread.
+ * Runs nodes with leased shares in a {@link ShareSimulation}: the production classes, with a map as their store and a
+ * network that delays messages. Nodes can crash, restart, be partitioned and have clocks that drift. Confined to one
+ * thread.
  */
 final class SimulatedShareFleet implements ShareSimulation.Scheme {
     /** Of a node's lease, as real ones have it. */

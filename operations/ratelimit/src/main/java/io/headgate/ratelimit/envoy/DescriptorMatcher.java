@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which limit is for what an Envoy says of a request. Immutable.
+ * Finds the configured rate limit that matches a descriptor in Envoy's rate limit request. Immutable.
  *
  * <p>A descriptor is a list of names with values. One of the configuration is for those with the same names in the same
  * order, and with its values where it has some. If several are, the first entry decides in which only one of them has a

@@ -14,8 +14,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands at a listening socket before gRPC, which has no place for this: lets in who may come, speaks TLS, and accepts
- * nobody before the configuration is in force. Confined to the socket's event loop.
+ * Accepts connections to the Envoy rate limit service ahead of gRPC, which has no hook for this: rejects clients that
+ * are not allowed, terminates TLS, and accepts nothing until the configuration is active. Confined to the listening
+ * socket's event loop.
  */
 final class RateLimitAcceptor extends ChannelDuplexHandler {
     /**

@@ -10,7 +10,7 @@ import io.headgate.telemetry.ColumnOutput.InScrape;
 import io.headgate.telemetry.Relation;
 
 /**
- * A listener that answers Envoys, and what was counted there.
+ * The status and metrics that operators see of one listener of the Envoy rate limit service.
  *
  * @param turnedAway connections of those who may not ask, or that were too many
  * @param passed questions about requests that were within all limits

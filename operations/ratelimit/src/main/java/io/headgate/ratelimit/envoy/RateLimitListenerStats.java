@@ -3,7 +3,7 @@ package io.headgate.ratelimit.envoy;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What was counted at one listener. Any thread. */
+/** The connection and request counters of one listener of the Envoy rate limit service. Thread-safe. */
 final class RateLimitListenerStats {
     private final AtomicInteger open = new AtomicInteger();
     private final LongAdder turnedAway = new LongAdder();

@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The listeners of a node that answer Envoys, and their event loops, of which there are none without such a listener.
- * Whoever puts configurations in force is one thread; any thread may ask how things stand.
+ * Manages a node's listeners for the Envoy rate limit service, and their event loops, which exist only while there is
+ * such a listener. One thread applies configurations; any thread may read the status.
  *
  * <p>The order of a change: {@link #prepare}, then whatever else may fail, then {@link Change#commit}.
  */

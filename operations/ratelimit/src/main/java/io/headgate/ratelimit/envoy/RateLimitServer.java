@@ -25,7 +25,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One listener that answers Envoys. The configuring thread changes it; any thread may look. */
+/**
+ * The gRPC server of one listener of the Envoy rate limit service. The thread that applies configurations changes it;
+ * any thread may read its status.
+ */
 final class RateLimitServer {
     /** An Envoy says some hundred bytes of a request. */
     private static final int MESSAGE_BYTES = 64 << 10;

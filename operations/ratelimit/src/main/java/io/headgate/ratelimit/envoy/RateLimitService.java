@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Answers {@code ShouldRateLimit}. Called on the event loops, and blocks nowhere. */
+/** Implements {@code ShouldRateLimit} of Envoy's rate limit service. Called on the event loops; never blocks. */
 final class RateLimitService {
     static final String NAME = "envoy.service.ratelimit.v3.RateLimitService";
 

@@ -1,28 +1,29 @@
 /**
- * Answers Envoys that ask whether a request is within limits: Envoy's rate limit service, version 3, over gRPC.
+ * Envoy's rate limit service, version 3, over gRPC: lets Envoy proxies check requests against Headgate's rate limits.
  *
  * <pre>{@code
- * RateLimitListeners inquiries = new RateLimitListeners(limits, workers);
- * try (RateLimitListeners.Change change = inquiries.prepare(frontDoor)) {  // has the addresses
- *     ...                                                               // the rest of the configuration
- *     limits.adopt(frontDoor);
- *     change.commit();                                                  // answers
+ * RateLimitListeners listeners = new RateLimitListeners(limits, workers);
+ * try (RateLimitListeners.Change change = listeners.prepare(configuration)) {  // binds the addresses
+ *     ...                                                                      // the rest of the configuration
+ *     limits.adopt(configuration);
+ *     change.commit();                                                         // starts serving
  * }
  * }</pre>
  *
- * <p>A question takes this way: {@code RateLimitAcceptor} (who may come, TLS), gRPC, {@code RateLimitService}, which
- * finds the limit of each descriptor by {@code DescriptorMatcher} and asks an {@link
- * io.headgate.ratelimit.ExternalLimitCheck}. That knows nothing of Envoy: another proxy's protocol would be another
- * service in front of it.
+ * <p>A request passes through {@code RateLimitAcceptor} (allowed clients, TLS) and gRPC to {@code RateLimitService}.
+ * That finds each descriptor's limit with {@code DescriptorMatcher} and evaluates it with an
+ * {@code ExternalLimitCheck}. The check is independent of Envoy: another proxy's protocol would be another service in
+ * front of it.
  *
- * <h2>Why it is so</h2>
+ * <h2>Design notes</h2>
  *
  * <ul>
- *   <li><b>Limits are those of the configuration</b>, and no second sort of them. A client that comes to an Envoy
- *       and to Headgate has one quota; shares, overrides, bans and metrics are the same.
- *   <li><b>A listener says what descriptors mean</b>, as a route names its limits: a limit does not know who asks.
- *   <li><b>What is spent is owed.</b> An Envoy may first look, and say what a response has cost when it is done. A
- *       bucket that took only what it holds would forget the rest.
+ *   <li><b>The limits are those of the configuration</b>, not a second kind. A client that reaches both an Envoy and
+ *       Headgate has one quota, with the same shares, overrides, bans and metrics.
+ *   <li><b>The listener maps descriptors to limits</b>, as a route names its limits. A limit does not depend on its
+ *       callers.
+ *   <li><b>A bucket can go into debt.</b> Envoy may check first and report the cost of a response afterwards. A bucket
+ *       that took only the tokens it holds would lose the rest of that cost.
  * </ul>
  */
 @NullMarked

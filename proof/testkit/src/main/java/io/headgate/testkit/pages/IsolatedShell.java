@@ -16,9 +16,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A shell in a folder of its own, with processes and a network that nobody else sees: a page may use any port and any
- * address, and two pages at the same time the same ones. What was started there ends with the shell. Takes Linux, with
- * {@code unshare}; root, or a kernel that lets everybody have namespaces. Confined to one thread.
+ * A shell with its own directory and its own process and network namespaces, so that a page can use any port and
+ * address even while another page uses the same. Processes started in it exit with the shell. Requires Linux, {@code
+ * unshare}, and either root or unprivileged user namespaces. Confined to one thread.
  */
 final class IsolatedShell implements AutoCloseable {
     /** For one command, on a machine that is busy. */

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Whether a program printed what a page shows, but for what differs from run to run and from machine to machine. Both
- * sides are rewritten alike: a time becomes {@code TIME}, whatever the time is.
+ * Compares a program's output with the output that a documentation page shows, ignoring what varies between runs and
+ * machines. Both sides are normalized in the same way: every time becomes {@code TIME}, for example.
  */
 final class OutputComparison {
     /** Any text in a line; alone on a line, any lines. */

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a page has to be tried, in the order in which it stands there. Lines count from 1.
+ * The steps to run for one Markdown page, in page order. Line numbers start at 1.
  *
  * @param problems what nobody could try, as it breaks the rules of the package
  */

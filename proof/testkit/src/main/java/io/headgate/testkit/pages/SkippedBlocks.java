@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The blocks that are not run, by reason. A line that ends in a colon is a reason; below it, indented, stand a page and
- * the first line that is typed in the block: {@code docs/install.md: sudo apt install ...}.
+ * The list of documentation blocks that are not run, grouped by reason. A line that ends in a colon is a reason; each
+ * indented line below it names a page and the block's first command: {@code docs/install.md: sudo apt install ...}.
  */
 record SkippedBlocks(Set<String> blocks) {
     static SkippedBlocks of(String text) {

@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * {@code TryPages SET-UP UNTRIED PROGRESS PAGE...}: types what the pages show, and exits with 1 if a program gives
- * something else, with page and line. Without a {@code SET-UP}, {@code -}, it only says which blocks nobody could type.
+ * Runs the commands that Markdown pages show: {@code TryPages SET-UP UNTRIED PROGRESS PAGE...}. If a program's output
+ * differs from the page, it reports the page and line and exits with 1. With {@code -} as {@code SET-UP}, it only
+ * reports the blocks that cannot be run.
  */
 public final class TryPages {
     /** Of what a program said, where it was something else. */

@@ -1,26 +1,25 @@
 /**
- * Runs the commands that Markdown pages show, and says where the programs give something else than the page.
+ * Tests the documentation: runs the commands that Markdown pages show, and reports where the output differs from the
+ * page.
  *
- * <p>{@link io.headgate.testkit.pages.PageScript} reads a page into steps, {@link
- * io.headgate.testkit.pages.IsolatedShell} carries them out in a shell with a folder and a network of its own, {@link
- * io.headgate.testkit.pages.OutputComparison} compares. {@link io.headgate.testkit.pages.TryPages} is the command. Java
- * runs it from source, so that no build is needed to try a page.
+ * <p>{@code PageScript} parses a page into steps, {@code IsolatedShell} runs them in a shell with its own directory and
+ * network, and {@code OutputComparison} compares the output. {@code TryPages} is the command. Java runs it from source,
+ * so testing a page needs no build.
  *
- * <h2>What a page looks like</h2>
+ * <h2>Page conventions</h2>
  *
- * <p>As it always does. A reader sees no trace of what follows.
+ * <p>A page is ordinary Markdown, and none of these conventions is visible to its readers.
  *
  * <ul>
- *   <li>A block of {@code console} has commands, each after {@code "$ "}, and below each what it prints. All blocks of
- *       a page are typed into one shell, in their order. A command that shows nothing may print anything, but has to
- *       succeed.
- *   <li>A block of {@code sh} is a script that has to succeed.
- *   <li>A block with a file's name behind its language, {@code yaml front.yaml}, is written to that file.
- *   <li>{@code <!-- try: COMMANDS -->}, on one line or on several, is typed as well: what has to be the case before the
- *       next block, and needs no word on the page. If the next block is of {@code console} and has no command, it is
- *       what these commands print.
- *   <li>{@code ...} stands for any text in a line, and for any lines where it is alone on one. Times, ids, versions,
- *       sizes and the width of columns may differ. In a block of {@code console about} every number may.
+ *   <li>A {@code console} block contains commands, each after {@code "$ "} and followed by its output. All blocks of a
+ *       page run in one shell, in order. A command shown without output may print anything, but must succeed.
+ *   <li>An {@code sh} block is a script that must succeed.
+ *   <li>A block with a file name after its language, such as {@code yaml front.yaml}, is written to that file.
+ *   <li>{@code <!-- try: COMMANDS -->}, on one or several lines, is run too. Use it for set-up that the next block
+ *       needs and that the page does not have to mention. If the next block is a {@code console} block without a
+ *       command, it is the expected output of these commands.
+ *   <li>{@code ...} matches any text within a line or, alone on a line, any number of lines. Times, ids, versions,
+ *       sizes and column widths may differ. In a {@code console about} block every number may differ.
  * </ul>
  */
 @NullMarked

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Reads when something is, or must not be. Stateless. */
+/** Parses the calendar settings of a drill plan: recurring time windows and the practice schedule. Stateless. */
 final class CalendarReader {
     /** As long as nobody forgets it, and a day's rhythm is seen. */
     private static final DurationBounds LASTING = new DurationBounds(Duration.ofMinutes(1), Duration.ofHours(24));

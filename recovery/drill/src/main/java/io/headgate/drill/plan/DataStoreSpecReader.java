@@ -26,7 +26,7 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads how data stores are reached.
+ * Parses the data stores of a drill plan into their connection specifications.
  *
  * @param folder where names of files are taken from
  */

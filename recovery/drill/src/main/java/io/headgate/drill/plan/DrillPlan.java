@@ -16,8 +16,8 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is done when a site is lost, or has to be emptied, and how that is practised. Immutable; every name in it refers
- * to something in it. {@link PlanReader} reads it.
+ * A disaster recovery plan: the steps to take when a site is lost or has to be evacuated, and how they are tested.
+ * Immutable; every name in it refers to an element of the plan. {@link PlanReader} parses it.
  *
  * @param name of the plan, under which its history is kept
  * @param from the site that is left

@@ -19,7 +19,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads journeys, and the requests that they and other steps are made of. Stateless. */
+/**
+ * Parses the synthetic checks (journeys) of a drill plan, and the HTTP requests that they and other steps contain.
+ * Stateless.
+ */
 final class JourneyReader {
     private static final String[] METHODS = {"get", "post", "put", "patch", "delete", "head"};
     private static final DurationBounds TIMEOUT = new DurationBounds(Duration.ofMillis(10), Duration.ofMinutes(5));

@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Takes a plan's journeys, with the values that they need. Any thread. */
+/** Runs the synthetic checks (journeys) of a drill plan, supplying the secrets that they need. Thread-safe. */
 public record JourneyRunner(DrillPlan plan) {
     /** @throws IOException naming the secret that cannot be read */
     public JourneyResult take(Journey journey, VantagePoint vantage) throws IOException, InterruptedException {

@@ -33,8 +33,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads plans, as the front door's configuration is read: everything that is wrong is told at once, with its place.
- * Opens no other file, and asks nobody. {@code drill.schema.json} describes the same language, for editors.
+ * Parses and validates drill plans. Like the configuration reader, it reports all problems at once, each with its
+ * position. It opens no other file and makes no network request. {@code drill.schema.json} describes the same format
+ * for editors.
  */
 public final class PlanReader {
     /** A plan is written by hand. */

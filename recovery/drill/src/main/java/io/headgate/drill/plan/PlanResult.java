@@ -3,7 +3,7 @@ package io.headgate.drill.plan;
 import io.headgate.configuration.yaml.ConfigProblem;
 import java.util.List;
 
-/** What came of reading a plan. */
+/** The result of parsing a drill plan: the valid plan, or its problems. */
 public sealed interface PlanResult {
     /** Everything that is wrong, or worth a look, by place. */
     List<ConfigProblem> problems();

@@ -15,7 +15,10 @@ import java.util.SequencedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Readings that several parts of a plan share. Stateless. */
+/**
+ * Parses the value types that several sections of a drill plan share, such as names, durations, commands and paths.
+ * Stateless.
+ */
 final class PlanValues {
     static final DurationBounds TIME = new DurationBounds(Duration.ofSeconds(1), Duration.ofDays(3));
 

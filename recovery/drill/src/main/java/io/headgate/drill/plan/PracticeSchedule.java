@@ -11,7 +11,8 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * A small share of the clients goes to the other site for a while, and comes back by itself.
+ * The settings of a scheduled partial failover, in which a small share of clients moves to the other site for a limited
+ * time and returns automatically.
  *
  * @param percent of the old site's clients, {@code 1..50}
  * @param lasting for how long

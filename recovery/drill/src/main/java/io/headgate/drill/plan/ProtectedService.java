@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients come for.
+ * A client-facing service in a drill plan, with its hosts, synthetic checks and recovery objectives (RTO and RPO).
  *
  * @param hosts of the configuration, as clients name them
  * @param journeys that work as long as the service does

@@ -23,7 +23,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The front door's configuration that a plan is about: a file, or what nodes share.
+ * The proxy configuration that a drill plan applies to, loaded from a file or from the store.
  *
  * @param frontDoor the model
  * @param text as a file has it

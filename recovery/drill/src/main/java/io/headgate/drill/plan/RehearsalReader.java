@@ -17,7 +17,7 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what only a rehearsal needs: applications, sites, and what others would answer.
+ * Parses the parts of a drill plan that only a rehearsal needs: applications, sites and stubbed responses.
  *
  * @param folder where names of files are taken from
  */

@@ -3,7 +3,8 @@ package io.headgate.drill.plan;
 import java.time.Duration;
 
 /**
- * What is looked at all through a run. When it does not hold, everything is put back, as long as that is possible.
+ * A condition that is monitored throughout a drill run. If it fails, the run is rolled back while that is still
+ * possible.
  *
  * @param patience for how long it may not hold, such as the moment between two primaries
  */

@@ -2,7 +2,7 @@ package io.headgate.drill.plan;
 
 import java.util.Locale;
 
-/** What a run is for. */
+/** The kinds of drill run, such as rehearsal, failover, failback and disaster. */
 public enum RunKind {
     /** Copies of everything fail over, in a network of their own; production notices nothing. */
     REHEARSAL,

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.SequencedSet;
 
 /**
- * A step of a runbook.
+ * One step of a failover runbook: its action, dependencies, conditions, timeout and rollback.
  *
  * @param name no two of a plan have the same
  * @param after names of the steps that are done first, in the order of the plan

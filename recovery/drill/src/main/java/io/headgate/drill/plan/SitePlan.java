@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 
 /**
- * A site as the plan describes it.
+ * A site as a drill plan describes it: its networks, host names and variables.
  *
  * @param networks where its machines are: what calls them from the other site has forgotten that they may be gone
  * @param names that stand for these addresses there, such as those of data stores

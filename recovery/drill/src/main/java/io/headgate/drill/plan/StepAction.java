@@ -5,8 +5,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What a step does. Each may be done again, after a runner that died in the middle, say, and is the same then. "From"
- * and "to" are the sites of the run, which a failback has the other way round.
+ * The operation that a runbook step performs, such as draining a site or promoting a data store. Every action is
+ * idempotent, because it may be repeated after a runner crashes. "From" and "to" are the sites of the run, which a
+ * failback reverses.
  */
 public sealed interface StepAction {
     /** The word by which plans name it. */

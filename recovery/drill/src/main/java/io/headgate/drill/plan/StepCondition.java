@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.SequencedMap;
 
 /**
- * What has to hold at some point of a run: all of it.
+ * A set of checks that must all pass at some point of a drill run: synthetic checks, replication lag limits and a
+ * command.
  *
  * @param journeys that work
  * @param lag by data store, how far the standby may be behind

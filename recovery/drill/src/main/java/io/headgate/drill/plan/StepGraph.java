@@ -14,8 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts a plan's steps into an order, and finds what no order could put right: circles, a promotion that no fence comes
- * before, two steps that may run at once and change the same thing. Confined to one reading.
+ * Sorts a plan's steps by their dependencies, and rejects what no order can fix: cycles, a promotion without a
+ * preceding fence, and steps that may run concurrently and change the same thing. Confined to one parse.
  */
 public final class StepGraph {
     /** As the file has them. */

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the steps of a runbook.
+ * Parses the runbook steps of a drill plan.
  *
  * @param steps names of all steps
  * @param journeys names of the plan's journeys

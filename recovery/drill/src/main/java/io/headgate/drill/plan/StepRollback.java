@@ -1,6 +1,6 @@
 package io.headgate.drill.plan;
 
-/** How a step is put back. */
+/** Specifies how a runbook step is rolled back: by its action's default, by another action, or not at all. */
 public sealed interface StepRollback {
     /** As its action is always put back: clients return, the old site's copy takes writes again. */
     record Usual() implements StepRollback {}

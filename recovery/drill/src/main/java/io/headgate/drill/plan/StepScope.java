@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The runs in which a step takes part.
+ * Selects the kinds of drill run that include a step, and the command that replaces it in a rehearsal.
  *
  * @param only the kinds of run that have the step; empty for all
  * @param usesSource whether the step refers to a variable of the source site

@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Times of the calendar.
+ * A recurring calendar window: days of the week, times of day and an optional date range.
  *
  * @param days of the week; at least one
  * @param from the first moment of such a day

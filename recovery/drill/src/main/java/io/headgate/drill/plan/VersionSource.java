@@ -3,7 +3,7 @@ package io.headgate.drill.plan;
 import io.headgate.probe.ValueExtractor;
 import java.util.List;
 
-/** How a plan has something asked which version it is, at each site. */
+/** Specifies how to query an application's version at each site: from a pool's endpoints, or with a command. */
 public sealed interface VersionSource {
     /**
      * Every endpoint that a pool has there says it.

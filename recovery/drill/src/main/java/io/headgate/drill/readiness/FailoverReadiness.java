@@ -28,7 +28,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** Whether a site could take over now: the front door, the site as clients see it, the data stores. Stateless. */
+/**
+ * Checks whether a site could take over now: the proxy configuration, the site as clients see it, and the data stores.
+ * Stateless.
+ */
 public final class FailoverReadiness {
     /** What was rehearsed before is another system. */
     private static final Duration REHEARSED = Duration.ofDays(30);

@@ -25,8 +25,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What would go wrong at the front door if a site took over, by its configuration and by what its nodes say. Pure; each
- * instance is for one question.
+ * Finds what would go wrong at the proxy if a site took over, from the configuration and the status that nodes report.
+ * Pure; each instance serves one check.
  */
 public final class ProxyReadiness {
     /** Load comes in waves when clients return. */

@@ -33,8 +33,8 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at a site as clients will come to it: whether it can be reached, whether it has certificates for the hosts, and
- * whether its clocks are right. Asks for nothing but the head of {@code /}. Any thread; blocks for seconds at most.
+ * Checks a site from a client's point of view: reachability, certificates for its hosts, and clock skew. It sends only
+ * {@code HEAD /} requests. Thread-safe; blocks for a few seconds at most.
  */
 final class SiteCheck {
     private static final int TIMEOUT_MILLIS = 3_000;

@@ -19,8 +19,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Compares what runs at two sites, as far as a plan names a way to ask. Asks applications themselves, not by way of a
- * front door, which may send a request anywhere. Confined to one thread; blocks.
+ * Compares the application versions at two sites, where the plan specifies how to query them. It queries the
+ * applications directly, because a proxy could route the request to any site. Confined to one thread; blocking.
  */
 final class VersionCheck {
     private static final Duration ANSWER = Duration.ofSeconds(5);

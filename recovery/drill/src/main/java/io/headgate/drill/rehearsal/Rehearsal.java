@@ -47,9 +47,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A failover of copies: a bubble with the names and addresses that the new site has in production, copies of its data
- * stores and applications, a front door with the site's configuration, and journeys through all of it. Production is
- * read, and nothing else. Confined to one thread.
+ * Rehearses a failover in a sandbox that has the target site's production names and addresses, copies of its data
+ * stores and applications, and a proxy with its configuration. Synthetic checks run through all of them. Production is
+ * only read. Confined to one thread.
  */
 public final class Rehearsal {
     /** In the sandbox, the primaries that stand for the source site listen on this port and the following ones. */

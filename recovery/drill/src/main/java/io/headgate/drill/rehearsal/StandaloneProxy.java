@@ -36,9 +36,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A front door on loopback with a site's listeners for requests, hosts, routes and limits, and nobody behind it: for
- * machines that cannot isolate copies of applications. In the place of each pool stands somebody who says the pool's
- * name. So redirects, fixed answers, certificates and routes can be tried, and nothing leaves. Confined to one thread.
+ * A proxy on loopback with a site's HTTP listeners, hosts, routes and limits, for rehearsals on machines that cannot
+ * sandbox applications. Each pool is replaced by a stub that responds with the pool's name. Redirects, fixed responses,
+ * certificates and routes can thus be tested without any outbound traffic. Confined to one thread.
  */
 final class StandaloneProxy implements AutoCloseable {
     private static final Duration STARTED = Duration.ofMinutes(1);

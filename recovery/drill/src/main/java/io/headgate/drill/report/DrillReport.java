@@ -9,7 +9,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of a run, for people and programs; kept as JSON.
+ * The result of a drill run: step timings, client impact, findings and checks. Stored as JSON.
  *
  * @param parts what was done, in the order in which it began
  * @param turns when the run changed its direction, or its runner

@@ -3,7 +3,7 @@ package io.headgate.drill.report;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the store has of a run, as JSON.
+ * The stored metadata of a drill run: its kind, plan, sites, times and outcome. Stored as JSON.
  *
  * @param id the number of the run, from 1
  * @param kind the word of its {@code RunKind}

@@ -5,7 +5,7 @@ import io.headgate.drill.plan.RunKind;
 import java.time.Instant;
 
 /**
- * A plan that is carried out. It is the same whoever carries it out.
+ * The identity and parameters of one execution of a drill plan. They are the same for every runner that works on it.
  *
  * @param id its number, from 1
  * @param plan as it was when the run began

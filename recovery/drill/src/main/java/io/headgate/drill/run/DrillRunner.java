@@ -35,9 +35,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries runs out: the shell around {@link RunStateMachine}. It tells the machine what has happened, writes that into
- * the journal, and then has the {@link StepExecutor} do what the machine wants. One runner works at a time, wherever it
- * is; when it dies, another one goes on from the journal. Confined to one thread.
+ * Executes a drill run as the I/O shell around {@link RunStateMachine}. It passes each event to the state machine,
+ * writes it to the journal, and then has the {@link StepExecutor} perform the resulting effects. Only one runner is
+ * active in the fleet; if it dies, another continues from the journal. Confined to one thread.
  */
 public final class DrillRunner {
     /** The name of the turn that runners take, among those of loops. */

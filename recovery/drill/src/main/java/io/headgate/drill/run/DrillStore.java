@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the store has of drills, below {@code /headgate/drill/}. Whatever a runner writes is written only while it has
- * its turn. Any thread; blocks.
+ * Reads and writes the drill data in the store, below {@code /headgate/drill/}. A runner's writes succeed only while it
+ * holds its lease. Thread-safe; blocking.
  *
  * <ul>
  *   <li>{@code active}: the number of the run that is not over; there is one at most.

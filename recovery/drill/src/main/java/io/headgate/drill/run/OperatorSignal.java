@@ -1,7 +1,7 @@
 package io.headgate.drill.run;
 
 /**
- * What a person has said to a run, which may go on elsewhere.
+ * An operator's instruction to a drill run, which may be executing on another machine: confirm, decline, skip or stop.
  *
  * @param what {@link #YES}, {@link #NO}, {@link #SKIP} or {@link #STOP}
  * @param step that it is about; empty for {@link #STOP}

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Runs the programs that plans name. Stateless. */
+/** Runs the external commands that a drill plan specifies. Stateless. */
 public final class PlanCommandRunner {
     /** Of what a program says its end is kept: that is where errors stand. */
     private static final int MOST_BYTES = 8 << 10;

@@ -41,8 +41,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out plans for real: on the configuration that nodes share, on data stores, and by whatever commands reach.
- * Any thread.
+ * Performs a plan's steps against production: the shared configuration, the data stores, and whatever the plan's
+ * commands reach. Thread-safe.
  */
 public final class PlanExecutor implements StepExecutor, AutoCloseable {
     private static final long LOOK_MILLIS = 500;

@@ -1,7 +1,7 @@
 package io.headgate.drill.run;
 
 /**
- * When nodes last practised a plan by themselves, as JSON.
+ * The record of a plan's most recent scheduled partial failover. Stored as JSON.
  *
  * @param due when that had to begin, in ISO 8601: each time is practised once
  * @param until when the clients come back by themselves

@@ -15,7 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code FailoverReadiness} has last said of a plan, as the store keeps it and as every node shows it.
+ * The summary of a plan's latest {@code FailoverReadiness} check, as the store keeps it and every node reports it.
  *
  * @param checked when, in ISO 8601
  * @param worst the worst finding, for people; empty if there is none

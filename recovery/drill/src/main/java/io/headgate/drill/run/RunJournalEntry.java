@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A line of a run's journal: what its machine was told, and when. A plain record, as JSON has it.
+ * One entry of a drill run's journal: an input of its state machine, with a timestamp. Stored as JSON.
  *
  * @param number from 1, without a gap
  * @param millis by the wall clock of who wrote it; never less than in the line before

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what is done next in a run. Sans-I/O; confined to one thread. The same inputs at the same times always lead
- * to the same state, so whoever has the journal of a run can go on with it.
+ * Decides which steps of a drill run start, stop or roll back next. Sans-I/O; confined to one thread. The same inputs
+ * at the same times always produce the same state, so any runner can continue a run from its journal.
  *
  * <pre>
  *            a step fails, a guard trips, somebody says so

@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the run stands that is not over.
+ * The status of the drill run in progress, and of each of its steps.
  *
  * @param runner who carries it out; null: nobody does, and somebody has to go on with it
  * @param isForward whether it goes on; if not, everything is put back

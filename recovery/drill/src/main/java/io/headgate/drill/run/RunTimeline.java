@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a run has done and when, by its journal: the machine is told all again, and says again what it wanted done.
+ * The start and end times of a drill run's steps, reconstructed by replaying its journal through the state machine.
  *
  * @param parts in the order in which they began
  * @param turns changes of direction, and of runners

@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The steps of a run: those of its plan that apply to its kind, and those that the kind adds. Stateless. */
+/**
+ * Computes the steps of a drill run: those of the plan that apply to the run's kind, and those that the kind adds.
+ * Stateless.
+ */
 public final class Runbook {
     /** A rejoin may need a new base backup. */
     static final Duration REJOINED = Duration.ofHours(12);

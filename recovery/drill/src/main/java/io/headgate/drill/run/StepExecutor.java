@@ -5,8 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hands of a run: does what has been decided, and decides nothing. Called by several threads at once, which may
- * wait; a thread that is interrupted stops what it does as soon as possible and leaves nothing running.
+ * Performs the step actions and checks that a run's state machine requests, and makes no decisions. Called
+ * concurrently, and may block. An interrupted call stops as soon as possible and leaves nothing running.
  */
 public interface StepExecutor {
     /**

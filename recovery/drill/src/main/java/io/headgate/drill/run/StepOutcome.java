@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What came of a {@link StepTask}. */
+/** The result of a {@link StepTask}: done, failed, or too late to roll back. */
 public sealed interface StepOutcome {
     /** The fact that marks a failure after which a disaster continues. */
     String IGNORED = "ignored";

@@ -2,7 +2,7 @@ package io.headgate.drill.run;
 
 import io.headgate.drill.plan.RunbookStep;
 
-/** What can be under way of a step, in this order but for the last. */
+/** The phases of a runbook step. They run in this order, except for the last, which is the rollback. */
 public enum StepPhase {
     /** Whether {@link RunbookStep#requires} holds. Nothing has changed so far. */
     CHECK,

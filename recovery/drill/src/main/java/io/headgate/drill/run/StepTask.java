@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A part of a step, to be carried out.
+ * A request to a {@link StepExecutor} to perform one attempt at one phase of a runbook step.
  *
  * @param turn of the runner: changes of the configuration go through it, and fail once another runner has taken over
  * @param epoch greater than that of every order before: whatever can refuses an older one

@@ -19,8 +19,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Until when a server may write, in a file beside its data, and a small process that ends the server then. It does not
- * need the guard: one that hangs, or was killed, renews nothing, and its server ends in time.
+ * Stops a PostgreSQL server when its write deadline passes, using a file next to its data and a small separate process.
+ * It does not depend on the fencing agent: an agent that hangs or is killed stops renewing the deadline, and the server
+ * is stopped in time.
  *
  * <p>The file has one line: hundredths of a second since the machine has started, the epoch, and who wrote it. That
  * clock goes on while the machine sleeps, and is the same for all processes.

@@ -21,11 +21,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands beside a PostgreSQL server, on its machine, and lets it take writes only while its site has the right to:
- * under a lease in Headgate's store. When the lease cannot be renewed, the guard ends the server before the lease ends,
- * and only then can another site be promoted. It also promotes the server when its site is chosen, and starts it as a
- * primary again when a failover is taken back. So where guards stand, nothing else may start a primary: the server's
- * service is not to be started with the machine.
+ * Runs on a PostgreSQL server's machine, and lets the server accept writes only while its site holds a lease in
+ * Headgate's store. If the lease cannot be renewed, the agent stops the server before the lease expires; only then can
+ * another site be promoted. It also promotes the server when its site is chosen, and restarts it as a primary when a
+ * failover is rolled back. Where agents are used, nothing else may start a primary, so the server's service must not
+ * start at boot.
  *
  * <p>{@link FencingPolicy} decides; {@link FencingWatchdog} ends the server if this process hangs or dies. What is left
  * is a machine that stops as a whole and goes on after its lease: for the moment until the deadline is looked at, its

@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a guarded server is well, and when that could last be said. One whose disk has died may answer for a long
- * time, from memory: so a byte is written to its disks again and again, by a thread that does nothing else, as a dead
- * disk may hold it for ever. May be used from any thread.
+ * Tracks whether the PostgreSQL server of a fencing agent is healthy, and when that was last confirmed. A server with a
+ * dead disk can keep responding from memory, so a byte is written to its disks periodically. A dedicated thread does
+ * this, because a dead disk may block it forever. Thread-safe.
  */
 final class PostgresHealthMonitor implements AutoCloseable {
     /**

@@ -24,7 +24,7 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
 
-/** A connection to a server, by which it is asked and told things. Confined to one thread. */
+/** A JDBC connection to a PostgreSQL server, for queries and administrative statements. Confined to one thread. */
 public final class PostgresConnection implements AutoCloseable {
     /** A server that does not answer by then is as good as none. */
     private static final Duration CONNECT = Duration.ofSeconds(5);

@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What a server's files and processes say, whether it runs or not: the lines of {@code pg_controldata}, and a few of
- * {@link PostgresNode}'s own.
+ * The state of a PostgreSQL server according to its files and processes, whether or not it is running: the output of
+ * {@code pg_controldata}, and a few values that {@link PostgresNode} adds.
  *
  * @param figures empty if there is no data folder
  */

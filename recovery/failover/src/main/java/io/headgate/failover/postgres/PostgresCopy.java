@@ -34,7 +34,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Makes a copy of a site's server that reaches nobody, and serves it on this machine. */
+/** Makes an isolated copy of a site's PostgreSQL server for a rehearsal, and runs it on this machine. */
 public final class PostgresCopy {
     private static final Duration ANSWER = Duration.ofSeconds(30);
     private static final Duration COPY = Duration.ofHours(12);

@@ -3,8 +3,8 @@ package io.headgate.failover.postgres;
 import java.util.Map;
 
 /**
- * What a server's data directory and configuration files contain, whether or not it is running. {@link PostgresControl}
- * is the part that changes from moment to moment.
+ * The contents of a PostgreSQL server's data directory and configuration files, whether or not it is running. {@link
+ * PostgresControl} is the part that changes from moment to moment.
  *
  * @param facts the output of {@link #SCRIPT} by key
  */

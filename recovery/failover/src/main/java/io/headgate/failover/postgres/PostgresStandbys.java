@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/** The work on all standbys of a cluster around a promotion. Stateless. */
+/** Catches up, repoints and rejoins the standbys of a PostgreSQL cluster before and after a promotion. Stateless. */
 record PostgresStandbys(PostgresCluster cluster, PostgresLogin replication) {
     /** Clients are waiting meanwhile, or the step's timeout is running. */
     private static final Duration TIMEOUT = Duration.ofSeconds(25);

@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parsed libpq connection string. No message and no {@code toString} repeats any part of the string, because a
- * badly quoted password can end up in any field.
+ * The hosts and credentials parsed from a libpq connection string, from which discovery starts. No message and no
+ * {@code toString} repeats any part of the string, because a badly quoted password can end up in any field.
  *
  * @param hosts the servers, unresolved; at least one
  * @param password null if the string has none

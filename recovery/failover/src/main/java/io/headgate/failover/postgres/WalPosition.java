@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A place in the history of a PostgreSQL.
+ * A point in the history of a PostgreSQL cluster: timeline, WAL location (LSN) and next transaction id.
  *
  * @param timeline counts the promotions
  * @param lsn bytes of log before it

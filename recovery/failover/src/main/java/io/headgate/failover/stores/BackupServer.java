@@ -15,8 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A process that serves a backup as a store of one member, in memory, until its input ends. {@link QuorumDataStore}
- * starts it, in a network namespace where there is one.
+ * The main class of a child process that serves a backup as a single-member in-memory store until its standard input
+ * closes. {@link QuorumDataStore} starts it, in a network namespace if there is one.
  */
 final class BackupServer {
     static final String REVISION = "revision=";

@@ -36,8 +36,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A data store that Headgate knows nothing of, by its user's commands. {@link StoreCommandAction} says what these are
- * told.
+ * A {@link DataStore} of any kind that is operated through user-defined commands. {@link StoreCommandAction} documents
+ * their inputs and outputs.
  */
 final class CommandDataStore implements DataStore {
     private final String name;

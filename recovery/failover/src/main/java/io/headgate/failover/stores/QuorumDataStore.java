@@ -50,8 +50,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Headgate's own store, or an etcd cluster. Every write needs a quorum, so a partitioned site needs no fencing, and a
- * promotion only moves the leader ({@link LeaderTransfer}). A position is a revision.
+ * A {@link DataStore} for Headgate's own store or an etcd cluster. Every write needs a quorum, so a partitioned site
+ * needs no fencing, and a promotion only moves the leader ({@link LeaderTransfer}). A position is a revision.
  */
 final class QuorumDataStore implements DataStore {
     private static final Duration ANSWER = Duration.ofSeconds(5);

@@ -23,8 +23,8 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that would have left. What is said is written down before it is answered, so that whoever was answered
- * finds it in the list. Confined to one thread.
+ * Handles one outbound TCP connection that was redirected to the egress stub. A request is recorded before it is
+ * answered, so a client that has its response finds the call in the log. Confined to one thread.
  */
 final class EgressConnection {
     /** Where the server speaks first, as it is usual and as tests of mail have it. */

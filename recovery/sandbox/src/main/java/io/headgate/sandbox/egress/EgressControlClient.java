@@ -13,7 +13,8 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 
 /**
- * The outer side of {@link EgressControlServer}: connections into a bubble, each asked for from outside.
+ * The client of {@link EgressControlServer}, outside the sandbox: opens connections into the sandbox and fetches the
+ * {@link EgressLog}.
  *
  * @param door its socket
  */

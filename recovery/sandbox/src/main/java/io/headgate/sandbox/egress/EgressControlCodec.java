@@ -13,8 +13,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * How a bubble and its sink, which are two processes of one version, write down what they tell one another: texts
- * and lists behind their length.
+ * Encodes the length-prefixed strings, lists and addresses that a sandbox's owner and its egress stub exchange. Both
+ * processes always run the same version.
  */
 final class EgressControlCodec {
     private EgressControlCodec() {}

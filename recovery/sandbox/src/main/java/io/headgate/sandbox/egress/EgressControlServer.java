@@ -16,8 +16,8 @@ import java.nio.channels.SocketChannel;
 import java.util.Locale;
 
 /**
- * The inner side of the way into a bubble: a socket in its folder, at which who opened the bubble asks for connections
- * and for what the sink has seen. {@link EgressControlClient} is the outer side.
+ * Serves the Unix socket in a sandbox's directory through which the owner opens connections into the sandbox and
+ * fetches the {@link EgressLog}. It runs inside the sandbox; {@link EgressControlClient} is its client.
  */
 final class EgressControlServer {
     private static final int CONNECT_MILLIS = 2_000;

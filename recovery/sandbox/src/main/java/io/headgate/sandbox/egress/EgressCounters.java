@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What the rules of {@link SandboxNetworkRules} have counted, by address and port. */
+/** Parses the nftables counters of {@link SandboxNetworkRules}'s rules, by destination address and port. */
 final class EgressCounters {
     /** As nft lists an element: {@code 192.0.2.9 . 8125 counter packets 1 bytes 31}. */
     private static final Pattern ELEMENT = Pattern.compile("([0-9a-f.:]+) \\. (\\d+) counter packets (\\d+)");

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Takes datagrams that would have left. How many there were the kernel has counted, for each address and port. */
+/**
+ * Receives the outbound UDP datagrams that were redirected to the egress stub. The counts per address and port come
+ * from the kernel.
+ */
 final class EgressDatagrams {
     private static final int MAX_DATAGRAM = 64 << 10;
     private static final int MAX_ADDRESSES = 10_000;

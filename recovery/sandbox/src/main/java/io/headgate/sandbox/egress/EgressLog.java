@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What a sink has seen until now.
+ * A snapshot of the outbound calls and DNS queries that the egress stub has recorded.
  *
  * @param silent the bubble's own addresses at which somebody has called and nothing listens
  * @param unlisted how many more there were than the sink keeps

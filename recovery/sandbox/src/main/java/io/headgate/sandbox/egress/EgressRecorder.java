@@ -6,7 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Keeps what the sink sees. Guarded by itself. */
+/** Records the calls and DNS queries that reach the egress stub. Guarded by this object's lock. */
 final class EgressRecorder {
     /** What an application that calls in a loop may have kept; people read some dozen. */
     private static final int MAX_CALLS = 10_000;

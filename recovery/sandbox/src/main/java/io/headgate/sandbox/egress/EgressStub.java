@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 
 /**
- * What stands at the edge of a bubble: a process inside that answers for the rest of the world. It ends with the
- * bubble.
+ * The main class of the process inside a sandbox that answers and records all outbound traffic in place of the outside
+ * world. It exits with the sandbox.
  */
 public final class EgressStub {
     private static final int BACKLOG = 1_024;

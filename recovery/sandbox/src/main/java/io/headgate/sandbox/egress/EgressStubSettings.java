@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What the sink has to know of {@link SandboxSettings}.
+ * The part of {@link SandboxSettings} that is passed to the egress stub's process.
  *
  * @param names with their addresses in the bubble
  * @param gone who is called there hears nothing

@@ -3,7 +3,7 @@ package io.headgate.sandbox.egress;
 import io.headgate.sandbox.model.SandboxSettings;
 
 /**
- * That somebody has asked for a name's address.
+ * A DNS query of a sandboxed application, as the egress stub recorded it.
  *
  * @param application who; as in {@link EgressCall}
  * @param name without the last dot, in lower case

@@ -2,7 +2,7 @@ package io.headgate.sandbox.egress;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** What somebody has sent, for people to read. */
+/** Formats the start of a captured payload as readable text, escaping binary data. */
 final class PayloadText {
     /** Of each call; the rest is read and forgotten. */
     static final int MAX_OCTETS = 1_000;

@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A line of {@code /proc/net/tcp} and its like.
+ * A socket, as listed in {@code /proc/net/tcp} and similar files.
  *
  * @param remote as the socket's owner sees it: what was called, not where the kernel has sent it
  * @param inode by which a process has it; {@code "0"} if none has

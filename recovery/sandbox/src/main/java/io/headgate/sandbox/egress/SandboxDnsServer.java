@@ -12,7 +12,10 @@ import java.net.Socket;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Answers DNS in the bubble: as its own resolver, and in place of every other that somebody asks. */
+/**
+ * Answers DNS queries inside a sandbox, both as its configured resolver and in place of any other resolver that an
+ * application contacts.
+ */
 final class SandboxDnsServer {
     private static final int MAX_MESSAGE = 4_096;
     private static final int PATIENCE_MILLIS = 10_000;

@@ -8,8 +8,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Which addresses names have in the bubble. A name that nobody has is given one of its own, out of a block that is kept
- * for tests (RFC 2544), so that a call tells by its address which name was meant. Guarded by itself.
+ * Maps host names to addresses inside a sandbox. Each unknown name is assigned its own address from the benchmarking
+ * range (RFC 2544), so that a connection's destination reveals the name. Guarded by this object's lock.
  */
 public final class SandboxNameTable {
     /** The bubble's resolver. */

@@ -10,8 +10,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The network of a bubble, as {@code ip} and {@code nft} are told. It has the loopback and nothing else. The kernel
- * takes every address for one of this machine, and the rules send what is for none of the bubble's own to the sink.
+ * Generates the {@code ip} commands and {@code nft} rules of a sandbox's network. Its only interface is loopback. The
+ * kernel treats every address as local, and the rules redirect traffic for addresses outside the sandbox to the egress
+ * stub.
  *
  * @param addresses the bubble's own, besides the loopback's
  * @param lostLoopback networks in 127.0.0.0/8 that belong to a lost site, as when all sites run on one machine

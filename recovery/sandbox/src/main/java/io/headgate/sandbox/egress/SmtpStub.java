@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The receiving side of SMTP (RFC 5321), as far as it takes to be given a mail: a line in, a reply out. It believes
- * every password and forgets it. Confined to one connection.
+ * The minimal server side of SMTP (RFC 5321) that accepts a message: one line in, one reply out. It accepts any
+ * password and does not store it. Confined to one connection.
  */
 final class SmtpStub {
     static final String GREETING = "220 sink ESMTP\r\n";

@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Who has opened a connection, and to whom, as {@code /proc} tells. An application is known by a variable of its
- * environment, which all that it starts inherit.
+ * Finds the application that opened a socket, and its original destination, in {@code /proc}. An application is
+ * identified by an environment variable that all its child processes inherit.
  */
 public final class SocketOwners {
     /** The variable that holds the application's name. */

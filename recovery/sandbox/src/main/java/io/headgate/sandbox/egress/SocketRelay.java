@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 
-/** Passes on what either side of two connections says to the other, and that it has no more to say. */
+/** Copies bytes in both directions between two connections, and propagates half-closes. */
 public final class SocketRelay {
     private static final int BUFFER_BYTES = 16 << 10;
 

@@ -12,7 +12,10 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
-/** By which certificate the sink is whoever it is taken for. Guarded by itself. */
+/**
+ * Issues the TLS certificates with which the egress stub impersonates any host that an application calls. Guarded by
+ * this object's lock.
+ */
 public final class StubCertificates {
     /** An application may have the wrong clock: that is a finding, and no reason to hear nothing of it. */
     private static final Duration LIFE = Duration.ofDays(365);

@@ -7,7 +7,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A question as resolvers ask it, and its answer (RFC 1035, section 4): octets in, octets out. Immutable. */
+/**
+ * Parses a DNS query to the sandbox's name server and encodes the response (RFC 1035, section 4). Sans-I/O; immutable.
+ */
 final class StubDnsQuery {
     static final int A = 1;
     static final int AAAA = 28;

@@ -4,7 +4,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
 
-/** By what it is seen that an application works. Asked again and again, inside the bubble. */
+/** The check that shows a sandboxed application to be ready. It is polled inside the sandbox. */
 public sealed interface ApplicationReadyCheck {
     /** It runs; nothing more is known. */
     record Runs() implements ApplicationReadyCheck {}

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * How a copy of an application is started. Its files are those of this machine, its own configuration too; what it
- * writes is gone with the bubble.
+ * Describes how to start a copy of an application in a sandbox. The copy sees this machine's files, including its own
+ * configuration; its writes are discarded with the sandbox.
  *
  * @param name by which findings and logs call it: letters, digits, {@code .}, {@code _} and {@code -}
  * @param command a program and its arguments; nobody expands them

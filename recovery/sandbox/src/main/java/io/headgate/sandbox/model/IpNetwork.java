@@ -4,7 +4,7 @@ import io.headgate.pki.AddressText;
 import java.net.InetAddress;
 
 /**
- * Addresses that belong together.
+ * An IPv4 or IPv6 network in CIDR form.
  *
  * @param address the first of them
  * @param length how many leading bits they share: {@code 32} or {@code 128} for a single one

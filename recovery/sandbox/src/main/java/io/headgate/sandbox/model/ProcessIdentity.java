@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * By what a process is known for ever: numbers are given again.
+ * Identifies a process by its PID and start time, because PIDs are reused.
  *
  * @param started in ticks since the machine did, as {@code /proc} has it
  */

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a bubble keeps its files. It is known by its name, which has the owner's process in it, and by the two
- * processes that are noted in it: who opened it, and who keeps it open.
+ * The directory that holds a sandbox's files. It is recognized by its name, which contains the owner's process, and by
+ * the two processes recorded in it: the one that opened the sandbox and the one that keeps it open.
  *
  * @param path the same inside and outside
  */

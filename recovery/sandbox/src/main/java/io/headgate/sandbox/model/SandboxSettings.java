@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The world that a bubble shows to what runs in it.
+ * Configures the environment inside a sandbox: host names, addresses, other sites, stubbed responses and shared
+ * directories.
  *
  * @param folder where each bubble makes a folder of its own; where {@code Sandbox.sweep} looks
  * @param names production's names with the addresses that they have in the bubble; {@code *.example.com} stands for all

@@ -1,7 +1,7 @@
 package io.headgate.sandbox.model;
 
 /**
- * What the sink says to an HTTP request that would have left. The first that fits answers.
+ * A canned response of the egress stub to outbound HTTP requests for a host and path prefix. The first match is used.
  *
  * @param host of the request, such as {@code api.payments.example}; {@code *} for every one
  * @param path that the request's begins with; {@code /} for every one

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A user of this machine, as {@code /etc/passwd} has it. */
+/** A user account of this machine, read from {@code /etc/passwd}. */
 public record UnixAccount(String name, int uid, int gid, String home) {
     private static final Path PASSWD = Path.of("/etc/passwd");
     private static final int FIELDS = 7;

@@ -52,8 +52,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands that look at the shared configuration and change it, over HTTP: {@code /v1/apply} is {@code headgate
- * apply}. Each request asks the store by a connection of its own. Any thread.
+ * The admin routes that read and change the shared configuration; {@code /v1/apply} corresponds to {@code headgate
+ * apply}. Each request opens its own connection to the store. Thread-safe.
  */
 public final class ConfigApi implements NodeComponent {
     /** How long the store may take for one answer. */

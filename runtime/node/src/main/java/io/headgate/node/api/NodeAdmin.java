@@ -51,8 +51,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's admin endpoint: health, readiness, status, metrics and events, and the routes of all other components. One
- * thread at a time changes its state; the admin server's threads read it.
+ * Serves a node's status, metrics, health and event routes on the admin endpoint. Only the node's control thread calls
+ * methods that change state; the admin server's threads read {@link #state}, the event log and the data plane's
+ * counters.
  */
 public final class NodeAdmin implements NodeComponent, AdminEndpoint {
     private static final Type EVENTS = OpenApi.listOf(OpenApi.rowOf(() -> EventRow.RELATION));

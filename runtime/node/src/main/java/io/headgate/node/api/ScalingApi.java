@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/** Sizes of pools that people want for a while, over HTTP. Any thread. */
+/** The admin routes that set and release manual overrides of pool sizes. Thread-safe. */
 public final class ScalingApi {
     public static final String SET = "/v1/scale";
     public static final String RELEASE = "/v1/scale/release";

@@ -15,9 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The member of the store that a node is. When it cannot go on it ends, and the node serves on with the other members:
- * it is started again with the whole process only, since what a disk that failed once says afterwards is not to be
- * believed. Any thread may ask how it is.
+ * The store member embedded in a node. If it fails, it stops and the node keeps serving with the other members. Only a
+ * process restart starts it again, because a disk that has failed once cannot be trusted. Any thread may read its
+ * status.
  */
 public final class EmbeddedMember implements AutoCloseable {
     private final MemberConfig its;

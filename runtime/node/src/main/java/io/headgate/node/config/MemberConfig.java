@@ -18,7 +18,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The member of the store that a node is, besides whatever else it is.
+ * The {@code member} section of a node's file: the settings of its embedded store member.
  *
  * @param client where it serves clients
  * @param peer where it listens for other members

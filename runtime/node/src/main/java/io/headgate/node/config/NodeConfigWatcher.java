@@ -14,9 +14,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A node's own file while the node runs. Its admin endpoint, access log and addresses are taken over when it changes.
- * Who the node is, where its store is and what member it is hold from the start to the end, and whoever changes them is
- * told. Confined to one thread at a time.
+ * Watches a node's local file and reloads its admin endpoint, access log and addresses. The node's identity, store and
+ * membership are fixed for the life of the process; changing them logs a warning. Confined to one thread at a time.
  */
 public final class NodeConfigWatcher {
     private final Path file;

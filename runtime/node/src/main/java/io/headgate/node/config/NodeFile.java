@@ -45,8 +45,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file of a node that takes its configuration from a store, or keeps that store with others, or both: what cannot
- * be agreed on, since it differs from node to node.
+ * The local configuration file of a node that follows a store, is a member of one, or both. It holds the settings that
+ * differ from node to node.
  *
  * @param name of the node; no two that run have the same
  * @param site where it is; null: its configuration has no sites

@@ -27,10 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The secret of persistence cookies as a file of the node's data folder, so that clients find their endpoints again
- * after a restart. Made at random when it is first wanted and not there; refused when others might have read it, for
- * they could write cookies. Once it was changed, those before it stand in a file beside it. Confined to one thread, but
- * for what {@link #secrets} gives.
+ * Stores the secret of persistence cookies in the node's data directory, so that sticky sessions survive a restart. The
+ * secret is generated on first use. A file that other users can read is rejected, because they could forge cookies.
+ * After a rotation, earlier secrets are kept in a second file. Confined to one thread, except for the result of {@link
+ * #secrets}.
  */
 public final class SecretFile implements PersistenceSecretSource {
     private static final Logger LOG = LoggerFactory.getLogger(SecretFile.class);

@@ -30,7 +30,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Says how DNS answers come about, from a configuration and the states of its sites. Immutable.
+ * Explains how a DNS response follows from a configuration and the health of its sites. Immutable.
  *
  * @param states what answers go by
  * @param views what the endpoints of hosts at their sites say

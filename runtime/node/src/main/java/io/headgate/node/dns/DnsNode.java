@@ -63,8 +63,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's authoritative DNS: the server, and a thread that hears how endpoints stand and tells the server which sites
- * are up. Whoever configures and closes it is one thread; any thread may ask how things stand.
+ * A node's authoritative DNS service: the server, and a thread that follows endpoint health and updates which sites are
+ * up. One thread configures and closes it; any thread may read its status.
  *
  * <p>Nothing runs before the first configuration with {@code dns} in it.
  */

@@ -15,7 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The pages {@code /dns/explain} and {@code /dns/map}, and the same from a file. Stateless. */
+/**
+ * Produces the reports of {@code /dns/explain} and {@code /dns/map}, for a running node or a configuration file.
+ * Stateless.
+ */
 public final class DnsReports {
     /** What a page has room for; a map of a whole internet has more, and is looked at by its file. */
     static final int MAX_NETWORKS = 100_000;

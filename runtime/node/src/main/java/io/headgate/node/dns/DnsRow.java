@@ -31,7 +31,7 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** What DNS is served, and how it stands. */
+/** The status row of the DNS server: its addresses, zones, site health and counters. */
 public record DnsRow(Configuration frontDoor, DnsConfig config, DnsNode.Report report) {
     /** An address that answers. */
     private record Bound(String bind, DnsListenerStats counted) {}

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Collects how far away this node's clients are, and writes it to a file every minute, from which maps are made. What
- * was in the file before is where it goes on from. Called by event loops; configured and closed by one thread.
+ * Collects the round-trip times of this node's clients and writes them to a file every minute, as input for network
+ * maps. It resumes from the file's previous contents. Event loops call it; one thread configures and closes it.
  */
 public final class RoundTripRecorder implements RoundTripObserver, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RoundTripRecorder.class);

@@ -18,7 +18,8 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides at which sites a host is up, for DNS to send clients there. Sans-I/O; confined to one thread.
+ * Decides from endpoint health at which sites a host is up, so that DNS sends clients there. Sans-I/O; confined to one
+ * thread.
  *
  * <p>A host is up at a site unless one of its pools that has endpoints there has only dead ones: then part of what
  * clients want would come from elsewhere or not at all. A pool with no endpoint at the site does not matter, since it

@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The listeners that the kernel forwards, kept equal to the configuration and to how endpoints stand. Confined to one
- * thread at a time, but for {@link #report}.
+ * Keeps the nftables rules of kernel-forwarded listeners in sync with the configuration and endpoint health. Confined
+ * to one thread at a time, except for {@link #report}.
  */
 @SuppressWarnings("ReferenceEquality") // a configuration that has changed is another one
 public final class KernelListeners implements NodeComponent {

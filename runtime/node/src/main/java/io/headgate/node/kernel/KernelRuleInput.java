@@ -17,7 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the kernel's rules for one listener are made of. Immutable, but for the addresses of endpoints' names.
+ * The input from which one listener's nftables rules are generated. Immutable, except for the resolved addresses of
+ * endpoints.
  *
  * <p>The kernel gets one address for each endpoint: of a name's addresses the one that it has, as long as the name
  * does, otherwise the first that it can send the listener's packets to. An endpoint whose name has none is left out.

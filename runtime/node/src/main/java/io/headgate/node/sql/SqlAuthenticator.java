@@ -21,9 +21,9 @@ import javax.naming.ldap.LdapName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may ask by SQL: those of {@code admin.tokens}, whose name is the user and whose token is the password, and
- * whoever shows a certificate of {@code client-ca} for the user. Where there is neither, whoever reaches loopback may
- * look, as at the admin endpoint. Any thread.
+ * Authenticates SQL clients by an entry of {@code admin.tokens}, with its name as the user and its token as the
+ * password, or by a certificate for the user from {@code client-ca}. If neither is configured, loopback clients get
+ * read access, as on the admin endpoint. Thread-safe.
  */
 final class SqlAuthenticator implements PgAuthenticator {
     private final Supplier<SqlEngine> engine;

@@ -36,8 +36,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a node answers clients of PostgreSQL, which may be another place from one configuration to the next. Confined
- * to one thread at a time, except for {@link #report} and {@link #cancel}.
+ * A node's PostgreSQL protocol listener, rebound when a new configuration changes its address. Confined to one thread
+ * at a time, except for {@link #report}.
  */
 public final class SqlListener implements NodeComponent {
     private static final int BACKLOG = 100;

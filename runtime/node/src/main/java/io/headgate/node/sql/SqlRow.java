@@ -8,7 +8,7 @@ import static io.headgate.telemetry.StatusColumn.text;
 
 import io.headgate.telemetry.Relation;
 
-/** Where a node answers clients of PostgreSQL, and what they have asked since that began. */
+/** The status row of a node's SQL listener: its address and counters. */
 public record SqlRow(String bind, boolean isTls, long clients, long statements, long refused, long rows) {
     public static final Relation<SqlRow> RELATION = Relation.<SqlRow>of("sql")
             .with(

@@ -37,7 +37,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An endpoint of a pool. Each worker chooses by itself, so each may have ejected it or not.
+ * The status row of one endpoint of a pool. Each worker balances independently, so only some of them may have ejected
+ * it.
  *
  * @param views one for each worker; none: it is no longer configured, and its last connections end
  * @param isChecked whether there are active checks

@@ -14,7 +14,6 @@ import static io.headgate.telemetry.StatusColumn.time;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.read.BoundAddresses;
-import io.headgate.node.kernel.KernelEndpointRow;
 import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.DropReason;
 import io.headgate.proxy.stats.ListenerStats;
@@ -32,8 +31,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A listener of the data plane, and what was counted there. Those that the kernel forwards are {@link
- * KernelEndpointRow}, those that answer proxies elsewhere {@code RateLimitListenerRow}.
+ * The status row of a proxy listener, with its counters. Kernel-forwarded listeners and rate limit service listeners
+ * have their own row types.
  *
  * @param config null: it is no longer configured, and its last connections end
  */

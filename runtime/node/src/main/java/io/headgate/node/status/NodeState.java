@@ -8,7 +8,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a node has come, as of the last thing it did. Immutable.
+ * A snapshot of a node's lifecycle phase and active configuration. Immutable.
  *
  * @param inForce null until the first configuration is
  * @param rejected the last refusal, if it is newer than what is in force

@@ -46,9 +46,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node at one moment, and all that it shows of itself: {@link #RELATION} is {@code /status}, {@code headgate status}
- * and {@code /metrics}. Counters count from the start of the process, or from when their object was first configured.
- * What a column shows is looked up when somebody asks for it.
+ * A snapshot of everything that a node reports: {@link #RELATION} defines {@code /status}, {@code headgate status} and
+ * {@code /metrics}. Counters start with the process, or when their object was first configured. Column values are read
+ * on request.
  *
  * @param started when the process began to serve
  * @param file the configuration file

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pool, as it is configured and as each worker sees it.
+ * The status row of a pool: its configuration and each worker's view of it.
  *
  * @param config null: it is no longer configured, and its last connections end
  */

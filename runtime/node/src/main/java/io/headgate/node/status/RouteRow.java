@@ -29,7 +29,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A route of a host, and what was counted for it. */
+/** The status row of one route of a host, with its counters. */
 record RouteRow(String host, RouteConfig config, RouteStats counted) {
     private static final RouteStats NOTHING = new RouteStats();
     private static final double[] BOUNDS_SECONDS = RouteStats.bucketBoundsSeconds();

@@ -6,8 +6,8 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 
 /**
- * What goes before statements of SQL on a node: the event loops that serve clients. Not all that the process does, most
- * of which may be collecting and compiling for the statements themselves. Stateless.
+ * Measures the CPU time of the event loops that serve clients, to which SQL statements yield. It excludes the rest of
+ * the process, much of which may be garbage collection and compilation for the statements themselves. Stateless.
  */
 final class EventLoopLoad implements Precedence {
     private final ThreadMXBean times = ManagementFactory.getThreadMXBean();

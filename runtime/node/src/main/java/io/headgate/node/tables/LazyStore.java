@@ -22,7 +22,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store as a node asks it, which connects when it is needed: a node also answers while its store does not.
+ * A node's store client, which connects on first use so that the node can serve while the store is unavailable.
  *
  * <p>A node that is a member itself asks by a call, since what the member has is in this very heap. A query over many
  * rows would otherwise have each of them written down as a message and read again. While the member is not here,

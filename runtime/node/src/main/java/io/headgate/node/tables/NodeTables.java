@@ -52,7 +52,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node knows, as tables for SQL, and what it tells other nodes of that. {@link #all} is what an engine is given.
+ * Exposes a node's state as SQL tables and shares it with other nodes. {@link #all} returns the tables for the SQL
+ * engine.
  *
  * <p>The command's thread begins and ends it; any thread may ask. Nobody has tables before somebody asks: until then
  * there are counters, and a history that begins after ten seconds.

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all nodes have measured. Reports may come in any order, by any way, more than once: of each node the latest
- * counts, so {@link #merge} is commutative, associative and idempotent. Immutable.
+ * The merged round-trip time reports of all nodes. Reports may arrive in any order, by any path and more than once: the
+ * latest of each node counts, so {@link #merge} is commutative, associative and idempotent. Immutable.
  *
  * <h2>From samples to a table</h2>
  *

@@ -1,7 +1,7 @@
 package io.headgate.dns.map;
 
 /**
- * What a map is made for, beside short ways.
+ * The tuning parameters of {@link MapSolver}: how full sites may get and how much demand may move for lower latency.
  *
  * @param headroom the share of a site's capacity that maps fill, {@code 0.1..1}: the rest is for the loss of another
  *     site and for what was measured wrong

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Goes from one map towards the next: makes moves that cannot wait, and as many of the others as one map may make.
- * Confined to one thread.
+ * Limits how much demand moves between sites from one GeoDNS map to the next: makes all urgent moves, and as many of
+ * the others as the budget allows. Confined to one thread.
  *
  * <p>Networks without a site, because they are new or theirs is gone, are where the next map has them. Whatever stands
  * above a site's whole capacity then leaves, and so on: in the worst case the next map is there at once, and that one

@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * A map, and why it is so.
+ * The result of {@link MapSolver}: the sites assigned to each client network, with the reasons and the resulting load
+ * of each site.
  *
  * @param entries one for each network, in ascending order
  * @param sites what the map does to each site, in the order of the problem

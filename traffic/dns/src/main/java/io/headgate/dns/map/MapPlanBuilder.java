@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Tells in names and reasons what {@link MapSolver} decided in numbers. Positions are those in {@code usable}. */
+/**
+ * Turns the numeric result of {@link MapSolver} into a {@link MapPlan} with site names and the reason for each choice.
+ * Site indexes refer to {@code usable}.
+ */
 final class MapPlanBuilder {
     private final MapProblem problem;
     private final List<MapProblem.Network> networks;

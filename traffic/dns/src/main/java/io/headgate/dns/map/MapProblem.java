@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a {@link MapSolver} makes a map of. Demand, load and capacity have one unit, any that can be added: requests a
- * second, new connections a second.
+ * The input of {@link MapSolver}: sites with their capacity, client networks with their demand and latencies, and the
+ * previous map. Demand, load and capacity share one additive unit, such as requests or new connections per second.
  *
  * @param sites {@code 1..64}, in the order in which they are taken when there is nothing to choose by
  * @param networks the clients, {@code 0..131072} networks, each once

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Makes the next map of sites: for each network of clients the site that serves it and the one that will when that is
- * lost. A pure function; the same problem always has the same plan, in whatever order its networks stand.
+ * Computes the next GeoDNS map: for each client network, the site that serves it and the site that takes over if the
+ * first is lost. A pure function; the same problem always gives the same plan, whatever the order of its networks.
  *
  * <p>Source: the talk "Building a Billion User Load Balancer" (A. Lazur, P. Shuff; 2013 to 2016) describes
  * Cartographer, which turned latency, load, capacity and health into maps that DNS servers answered from. It does not

@@ -3,8 +3,9 @@ package io.headgate.dns.map;
 import java.util.Arrays;
 
 /**
- * Networks in ascending order of what moving them costs: a binary heap in two arrays. Of equal costs the lower network
- * comes first, so that the order does not depend on how the heap was filled. Confined to one thread.
+ * A priority queue of client networks, ordered by the cost of moving them to another site: a binary heap in two arrays.
+ * On equal costs the lower network comes first, so the order does not depend on how the heap was filled. Confined to
+ * one thread.
  */
 final class MoveQueue {
     private double[] costs = new double[8];

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each network a site, so that no site stands above its limit and the sum of demand times cost is as small as can
- * be. Confined to one thread.
+ * Assigns each client network to a site, so that no site exceeds its limit and the sum of demand times cost is minimal.
+ * Confined to one thread.
  *
  * <p>Source: minimum-cost flow by successive shortest paths with node prices (Ahuja, Magnanti, Orlin: Network Flows,
  * 1993, section 9.7), over the sites instead of the networks. The naive way, to give networks their sites one by one in

@@ -1,7 +1,8 @@
 package io.headgate.dns.map;
 
 /**
- * What is known of the clients of one network at one site, at some time.
+ * The measured round-trip time and connection count of one client network at one site, as averages that decay with
+ * time.
  *
  * @param weight measured round trips, each of which halves in a day
  * @param micros the geometric mean of the round trips

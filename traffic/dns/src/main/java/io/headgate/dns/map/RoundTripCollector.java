@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What one node learns from the connections of its clients: how long a round trip is from each network, and how many
- * come from there. Confined to one thread.
+ * Collects, from the connections of one node's clients, the round-trip time and the number of connections of each
+ * client network. Confined to one thread.
  *
  * <p>A sample counts for the client's /24 or /48 and for three wider networks around it, so that there is an answer
  * where samples are few: see {@link FleetRoundTrips}. What is kept of a network is a weight that halves with time and

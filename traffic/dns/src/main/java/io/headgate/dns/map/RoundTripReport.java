@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What one node knew at one time. As text it has a head and a line for each network:
+ * One node's measurements of the round-trip time to client networks at one moment. Its text form has a header and a
+ * line for each network:
  *
  * <pre>
  * headgate-round-trips 1 node1 east 1797555600

@@ -3,7 +3,7 @@ package io.headgate.dns.map;
 import java.util.Arrays;
 import java.util.BitSet;
 
-/** How much demand each site is to take. Stateless. */
+/** Computes how much client demand each site should take, from its capacity and existing load. Stateless. */
 final class SiteAllotment {
     private SiteAllotment() {}
 

@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One worker's UDP socket on one address, in batches and without a pipeline. Confined to the worker's event loop, which
- * waits for it by epoll, once it is registered.
+ * One DNS worker's UDP socket on one address, which receives and sends in batches without a Netty pipeline. Once
+ * registered, it is confined to the worker's event loop, which waits for it with epoll.
  */
 final class BatchedUdpSocket implements EpollIoHandle {
     /** For so long, and a little more, it answers before the loop looks after its other sockets and tasks. */

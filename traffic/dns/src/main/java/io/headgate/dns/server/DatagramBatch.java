@@ -13,8 +13,8 @@ import java.lang.invoke.MethodHandle;
 import java.nio.ByteOrder;
 
 /**
- * Datagrams in native memory, as recvmmsg(2) and sendmmsg(2) of a 64-bit Linux have them: one call receives many, one
- * sends many. Confined to one thread; nothing is allocated per datagram.
+ * A batch of UDP datagrams in native memory, laid out for recvmmsg(2) and sendmmsg(2) on 64-bit Linux, so that one
+ * system call receives or sends many. Confined to one thread; nothing is allocated per datagram.
  *
  * <p>Netty makes these calls too, but with an object, an address and two buffers for each datagram, which its pipeline
  * then carries.

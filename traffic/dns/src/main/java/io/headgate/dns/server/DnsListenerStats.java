@@ -2,7 +2,10 @@ package io.headgate.dns.server;
 
 import io.headgate.dns.QueryOutcome;
 
-/** What one worker counted on one address. Confined to that worker's event loop; totals are added up on it. */
+/**
+ * One worker's counters of DNS traffic on one listen address. Confined to that worker's event loop, which also adds
+ * them to the totals.
+ */
 public final class DnsListenerStats {
     final QueryOutcomeCounts udp = new QueryOutcomeCounts();
     final QueryOutcomeCounts tcp = new QueryOutcomeCounts();

@@ -27,7 +27,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * DNS on real sockets: event loops, a socket for each loop and address, and the snapshot that all answer from.
+ * The authoritative DNS server: owns the event loops, a socket for each loop and address, and the snapshot from which
+ * all of them answer.
  *
  * <p>Each worker answers datagrams from sockets of its own, among which the kernel divides clients (SO_REUSEPORT);
  * where that does not exist, one worker has them all. One more loop has every TCP connection. Loops share nothing but

@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * What a {@link DnsServer} serves, and where.
+ * The listen addresses, limits and zone data with which a {@link DnsServer} is configured.
  *
  * @param addresses each is bound for UDP and for TCP; none twice, none of them the wildcard: a response has to leave
  *     from the address that was asked, and a socket on the wildcard does not tell which one that was

@@ -23,8 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Gets the sockets of the addresses that DNS is served on: binds them, or takes over those of the process before.
- * Confined to the control thread.
+ * Binds the DNS server's UDP and TCP sockets, or inherits them from the previous process. Confined to the control
+ * thread.
  */
 final class DnsSockets {
     /** Asked of the kernel, which gives what it may: queries that wait while the loop is held up. */

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client's connection (RFC 7766): messages with two octets of length before each, any number of them under way.
- * Confined to the event loop of its {@link DnsTcpWorker}.
+ * One client's DNS-over-TCP connection (RFC 7766): messages with a two-octet length prefix, any number of them in
+ * flight. Confined to the event loop of its {@link DnsTcpWorker}.
  *
  * <p>Answers are given in the order of the queries. While the client does not read them, nothing more is read from it
  * and what has been read waits; so a connection costs at most {@link #MAX_HELD_OCTETS}, of which all connections

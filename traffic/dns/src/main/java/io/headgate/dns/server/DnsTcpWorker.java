@@ -19,9 +19,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts and bounds TCP connections, and answers their messages. Confined to its event loop. There is one for all
- * addresses: limits on connections are exact, and whoever floods TCP does not keep datagrams waiting. At a limit
- * another connection gives way to the new one.
+ * Accepts DNS-over-TCP connections, enforces their limits and answers their queries. Confined to its event loop. One
+ * worker serves all addresses, so connection limits are exact and a TCP flood does not delay UDP. At a limit, an
+ * existing connection is evicted for the new one.
  */
 final class DnsTcpWorker {
     /** How often connections are looked at whose client takes too long. */

@@ -5,7 +5,7 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.nio.NioIoHandler;
 
-/** How the kernel is asked for datagrams that have arrived. */
+/** The I/O mechanism by which the DNS server receives datagrams: epoll or NIO. */
 public enum DnsTransport {
     /** {@link #EPOLL} where it works, otherwise {@link #NIO}. */
     AUTO,

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers datagrams. Confined to its event loop, which owns one socket for each address; all of them share the {@link
- * DnsResponder}, so that a client's rate limit does not depend on the address it asks.
+ * Answers DNS queries over UDP. Confined to its event loop, which owns one socket for each address. The sockets share
+ * one {@link DnsResponder}, so a client's rate limit does not depend on the address that it queries.
  *
  * <p>Queries are answered as they are read, responses are sent when nothing more is there to be read: one system call
  * for many of both.

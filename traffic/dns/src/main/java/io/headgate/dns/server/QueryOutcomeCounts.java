@@ -2,7 +2,7 @@ package io.headgate.dns.server;
 
 import io.headgate.dns.QueryOutcome;
 
-/** How many messages had which outcome. Confined to one thread; counting allocates nothing. */
+/** Counts DNS messages by {@link QueryOutcome}. Confined to one thread; counting allocates nothing. */
 @SuppressWarnings("EnumOrdinal") // an array and no map, because something is counted for each query
 final class QueryOutcomeCounts {
     private final long[] counts = new long[QueryOutcome.values().length];

@@ -1,7 +1,8 @@
 package io.headgate.dns.server;
 
 /**
- * Tells by how fast queries come how to wait for the next ones. Confined to one thread.
+ * Decides from the query rate how a UDP worker waits for the next datagrams, for example whether it pauses to let a
+ * batch build up. Confined to one thread.
  *
  * <p>Sometimes it pays to let them gather before they are received, as network cards do with packets under load
  * (interrupt moderation).

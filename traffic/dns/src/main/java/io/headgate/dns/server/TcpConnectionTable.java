@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.SequencedSet;
 
 /**
- * Who is connected over TCP, and which connection gives way when there are as many as there may be. Confined to the
- * event loop of a {@link DnsTcpWorker}.
+ * Tracks the open DNS-over-TCP connections by client network, and chooses the one to evict at a connection limit.
+ * Confined to the event loop of a {@link DnsTcpWorker}.
  *
  * <p>First go connections that are idle: all that was asked over them is answered, and their clients open others when
  * they need them. Then go those whose clients have not asked yet, not wholly, or do not take their answers. Of each

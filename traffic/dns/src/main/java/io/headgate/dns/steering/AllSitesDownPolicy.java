@@ -1,6 +1,6 @@
 package io.headgate.dns.steering;
 
-/** What is answered for a host none of whose sites is up. */
+/** The DNS response for a host when none of its sites is up. */
 public enum AllSitesDownPolicy {
     /**
      * As if every site were up that is not drained, or every site if all are: more often the check is wrong than every

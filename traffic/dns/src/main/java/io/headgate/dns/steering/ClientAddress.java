@@ -4,7 +4,10 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** Where a query came from. Reusable, so that a receiver allocates nothing; confined to one thread. */
+/**
+ * The source IP address of a DNS query. Mutable and reused, so that receiving a query allocates nothing; confined to
+ * one thread.
+ */
 public final class ClientAddress {
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);

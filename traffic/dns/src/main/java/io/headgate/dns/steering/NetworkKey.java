@@ -5,8 +5,8 @@ import io.headgate.dns.wire.IpPrefix;
 import io.headgate.dns.wire.PrefixMasks;
 
 /**
- * A client's network in one number: the family and width above bit 48, below it the first 48 bits of the address. Never
- * 0. Stateless.
+ * Packs a client's IP network into one {@code long}: the family and prefix length above bit 48, and the first 48 bits
+ * of the address below it. A key is never 0. Stateless.
  */
 public final class NetworkKey {
     /** Networks that a client counts for, the narrowest first. */

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.function.ObjIntConsumer;
 
 /**
- * Finds the value of the longest prefix of an address, and for how wide a network around the address the value is the
- * same: the scope of RFC 7871. Immutable; read by any thread.
+ * A longest-prefix-match table for IP addresses. It also returns the widest network around an address that has the same
+ * value, which is the EDNS Client Subnet scope (RFC 7871). Immutable; read by any thread.
  *
  * <p>The idea: nested prefixes cut the address space into intervals, each with one value; neighbours of the same value
  * are joined. A lookup is a binary search among the starts of the intervals. The widest network around an address with

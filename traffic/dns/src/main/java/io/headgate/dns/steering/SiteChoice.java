@@ -12,8 +12,8 @@ import java.util.SequencedMap;
 import java.util.SequencedSet;
 
 /**
- * How the answer for a client comes about, for people: the same decisions as {@code SiteAnswers} have rendered ahead.
- * Immutable.
+ * An explanation for operators of which sites DNS returns to one client. It repeats the decisions that {@code
+ * SiteAnswers} has pre-rendered. Immutable.
  *
  * @param network everybody in it gets the same; {@code /0} if the client's address does not matter
  * @param order the host's sites, in the order in which they suit the client

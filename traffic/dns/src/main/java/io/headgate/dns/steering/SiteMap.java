@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.SequencedMap;
 
 /**
- * The order in which sites suit a client, by the longest prefix of its address. Compiled once and shared by all hosts
- * that use it. Immutable; read by any thread.
+ * A GeoDNS map: the preferred order of sites for a client, found by the longest prefix of its address. Compiled once
+ * and shared by all hosts that use it. Immutable; read by any thread.
  */
 public final class SiteMap {
     /** The index of the order for clients in no network. */

@@ -9,7 +9,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Which sites take no new clients. Hysteresis is the caller's: what stands here is answered at once.
+ * The sites to which DNS sends no new clients, because they are down or drained. The states apply at once; hysteresis
+ * is the caller's duty.
  *
  * <p>A site that is being emptied step by step is gone for a share of the clients: for those of the lowest numbers of
  * {@link #thousandthOf}, so that each of them leaves once.

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A name whose addresses depend on the client and on which sites are up: its A and AAAA records.
+ * A DNS name whose A and AAAA records depend on the client and on which sites are up.
  *
  * @param name may be a wildcard
  * @param ttlSeconds how long resolvers may keep an answer, {@code 0..2^31-1}; health and drains act within it

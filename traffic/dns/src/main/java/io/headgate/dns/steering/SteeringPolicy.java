@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 
-/** Which of a host's sites a client is sent to, out of those that are up. */
+/** The policy by which DNS chooses among a host's healthy sites for a client: failover, all, weighted or nearest. */
 public sealed interface SteeringPolicy {
     /** The host's sites, in the order of the configuration; each once, at least one. */
     List<String> sites();

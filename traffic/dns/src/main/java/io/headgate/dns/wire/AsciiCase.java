@@ -1,6 +1,6 @@
 package io.headgate.dns.wire;
 
-/** Case of ASCII letters in octets (RFC 4343). Stateless. */
+/** Case-insensitive handling of ASCII letters in DNS names and zone files (RFC 4343). Stateless. */
 public final class AsciiCase {
     private static final byte[] LOWER_CASE = new byte[256];
 

@@ -1,6 +1,9 @@
 package io.headgate.dns.wire;
 
-/** Pointers of message compression (RFC 1035, section 4.1.4) set in what has been written. Stateless. */
+/**
+ * Sets the name compression pointers (RFC 1035, section 4.1.4) in a DNS message that has already been written.
+ * Stateless.
+ */
 public final class CompressionPointers {
     /** Owner, type, class and time to live, before the length of the data. */
     private static final int BEFORE_LENGTH = 10;

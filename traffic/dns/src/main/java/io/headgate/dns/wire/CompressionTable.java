@@ -3,7 +3,8 @@ package io.headgate.dns.wire;
 import java.util.Arrays;
 
 /**
- * Where names stand in a template, so that others can point to them (RFC 1035, section 4.1.4). Confined to one thread.
+ * The offsets of the domain names already written to a template, to which compression pointers can refer (RFC 1035,
+ * section 4.1.4). Confined to one thread.
  */
 public final class CompressionTable {
     public static final int NONE = -1;

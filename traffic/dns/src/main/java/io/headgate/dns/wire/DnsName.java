@@ -5,8 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An absolute domain name of at most 255 octets, in labels of at most 63 (RFC 1035, section 3.1). It keeps the case it
- * was written in; comparison ignores the case of ASCII letters (RFC 4343). Immutable.
+ * An absolute domain name of at most 255 octets, in labels of at most 63 (RFC 1035, section 3.1). It preserves the case
+ * it was written in; comparison ignores the case of ASCII letters (RFC 4343). Immutable.
  *
  * <p>The order is the canonical one of RFC 4034, section 6.1: by labels from the right, so that a name comes right
  * before all that is below it.

@@ -1,7 +1,7 @@
 package io.headgate.dns.wire;
 
 /**
- * The hash of names, in lower case and from their end, so that one pass over a name gives the hash of each of its
+ * Hashes domain names in lower case and from their end, so that one pass over a name gives the hash of each of its
  * suffixes.
  *
  * <p>It is not keyed: what is in a table is the operator's. A stranger who looks for collisions finds at most the

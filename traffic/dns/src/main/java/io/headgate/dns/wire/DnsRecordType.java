@@ -13,7 +13,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The common record types. Zone files also name those of {@link UncommonRecordType}; the rest go by their number. */
+/**
+ * The common DNS record types. Zone files may also name those of {@link UncommonRecordType}; all others are identified
+ * by number.
+ */
 public enum DnsRecordType {
     /** An IPv4 address. */
     A(1, new RdataField("address", Form.IPV4)),

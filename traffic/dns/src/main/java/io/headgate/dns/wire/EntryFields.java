@@ -4,8 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The fields of one entry of a zone file, or of one record's data: without quotes and blanks around them, escapes as
- * they were written. All stand in one array, which the next entry uses again. Confined to one thread.
+ * The text fields of one zone file entry or of one record's data, without surrounding quotes and blanks, and with
+ * escapes as written. They share one array, which the next entry reuses. Confined to one thread.
  */
 public final class EntryFields {
     /** Data have at most 65,535 octets, each written with at most four characters; there are blanks between them. */

@@ -1,6 +1,6 @@
 package io.headgate.dns.wire;
 
-/** Why a query is not answered, in the words of RFC 8914, for whoever looks into it. Immutable. */
+/** An Extended DNS Error (RFC 8914): the EDNS option that explains why a query was not answered. Immutable. */
 public final class ExtendedDnsError {
     /** None of a host's sites is up. */
     public static final ExtendedDnsError NO_SITE = new ExtendedDnsError(0, "no site is up");

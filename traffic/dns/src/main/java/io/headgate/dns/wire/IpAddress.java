@@ -3,7 +3,7 @@ package io.headgate.dns.wire;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** An IP address as numbers. Immutable. */
+/** An IPv4 or IPv6 address in numeric form. Immutable. */
 public sealed interface IpAddress {
     /** The type of the records that have such an address. */
     DnsRecordType type();

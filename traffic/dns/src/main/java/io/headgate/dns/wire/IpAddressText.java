@@ -2,7 +2,7 @@ package io.headgate.dns.wire;
 
 import java.util.Arrays;
 
-/** Addresses as text. Stateless. */
+/** Parses and formats IPv4 and IPv6 addresses. Stateless. */
 final class IpAddressText {
     private static final int GROUPS = 8;
     private static final int V6_OCTETS = 16;

@@ -3,8 +3,8 @@ package io.headgate.dns.wire;
 import java.util.Comparator;
 
 /**
- * A network: an address whose bits after the first {@code length} are zero. IPv4 comes before IPv6, then lower
- * addresses, then wider networks.
+ * An IP network in CIDR form: an address whose bits after the first {@code length} are zero. IPv4 sorts before IPv6,
+ * then lower addresses first, then wider networks.
  *
  * @param address the first address
  * @param length {@code 0..32} for IPv4, {@code 0..128} for IPv6

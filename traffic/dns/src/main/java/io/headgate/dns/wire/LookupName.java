@@ -3,8 +3,8 @@ package io.headgate.dns.wire;
 import java.util.Arrays;
 
 /**
- * A name being looked up: its octets in lower case, where its labels begin, and the hash of each suffix. Reusable and
- * without allocation after construction; confined to one thread.
+ * A domain name prepared for lookup in a zone: its octets in lower case, the offsets of its labels, and the hash of
+ * each suffix. Reusable and allocation-free after construction; confined to one thread.
  */
 public final class LookupName {
     private static final int MAX_LABELS = 127;

@@ -1,6 +1,6 @@
 package io.headgate.dns.wire;
 
-/** Parts of addresses before and after a prefix. Stateless. */
+/** Bit masks for the part of an IPv4 or IPv6 address that follows a prefix. Stateless. */
 public final class PrefixMasks {
     private PrefixMasks() {}
 

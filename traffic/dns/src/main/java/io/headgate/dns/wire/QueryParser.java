@@ -1,9 +1,9 @@
 package io.headgate.dns.wire;
 
 /**
- * Reads a query (RFC 1035, section 4.1) with its EDNS options (RFC 6891). Reusable and without allocation after
- * construction; confined to one thread. What was read has meaning until the next {@link #read}, and only as far as the
- * verdict says.
+ * Parses a DNS query (RFC 1035, section 4.1) with its EDNS options (RFC 6891). Reusable and allocation-free after
+ * construction; confined to one thread. The parsed fields are valid until the next {@link #read}, and only as far as
+ * the verdict indicates.
  *
  * <p>Nothing is followed: a pointer ends a name that is skipped, and the name asked for must not have one, so there is
  * nothing to loop in. The work is bounded by the octets of the message: each record takes at least {@link

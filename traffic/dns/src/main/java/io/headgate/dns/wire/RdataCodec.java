@@ -3,7 +3,7 @@ package io.headgate.dns.wire;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The data of records as messages have them, but that names are whole. Stateless. */
+/** Encodes, decodes and validates DNS record data (RDATA) in wire format, with uncompressed names. Stateless. */
 public final class RdataCodec {
     private RdataCodec() {}
 

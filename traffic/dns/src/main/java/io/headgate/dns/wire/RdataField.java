@@ -1,7 +1,7 @@
 package io.headgate.dns.wire;
 
 /**
- * A field of a record's data.
+ * The name and format of one field of a DNS record's data (RDATA).
  *
  * @param name what errors call it
  * @param form how it is written, and how it stands in messages

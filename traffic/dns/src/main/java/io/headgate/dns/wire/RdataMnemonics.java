@@ -4,7 +4,7 @@ import static java.util.Map.entry;
 
 import java.util.Map;
 
-/** The words that zone files may have in place of numbers in record data, in upper case. */
+/** The upper-case mnemonics that zone files may use in place of numbers in record data. */
 final class RdataMnemonics {
     /** DNSSEC algorithms (RFC 4034, appendix A.1, and IANA's registry). */
     static final Map<String, Integer> ALGORITHMS = Map.ofEntries(

@@ -10,9 +10,8 @@ import java.util.StringJoiner;
 import java.util.function.Function;
 
 /**
- * Turns the data of records as people write them (RFC 1035, section 5.1; RFC 3597, section 5; RFC 9460, section 2.1)
- * into the octets of messages: the one reader for zone files and for whatever else has records in it. Confined to one
- * thread.
+ * Parses DNS record data from presentation format (RFC 1035, section 5.1; RFC 3597, section 5; RFC 9460, section 2.1)
+ * into wire format. Zone files and all other sources of records use this one parser. Confined to one thread.
  */
 public final class RdataParser {
     /** What stands before data in hexadecimal digits, whatever their type. */

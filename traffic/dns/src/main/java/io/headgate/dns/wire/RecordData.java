@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The data of a record, by type. What is constructed is valid. Names are absolute.
+ * The data (RDATA) of a DNS record, with one implementation per type. Constructors reject invalid data. Names are
+ * absolute.
  */
 public sealed interface RecordData {
     /** The most octets a character string holds (RFC 1035, section 3.3). */

@@ -4,7 +4,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** The words for types, those without a name in {@link DnsRecordType} too. Stateless. */
+/**
+ * Maps the names of DNS record types to their codes, including types that {@link DnsRecordType} does not list.
+ * Stateless.
+ */
 public final class RecordTypeNames {
     /** What signs a zone. Headgate neither signs nor serves signatures, and half of them would be worse than none. */
     private static final Map<String, Integer> SIGNING = Map.ofEntries(

@@ -1,7 +1,7 @@
 package io.headgate.dns.wire;
 
 /**
- * A record of class IN.
+ * A DNS resource record of class IN.
  *
  * @param owner whose it is; {@code *} as its first label makes a wildcard (RFC 4592)
  * @param ttlSeconds how long resolvers may keep it, {@code 0..2^31-1}

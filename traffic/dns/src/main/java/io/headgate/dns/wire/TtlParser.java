@@ -1,6 +1,8 @@
 package io.headgate.dns.wire;
 
-/** Times as zone files have them: seconds, or numbers with their units, such as {@code 1h30m}. Stateless. */
+/**
+ * Parses TTLs and other time values of zone files: seconds, or numbers with units, such as {@code 1h30m}. Stateless.
+ */
 public final class TtlParser {
     /** Times are unsigned numbers of 32 bits. */
     static final long MAX = 0xFFFF_FFFFL;

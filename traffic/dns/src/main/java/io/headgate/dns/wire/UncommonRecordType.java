@@ -13,9 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registered types that zone files name, but that have no key in the configuration and no effect on how a query is
- * answered. {@link DnsRecordType} counts them as {@link DnsRecordType#OTHER}, so their data in the generic form of RFC
- * 3597 are served unchecked.
+ * The registered DNS record types that zone files may name, but that have no key in the configuration and no effect on
+ * how a query is answered. {@link DnsRecordType} counts them as {@link DnsRecordType#OTHER}, so their data in the
+ * generic form of RFC 3597 is served unchecked.
  */
 public enum UncommonRecordType {
     MB(7, domain("host")),

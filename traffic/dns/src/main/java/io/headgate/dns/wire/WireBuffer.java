@@ -2,7 +2,7 @@ package io.headgate.dns.wire;
 
 import java.util.Arrays;
 
-/** An array that grows, written in network byte order. Not for the hot path; confined to one thread. */
+/** A growable byte array for writing DNS data in network byte order. Not for the hot path; confined to one thread. */
 public final class WireBuffer {
     /** The longest array that every virtual machine makes. */
     private static final int MAX_OCTETS = Integer.MAX_VALUE - 8;

@@ -5,8 +5,8 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Divides text into entries and their fields (RFC 1035, section 5.1): a line, or several where there are parentheses.
- * Confined to one thread.
+ * Splits zone file text into entries and their fields (RFC 1035, section 5.1). An entry is one line, or several within
+ * parentheses. Confined to one thread.
  */
 public final class ZoneFileScanner {
     private static final int END = -1;

@@ -11,7 +11,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renders records ahead, so that an answer is a copy and a few pointers set. Confined to one thread.
+ * Pre-renders DNS records into wire-format templates, so that answering only copies octets and sets a few compression
+ * pointers. Confined to one thread.
  *
  * <p>Where a template will stand in a message is not known, but three things are: where the owner's name is (usually
  * the question), that the zone's apex is the end of the question, and where names within the template are. So:

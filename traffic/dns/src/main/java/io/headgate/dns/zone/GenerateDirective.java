@@ -6,9 +6,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The numbers for which {@code $GENERATE} makes a record, and how they are put into its fields: {@code $} is the
- * number, {@code ${OFFSET,WIDTH,BASE}} the sum of both with zeros in front, and {@code $$} or {@code \$} stands for
- * itself.
+ * The range of numbers of a zone file's {@code $GENERATE} directive, and their substitution into the fields of each
+ * record: {@code $} is the number, {@code ${OFFSET,WIDTH,BASE}} is the number plus the offset, padded with zeros, and
+ * {@code $$} or {@code \$} is a literal dollar sign.
  *
  * @param to not below {@code from}
  * @param step at least 1

@@ -4,7 +4,7 @@ import io.headgate.dns.wire.DnsName;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Records do not make a zone. Says everything that is wrong, each with its place and what is accepted. */
+/** Thrown when records do not form a valid DNS zone. Lists every problem with its position and what is accepted. */
 public final class InvalidZoneException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 

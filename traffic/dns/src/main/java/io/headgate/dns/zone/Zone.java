@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.function.IntConsumer;
 
 /**
- * A zone, compiled: every name with its answers rendered ahead, and the names between (empty non-terminals, RFC 4592,
- * section 2.2.2). Immutable; read by any thread. Made on a control thread.
+ * A compiled DNS zone: every name with its pre-rendered answers, including empty non-terminals (RFC 4592, section
+ * 2.2.2). Immutable; built on a control thread and read by any thread.
  *
  * <h2>How it is kept</h2>
  *

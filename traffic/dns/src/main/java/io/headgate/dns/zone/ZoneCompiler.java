@@ -13,7 +13,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a draft and lays it out as {@link Zone} describes. Confined to one thread, used once.
+ * Validates a {@link ZoneDraft} and compiles it into the memory layout that {@link Zone} describes. Confined to one
+ * thread; used once.
  *
  * <p>Records of a zone file are taken as other name servers take them: what is there twice counts once, what a
  * delegation or a DNAME hides is left out, and a set has the time to live of its first record. Records without a file

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.function.IntUnaryOperator;
 
 /**
- * The names and records of a zone before they are compiled. All stand in two arrays: an object for each would take
- * several times the memory of the zone itself, and most of the time it takes to read one. Confined to one thread.
+ * The names and records of a DNS zone before compilation. They are packed into two arrays, because an object for each
+ * would take several times the memory of the zone and most of the time of reading it. Confined to one thread.
  *
  * <p>A name, numbers in network order; {@link #NONE} is no name:
  *

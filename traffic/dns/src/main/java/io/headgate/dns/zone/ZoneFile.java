@@ -9,8 +9,8 @@ import java.io.InputStream;
 import java.util.List;
 
 /**
- * Zone files, also called master files: RFC 1035, section 5, with {@code $TTL} (RFC 2308), {@code $GENERATE}, times
- * with units, and records by number (RFC 3597).
+ * Loads a zone from a zone file, also called a master file: RFC 1035, section 5, with {@code $TTL} (RFC 2308), {@code
+ * $GENERATE}, times with units, and record types by number (RFC 3597).
  *
  * <p>Where the standards leave something open, files mean what they mean to BIND: records outside the zone are left out
  * with a warning, and a record without a time to live has that of {@code $TTL}, or else of the record before it, or

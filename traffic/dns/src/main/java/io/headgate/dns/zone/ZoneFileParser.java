@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a zone file and those that it includes into a draft: from octets to octets, without an object for a name or a
- * record. Confined to one thread, used once.
+ * Parses a zone file and the files that it includes into a {@link ZoneDraft}, without allocating an object per name or
+ * record. Confined to one thread; used once.
  */
 final class ZoneFileParser {
     /**

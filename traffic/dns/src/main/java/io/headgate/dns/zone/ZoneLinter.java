@@ -14,8 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds records that lead nowhere, in zones that are valid: nobody can have meant them, and nothing but a client would
- * notice.
+ * Finds records in valid DNS zones whose targets do not resolve. Such records are almost certainly mistakes, and only a
+ * client would notice them.
  *
  * <p>What is looked at are the records as clients get them, so it does not matter what a zone was read from. What is in
  * none of the zones is taken to be there. Linear in the names of a zone. Confined to one thread.

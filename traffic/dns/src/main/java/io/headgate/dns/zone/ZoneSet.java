@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The zones of a server. A name belongs to the zone with the longest apex that it is within. Immutable; read by any
- * thread. Changing one zone costs a new set, not the compilation of the others.
+ * The zones of a DNS server. A name belongs to the zone with the longest apex that contains it. Immutable; read by any
+ * thread. Changing one zone creates a new set without recompiling the others.
  */
 public final class ZoneSet {
     public static final int NONE = -1;

@@ -1,6 +1,6 @@
 package io.headgate.proxy.accesslog;
 
-/** Where the lines of the access log go; docs/access-log.md says what is in them. */
+/** Receives batches of rendered access log lines. docs/access-log.md describes their fields. */
 @FunctionalInterface
 public interface AccessLog {
     /**

@@ -16,8 +16,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One worker's part of the access log: renders lines and hands them on in batches. Confined to that worker's event
- * loop.
+ * Renders one worker's access log lines as JSON and passes them to the {@link AccessLog} in batches. Confined to that
+ * worker's event loop.
  *
  * <p>The half that is about the request is rendered when its head has been read, because the head's bytes do not
  * outlive the call; the rest when the exchange is over.

@@ -5,7 +5,7 @@ import io.headgate.proxy.route.Route;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that is over.
+ * The summary of a completed HTTP request, as reported to an {@link ExchangeObserver}.
  *
  * @param client 4 or 16 bytes: who asked, or whom a trusted proxy spoke for; never changed
  * @param route null: none was found

@@ -1,8 +1,8 @@
 package io.headgate.proxy.accesslog;
 
 /**
- * Hears of every request that was refused or failed, and of one of the others each second. Each event loop has its own
- * and calls it there: it must not block, nor throw.
+ * Is notified of every rejected or failed request, and of one successful request per second. Each event loop has its
+ * own instance and calls it on that loop, so it must not block or throw.
  */
 @FunctionalInterface
 public interface ExchangeObserver {

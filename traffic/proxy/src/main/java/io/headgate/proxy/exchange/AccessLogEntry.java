@@ -12,8 +12,8 @@ import io.headgate.proxy.worker.DownstreamConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the access log will say of one {@link Exchange} after the other. What is about the request is rendered while its
- * head is there. Confined to one event loop.
+ * Collects the access log line of the current {@link Exchange}, and is reused for the next. The request fields are
+ * rendered while the request head is still available. Confined to one event loop.
  */
 final class AccessLogEntry {
     private final ByteSink beginning = new ByteSink(512);

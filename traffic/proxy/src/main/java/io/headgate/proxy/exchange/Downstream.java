@@ -8,8 +8,7 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's side of one {@link Exchange}: an HTTP/1 connection, or a stream of an HTTP/2 one. Confined to its event
- * loop.
+ * The client side of one {@link Exchange}: an HTTP/1 connection or an HTTP/2 stream. Confined to its event loop.
  *
  * <p>The exchange calls, in this order: any number of {@link #informational}, then either {@link #local}, or {@link
  * #head} and, unless that said {@code end}, any number of {@link #data} and one {@link #end}. {@link #abort} may come

@@ -17,16 +17,15 @@ import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.upstream.ClientBindings;
 import io.headgate.proxy.upstream.ConnectionPool;
 import io.headgate.proxy.upstream.Pool;
-import io.headgate.proxy.upstream.UpstreamCallback;
 import io.headgate.proxy.upstream.WorkerPool;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.ProxyWorker;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints that one {@link UpstreamCallback} uses, one for each try. The pool's balancer picks them, or the
- * client's binding or cookie does; the balancer and the endpoint's counters hear how each try has ended. Confined to
- * one event loop.
+ * Selects the endpoint for each attempt of one request, by the pool's load balancer, the client's connection binding or
+ * its session cookie. Reports each attempt's result to the balancer and the endpoint's counters. Confined to one event
+ * loop.
  *
  * <p>Each request takes a {@link #clear}, a {@link #begin}, and for each try a {@link #next} that gives an endpoint and
  * one {@link #end}.

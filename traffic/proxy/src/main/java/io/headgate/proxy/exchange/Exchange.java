@@ -29,9 +29,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request and its response: finds the route, runs its filters, and responds locally or has a {@link
- * RequestForwarder} get the response from an endpoint; then counts and logs the outcome. Confined to one event loop; an
- * HTTP/1 connection uses one for all its requests.
+ * One HTTP request and its response as the client sees them. Finds the route, runs its filters, and responds locally or
+ * has a {@link RequestForwarder} fetch the response from an endpoint; then counts and logs the result. Confined to one
+ * event loop; an HTTP/1 connection reuses one instance for all its requests.
  *
  * <p>The request's head is read only inside {@link #start}: its bytes belong to the loop and are overwritten by the
  * next one. A suspended request keeps a copy.

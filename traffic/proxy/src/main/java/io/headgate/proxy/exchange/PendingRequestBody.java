@@ -6,8 +6,8 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 
 /**
- * The content of a request that has come before an endpoint takes it. Bounded by whoever adds to it, who tells the
- * client to wait. Confined to one event loop, and used for one request after the other.
+ * Buffers the part of a request body that arrives before an upstream connection is ready. The caller bounds it by
+ * pausing the client. Confined to one event loop, and reused for successive requests.
  */
 final class PendingRequestBody {
     private final ProxyWorker worker;

@@ -10,7 +10,7 @@ import io.headgate.proxy.message.RequestOrigin;
 import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.worker.DownstreamConnection;
 
-/** Where a redirect sends a client. */
+/** Builds the response of a redirect route, with its {@code Location} header. */
 final class Redirects {
     private Redirects() {}
 

@@ -27,8 +27,9 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of one {@link Exchange} to an endpoint and back: tries one endpoint after another where that is allowed, and
- * carries bodies both ways with back-pressure. Confined to one event loop, and used for one request after the other.
+ * Forwards the request of one {@link Exchange} to an endpoint and relays the response. Retries on other endpoints where
+ * that is allowed, and streams both bodies with back-pressure. Confined to one event loop, and reused for successive
+ * requests.
  *
  * <pre>
  *            depart                    attach               response head              response end

@@ -14,8 +14,8 @@ import io.headgate.proxy.route.Route;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the head an endpoint gets from the head a client sent: hop-by-hop lines and the client's own forwarding claims
- * are left out, ours are added, and every run of lines between two such places is copied in one piece.
+ * Writes the upstream request head from the client's. Drops hop-by-hop headers and the client's own forwarding headers,
+ * adds Headgate's, and copies each run of unchanged lines in one piece.
  *
  * <p>There is no Via, which RFC 9110 section 7.6.3 asks of proxies: endpoints such as nginx do not compress for whoever
  * sends one.

@@ -6,8 +6,8 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request's head as endpoints get it: made once, and kept until no other try can need it. Confined to one event loop,
- * and used for one request after the other.
+ * The upstream request head, serialized once and retained until no retry can need it. Confined to one event loop, and
+ * reused for successive requests.
  */
 final class RetainedRequestHead {
     private final ProxyWorker worker;

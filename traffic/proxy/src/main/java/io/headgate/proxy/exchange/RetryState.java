@@ -6,9 +6,9 @@ import io.headgate.proxy.route.Route;
 import io.headgate.proxy.upstream.AttemptFailure;
 
 /**
- * How often one exchange tries, and how long it may take: the whole of it, and the phase that its try is in. Sans-I/O:
- * every time is an argument, and its owner asks {@link #expired} at {@link #wakeNanos}. Confined to its exchange, which
- * uses it for one request after the other.
+ * Tracks the attempts and timeouts of one request: the overall deadline and that of the current attempt's phase.
+ * Sans-I/O: times are arguments, and the owner calls {@link #expired} at {@link #wakeNanos}. Confined to its exchange,
+ * which reuses it for successive requests.
  */
 final class RetryState {
     /** Whose time is over. */

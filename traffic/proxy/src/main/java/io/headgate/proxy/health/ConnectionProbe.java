@@ -60,8 +60,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one health probe over a connection of its own, and reads what a request would be answered with. Confined to the
- * prober's event loop.
+ * Sends one TCP, HTTP or gRPC health probe over a new connection and evaluates the response. Confined to the prober's
+ * event loop.
  */
 final class ConnectionProbe {
     private static final int MAX_BODY_BYTES = 64 * 1024;

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The endpoints that some worker has ejected, until a check passes that began later: the workers want to hear of that
- * one, and of no other. Confined to the prober's event loop.
+ * Tracks the endpoints that a worker has ejected, until a health check that started after the ejection passes. Workers
+ * are notified of that check only. Confined to the prober's event loop.
  */
 final class EjectedEndpoints {
     private record EjectionPeriod(long sinceNanos, long untilNanos) {}

@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a health probe to one address of an endpoint after the other, until one passes: as long as requests find a way,
- * the endpoint is alive. Confined to the prober's event loop.
+ * Probes the addresses of an endpoint one after another until one passes: an endpoint is healthy while requests can
+ * reach any of its addresses. Confined to the prober's event loop.
  */
 final class EndpointProbe {
     private final EventLoop loop;

@@ -8,7 +8,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The two messages of gRPC's health protocol as bytes, each behind gRPC's prefix of five. Stateless.
+ * Encodes the request and decodes the response of the gRPC health checking protocol, each with gRPC's five-byte prefix.
+ * Stateless.
  *
  * <pre>
  * message HealthCheckRequest { string service = 1; }

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one way on which everybody learns how endpoints stand: workers, DNS, the kernel's tables, the event log. For any
- * thread.
+ * Publishes endpoint health changes to all subscribers of a node: workers, DNS, nftables and the event log.
+ * Thread-safe.
  *
  * <p>Guarded by {@link #lock}, under which nobody is called. {@link HealthTable} says what is news and who has heard
  * it; this class calls those who have not, each on an executor of its own choice.

@@ -3,9 +3,7 @@ package io.headgate.proxy.health;
 import io.headgate.balance.EndpointHealth;
 import java.util.Set;
 
-/**
- * Others who check the same endpoints. Called on the prober's thread, which waits.
- */
+/** The other nodes that share the health checks of the same endpoints. Called synchronously on the prober's thread. */
 public interface HealthPeers {
     /** An endpoint of a pool, by the id that the pool's plan gives it. */
     record Endpoint(String pool, String id) {}

@@ -30,9 +30,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the health checks of all pools on an event loop of its own, so that a busy worker does not make endpoints look
- * slow. One {@link HealthCheckStateMachine} per endpoint decides; this class sends what it asks for and tells it what
- * came back.
+ * Runs the active health checks of all pools on a separate event loop, so that a busy worker does not make endpoints
+ * look slow. One {@link HealthCheckStateMachine} per endpoint decides; this class sends the probes that it requests and
+ * passes it the results.
  */
 public final class HealthProber implements AutoCloseable {
     /** Endpoints that start together are asked within this. */

@@ -16,7 +16,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How every endpoint stands, and how much of that each listener has heard. Sans-I/O; confined to its owner: {@link
+ * Holds the health status of every endpoint, and tracks which updates each subscriber has received. Sans-I/O; {@link
  * HealthFeed} guards it with a lock.
  *
  * <p>Two things speak about an endpoint: its checks, and its name, if it has one. Without an address an endpoint is

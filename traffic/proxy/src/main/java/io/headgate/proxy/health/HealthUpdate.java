@@ -3,7 +3,7 @@ package io.headgate.proxy.health;
 import io.headgate.balance.EndpointHealth;
 
 /**
- * How an endpoint stands, as whoever hears of it is to treat it from now on.
+ * The health status of one endpoint, as delivered to the subscribers of the {@link HealthFeed}.
  *
  * @param from how it stood for whoever has found this
  * @param to the same as {@code from} when nothing has changed and some have not been told yet

@@ -8,7 +8,10 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Tells the feed which endpoints have an address, of those that have a name. Confined to the prober's event loop. */
+/**
+ * Reports to the {@link HealthFeed} whether each endpoint with a host name currently resolves to an address. Confined
+ * to the prober's event loop.
+ */
 final class ResolutionHealth {
     private final EventLoop loop;
     private final HealthFeed feed;

@@ -9,7 +9,7 @@ import io.netty.channel.ChannelHandlerContext;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Chunked coding (RFC 9112 section 7.1): read from one side, and written where the other has none. */
+/** Decodes and encodes HTTP/1.1 chunked transfer coding (RFC 9112, section 7.1) on Netty buffers. */
 final class ChunkedCoding {
     /** Payloads up to this size are copied between their framing: one buffer instead of three. */
     private static final int COPY_BYTES = 8192;

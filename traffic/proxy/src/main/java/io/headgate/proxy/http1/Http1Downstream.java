@@ -32,7 +32,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's HTTP/1 connection. Confined to one event loop.
+ * Serves a client's HTTP/1 connection: parses its requests and writes the responses. Confined to one event loop.
  *
  * <pre>
  *   HEAD ──head──► BODY ──last byte──► WAITING ──response end──► HEAD

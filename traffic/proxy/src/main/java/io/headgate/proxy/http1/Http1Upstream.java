@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP/1 connection to an endpoint, used for one request after another. Confined to one event loop.
+ * An HTTP/1 connection to an endpoint, reused for successive requests. Confined to one event loop.
  *
  * <p>Bytes that come without a request, or after a response, poison a connection: it is closed, not reused, so that no
  * client ever gets another's response.

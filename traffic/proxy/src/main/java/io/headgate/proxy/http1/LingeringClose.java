@@ -12,8 +12,8 @@ import io.netty.util.ReferenceCountUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of a client's connection whose last answer came before the request was complete (RFC 9112, section 9.6).
- * Confined to one event loop.
+ * Closes a client connection gracefully when the last response was sent before the request was complete (RFC 9112,
+ * section 9.6). Confined to one event loop.
  *
  * <p>To close at once would make the kernel send a reset, and many clients read only when they have written everything:
  * they would find the reset, not the answer. So the answer leaves first, then our direction ends, and what the client

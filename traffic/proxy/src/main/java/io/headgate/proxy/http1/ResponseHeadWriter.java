@@ -10,7 +10,7 @@ import io.headgate.proxy.message.HttpDate;
 import io.headgate.proxy.message.LocalResponse;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the HTTP/1 head a client gets from the head an endpoint sent, and heads of our own. */
+/** Writes the HTTP/1 response head for a client, from an endpoint's response or a local one. */
 final class ResponseHeadWriter {
     private static final byte[] VERSION = ascii("HTTP/1.1 ");
     private static final byte[] CHUNKED = ascii("transfer-encoding: chunked\r\n");

@@ -1,6 +1,6 @@
 package io.headgate.proxy.http2;
 
-/** Why a stream ended before its time. */
+/** The reason why an HTTP/2 stream ended prematurely. */
 enum Http2AbortReason {
     /** The peer has surely not begun with it: REFUSED_STREAM, or GOAWAY with an earlier last stream. */
     REFUSED,

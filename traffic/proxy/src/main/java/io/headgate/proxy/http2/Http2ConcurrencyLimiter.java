@@ -3,8 +3,8 @@ package io.headgate.proxy.http2;
 import java.util.Arrays;
 
 /**
- * How many requests one HTTP/2 client may have under way, counting those that it has given up while their endpoint
- * works on them. Sans-I/O; confined to one event loop.
+ * Limits the requests that one HTTP/2 client has in flight, including those that it has cancelled while their endpoint
+ * is still working on them. Sans-I/O; confined to one event loop.
  *
  * <p>A reset stream is gone for the client at once, and it may open another; the endpoint goes on with what it was
  * asked, as most applications do. So a reset stream keeps a place until its response would usually have come. These

@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The framing of one HTTP/2 connection (RFC 9113), the same for both ends: frames, settings, flow control and header
- * blocks are in here, what streams mean is its {@link Role}'s. Confined to one event loop.
+ * Implements HTTP/2 framing (RFC 9113) for either end of a connection: frames, settings, flow control and header
+ * blocks. Its {@link Role} interprets the streams. Confined to one event loop.
  *
  * <p>Content passes as slices of what was read, before a frame is complete. What is written is gathered: small frames
  * of all streams go into one buffer, and {@link #flushSoon} sends it once the loop has handled all that had arrived, so

@@ -2,7 +2,7 @@ package io.headgate.proxy.http2;
 
 import static io.headgate.proxy.message.ByteSink.ascii;
 
-/** The numbers of HTTP/2 (RFC 9113), by the names the RFC gives them. */
+/** The frame types, flags, settings and error codes of HTTP/2, named as in RFC 9113. */
 public final class Http2Constants {
     static final byte[] PREFACE = ascii("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
     static final int FRAME_HEADER_BYTES = 9;

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's HTTP/2 connection. Confined to one event loop.
+ * Serves a client's HTTP/2 connection and creates a stream for each request. Confined to one event loop.
  *
  * <p>A request's fields are written as an HTTP/1 head and read by the same strict parser as those of HTTP/1 clients
  * ({@link Http2HeadTranslator}), so that routing and forwarding know one kind of request only.

@@ -17,7 +17,7 @@ import io.netty.buffer.Unpooled;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** One request of an HTTP/2 client. Confined to one event loop. */
+/** The stream of one request on a client's HTTP/2 connection. Confined to one event loop. */
 public final class Http2DownstreamStream extends Http2Stream implements Downstream {
     private static final long UNKNOWN = -1;
     /**

@@ -1,10 +1,10 @@
 package io.headgate.proxy.http2;
 
 /**
- * What a client may ask of us that costs us and not it: a bucket that useful frames fill and the others empty. One
- * bound for all the floods of RFC 9113, section 10.5: PING, SETTINGS, PRIORITY, WINDOW_UPDATE, empty DATA,
- * CONTINUATION, unknown frames, and streams reset as soon as they are opened ("rapid reset", CVE-2023-44487), by the
- * client or by us because it broke the protocol (CVE-2025-8671).
+ * Limits HTTP/2 frames that cost the server work but the client nothing, with a token bucket that useful frames fill
+ * and other frames drain. One limit covers all floods of RFC 9113, section 10.5: PING, SETTINGS, PRIORITY,
+ * WINDOW_UPDATE, empty DATA, CONTINUATION, unknown frames, and streams that are reset right after opening, by the
+ * client (rapid reset, CVE-2023-44487) or by the server after a protocol error (CVE-2025-8671).
  *
  * <p>A client that uses the connection never comes near the bottom: each request and each DATA frame that it is sent
  * pays for the frames it needs. What it sends itself pays for nothing, or one octet of content would pay for a reset.

@@ -13,8 +13,8 @@ import io.headgate.proxy.message.LocalResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes HTTP/2 header blocks from what is kept in the form of HTTP/1: the counterpart of {@code ResponseHeadWriter}
- * and {@code RequestHeadWriter}.
+ * Encodes HTTP/2 header blocks from heads in HTTP/1 form. The counterpart of {@code ResponseHeadWriter} and {@code
+ * RequestHeadWriter}.
  */
 final class Http2HeadWriter {
     private static final byte[] SET_COOKIE = ByteSink.ascii("set-cookie");

@@ -1,8 +1,8 @@
 package io.headgate.proxy.http2;
 
 /**
- * Finds out whether a connection to an endpoint still works: decides when to ask by PING, and what silence means.
- * Sans-I/O; confined to one event loop.
+ * Detects dead upstream HTTP/2 connections: decides when to send a PING and when silence means that the connection is
+ * lost. Sans-I/O; confined to one event loop.
  *
  * <p>TCP tells of a connection that was closed, not of one that a firewall or a failed machine has silently dropped:
  * what is sent then is repeated for a quarter of an hour. So a connection on which streams wait and nothing was read

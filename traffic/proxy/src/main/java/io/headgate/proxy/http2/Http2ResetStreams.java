@@ -1,9 +1,9 @@
 package io.headgate.proxy.http2;
 
 /**
- * Streams of a client that this side has reset or passed over: the client may not know yet, and what still comes for
- * them is thrown away (RFC 9113, section 5.4.2). What comes for any other stream that is closed breaks the protocol.
- * Confined to one event loop.
+ * Remembers the client streams that this side has reset or ignored. The client may not know yet, so late frames for
+ * them are discarded (RFC 9113, section 5.4.2); a frame for any other closed stream is a protocol error. Confined to
+ * one event loop.
  */
 final class Http2ResetStreams {
     /** More than are under way between a reset and the moment a client reads of it. */

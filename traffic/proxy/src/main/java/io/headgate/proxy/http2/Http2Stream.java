@@ -6,8 +6,8 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream of an {@link Http2Connection}: what flow control and the end of either direction need to know. Confined to
- * one event loop.
+ * The flow-control windows and half-close state of one stream of an {@link Http2Connection}. Confined to one event
+ * loop.
  *
  * <p>Receiving is back-pressured by credit: as long as a stream {@link #hold holds}, what it receives is not given back
  * to the peer as window, so that at most a window's worth is ever in memory. Sending is by queue: {@link

@@ -15,7 +15,7 @@ import io.netty.buffer.Unpooled;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** One try of a caller on an {@link Http2UpstreamConnection}. Confined to one event loop. */
+/** One request attempt, as a stream of an {@link Http2UpstreamConnection}. Confined to one event loop. */
 public final class Http2UpstreamStream extends Http2Stream implements UpstreamStream {
     private static final long UNKNOWN = -1;
 

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Closes connections to endpoints whose host confirms nothing any more: {@link TcpKeepAlive} says why the kernel alone
- * does not. One system call for each connection every ten seconds, with epoll; the other transports do not tell.
- * Confined to one event loop.
+ * Closes upstream connections whose host has stopped acknowledging data; {@link TcpKeepAlive} explains why the kernel
+ * alone does not. Costs one system call per connection every ten seconds. Works with epoll only, because the other
+ * transports do not expose TCP_INFO. Confined to one event loop.
  */
 public final class DeadPeerDetector extends TimerWheel.Timer {
     private final TimerWheel wheel;

@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps clients from taking the last descriptors that the process may have: one that is accepted and has none left for
- * its endpoint is not served, nor is anybody else. For any thread.
+ * Keeps clients from using up the process's file descriptors. Without a reserve, an accepted client would find none
+ * left for its upstream connection, and no client would be served. Thread-safe.
  */
 public final class FileDescriptorGuard {
     /** Of few a part is kept for endpoints, of many this many: what serves requests is used again. */

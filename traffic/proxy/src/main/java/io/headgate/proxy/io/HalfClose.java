@@ -7,7 +7,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
 
-/** The end of one direction of a connection, while the other goes on. */
+/** Shuts down one direction of a connection while the other stays open. */
 public final class HalfClose {
     private HalfClose() {}
 

@@ -23,7 +23,7 @@ import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
 import java.util.Map;
 
-/** How the kernel is asked for readiness or completion. */
+/** The Netty I/O transport of the event loops: epoll, io_uring or NIO. */
 public enum IoTransport {
     /** The fastest that works on this machine; see docs/benchmarks.md for the measurement behind the order. */
     AUTO,

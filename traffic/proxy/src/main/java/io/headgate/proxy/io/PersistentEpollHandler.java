@@ -10,7 +10,8 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
 
 /**
- * Netty's epoll, with descriptors that stay registered while nothing is wanted of them. Confined to one event loop.
+ * Wraps Netty's epoll handler so that a descriptor stays registered while it has no events of interest. Confined to one
+ * event loop.
  *
  * <p>Netty 4.2.20 and before, since its pull request 16689, takes a descriptor out of the epoll set when the last event
  * is unsubscribed and then changes it as if it were still there, which fails. That happens to a half-closed connection:

@@ -10,8 +10,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * How an endpoint that has gone silent is told from one that has nothing to say: the kernel asks, and a living one's
- * kernel answers, whatever its program does. By default it first asks after two hours.
+ * The TCP keepalive settings that distinguish a dead endpoint from an idle one. The kernel sends probes, and a live
+ * host's kernel acknowledges them whatever its application does. Linux's default is to send the first probe after two
+ * hours.
  *
  * <p>A dead host's connection ends within {@value #IDLE_SECONDS} + {@value #PROBES} * {@value #INTERVAL_SECONDS}
  * seconds. That is longer than a network usually needs to find another way, and shorter than people wait.

@@ -17,7 +17,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteOrder;
 
 /**
- * What a relayed connection needs of Linux. Confined to one event loop.
+ * The Linux system calls that the TCP relay makes directly, bypassing Netty. Confined to one event loop.
  *
  * <p>Netty has these calls too, but asks the kernel for the address of every socket before anything else: two system
  * calls of the seventeen of a short connection, and 5% of the samples that a profile found in system calls.

@@ -1,9 +1,9 @@
 package io.headgate.proxy.l4;
 
 /**
- * How often to ask a socket in a row for what is there. To ask once too often costs a system call, not to ask costs a
- * turn of the loop: so a burst grows while all of it is found, and after it has asked in vain the next one waits twice
- * as long before it tries. Confined to one event loop.
+ * Adapts how many times in a row a ready socket is read or accepted from. One call too many costs a system call, and
+ * one too few costs an event loop iteration. So the burst grows while every call succeeds, and after an empty call it
+ * waits twice as long before it grows again. Confined to one event loop.
  */
 final class AdaptiveBurst {
     private static final int MAX_SIZE = 64;

@@ -9,8 +9,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a connection says before its endpoint can be chosen: a PROXY header, a ClientHello, or both. Bytes in, decision
- * out; confined to one event loop.
+ * Reads the bytes that a TCP connection must send before its endpoint can be chosen: a PROXY header, a TLS ClientHello,
+ * or both. Sans-I/O; confined to one event loop.
  */
 final class TcpPreambleReader {
     private static final int MAX_BYTES = ProxyProtocolHeader.MAX_BYTES + ClientHello.MAX_BYTES;

@@ -25,7 +25,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's connection and its endpoint's: passes on what either says, as it comes. Confined to one event loop.
+ * Relays bytes in both directions between one client's TCP connection and its endpoint's. Confined to one event loop.
  *
  * <pre>
  *   GREETING ───► CONNECTING ───► PASSING ───► both have ended ───► CLOSED

@@ -15,8 +15,8 @@ import java.util.LinkedHashSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One worker's part of a {@link TcpListener}. Confined to that worker's event loop; lives as long as the listener's
- * name and address, and then until its last connection has ended.
+ * One worker's state for a {@link TcpListener}: admits connections and starts their relays. Confined to that worker's
+ * event loop. Lives while the listener keeps its name and address, and then until its last connection has closed.
  */
 public final class TcpWorkerListener extends TimerWheel.Timer {
     /**

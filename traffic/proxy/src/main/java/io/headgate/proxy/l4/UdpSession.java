@@ -31,8 +31,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client of a {@link UdpListener} and its endpoint, to which it has a socket of its own: so the kernel tells whose
- * an answer is. Confined to one event loop.
+ * Relays datagrams between one client of a {@link UdpListener} and its endpoint. Each session has its own upstream
+ * socket, so the kernel matches replies to clients. Confined to one event loop.
  */
 final class UdpSession implements EpollIoHandle, UdpEvictionQueue.Session {
     /**

@@ -7,7 +7,8 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of a {@link UdpListener} and the socket by which its endpoint answers, as one process leaves it to the next.
+ * The state of one UDP session that passes to the next process in a handover: the client of a {@link UdpListener} and
+ * the socket connected to its endpoint.
  *
  * @param door which of the listener's sockets the client has asked, as {@link
  *     io.headgate.handover.InheritedSockets#name} has it

@@ -8,8 +8,8 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sessions by client, at most so many: the one longest silent makes room. Constant time per datagram; confined to its
- * owner's event loop. Times are monotonic nanoseconds, never earlier than in the call before.
+ * A bounded map from client to UDP session that evicts the longest idle session when full. Constant time per datagram;
+ * confined to its owner's event loop. Times are monotonic nanoseconds and must not decrease between calls.
  */
 final class UdpSessionTable<K, S> {
     private static final class Entry<S> {

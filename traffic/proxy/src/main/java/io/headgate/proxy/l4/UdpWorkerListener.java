@@ -28,8 +28,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One worker's part of a {@link UdpListener}: its sockets and the sessions of its clients. Confined to that worker's
- * event loop. When it is no longer configured it passes on what its sessions still say, and ends with the last of them.
+ * One worker's state for a {@link UdpListener}: its sockets and its clients' sessions. Confined to that worker's event
+ * loop. After the listener is removed from the configuration, it keeps relaying for existing sessions and ends with the
+ * last one.
  */
 public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWorker.Drainable {
     /** While ending, how often it is looked which sessions have been answered. */

@@ -3,7 +3,7 @@ package io.headgate.proxy.message;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A growing byte array that a loop assembles heads in and reuses. Confined to one event loop. */
+/** A reusable, growable byte array in which message heads and log lines are assembled. Confined to one event loop. */
 public final class ByteSink {
     private byte[] bytes;
     private int length;

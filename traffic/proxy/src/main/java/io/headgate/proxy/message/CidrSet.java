@@ -5,7 +5,7 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Networks that addresses are looked for in, such as those of trusted proxies. Immutable. */
+/** A set of IP networks that addresses are matched against, such as those of trusted proxies. Immutable. */
 public final class CidrSet {
     public static final CidrSet NONE = new CidrSet(List.of());
 

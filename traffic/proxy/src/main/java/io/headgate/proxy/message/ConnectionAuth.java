@@ -8,7 +8,7 @@ import io.headgate.http.ResponseHead;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Recognizes the headers of the schemes that authenticate a connection instead of a request. Stateless. */
+/** Recognizes the headers of NTLM and Negotiate, which authenticate a connection instead of a request. Stateless. */
 public final class ConnectionAuth {
     /** Lower-case prefixes of schemes: NTLM, Negotiate and Nego2, and the two others that WinRM uses. */
     private static final List<String> SCHEMES = List.of("ntlm", "nego", "kerberos", "credssp");

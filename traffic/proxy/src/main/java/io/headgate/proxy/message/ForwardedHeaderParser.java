@@ -8,9 +8,9 @@ import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes {@code X-Forwarded-*} and {@code Forwarded} (RFC 7239, section 4) apart, from the right: there stands what the
- * nearest proxy wrote, and nothing that a stranger wrote further left can change how it is read. A place in a head is
- * {@code from << 32 | to}, or {@link #NONE}. Stateless.
+ * Parses {@code X-Forwarded-*} and {@code Forwarded} (RFC 7239, section 4) from right to left. The nearest proxy wrote
+ * the rightmost element, and nothing that an untrusted client wrote further left can change how it is parsed. A range
+ * in a head is {@code from << 32 | to}, or {@link #NONE}. Stateless.
  */
 final class ForwardedHeaderParser {
     static final long NONE = -1;

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Header lines that a route or a filter adds, sets and removes, compiled to bytes. Immutable.
+ * The headers that a route or a filter adds, sets and removes, compiled to bytes. Immutable.
  *
  * <p>{@code set} replaces every line of that name by one, {@code add} adds a line beside those that are there, {@code
  * remove} takes every line of that name away, behind the body too. Removal comes first, so that setting and removing

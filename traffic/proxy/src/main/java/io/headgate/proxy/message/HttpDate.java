@@ -7,7 +7,9 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
-/** The value of Date (RFC 9110, section 6.6.1), formatted once a second. Immutable; any thread. */
+/**
+ * The value of the {@code Date} header (RFC 9110, section 6.6.1), formatted once per second. Immutable; thread-safe.
+ */
 public final class HttpDate {
     /** IMF-fixdate: {@code Sun, 06 Nov 1994 08:49:37 GMT}. */
     private static final DateTimeFormatter FORMAT = DateTimeFormatter.ofPattern(

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A response that Headgate gives itself. Immutable.
+ * An HTTP response that Headgate generates itself, without an endpoint. Immutable.
  *
  * @param reason a short word for logs and metrics: {@code no-route}, {@code connect-failure}
  * @param contentType of {@code body}; not sent when that is empty

@@ -6,7 +6,7 @@ import io.headgate.http.HeaderId;
 import io.headgate.http.RequestHead;
 import org.jspecify.annotations.Nullable;
 
-/** Looks up single fields of a request head. Stateless. */
+/** Looks up single headers and cookies in a request head. Stateless. */
 public final class RequestHeaderLookup {
     private static final byte[] GRPC = "application/grpc".getBytes(ISO_8859_1);
 

@@ -10,9 +10,9 @@ import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who a request is from, by which address, scheme and host: the peer of the connection, or whom a trusted peer speaks
- * for. Everything that depends on one of these asks here. Confined to one event loop; what it says holds until the next
- * {@link #read}, and while the request's head does.
+ * The client address, scheme and host of a request: those of the connection's peer, or those that a trusted proxy
+ * reports in forwarding headers. All code that needs one of them reads it here. Confined to one event loop; the values
+ * are valid until the next {@link #read}, and only while the request head is.
  *
  * <p>A trusted peer speaks by {@code X-Forwarded-*} or, when there is none of these, by {@code Forwarded} (RFC 7239),
  * never by both: a proxy that writes one family passes the other on as a stranger wrote it.

@@ -8,7 +8,7 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 
-/** What {@code Retry-After} says (RFC 9110, section 10.2.3): seconds or a date. Stateless. */
+/** Parses the {@code Retry-After} header (RFC 9110, section 10.2.3): seconds or a date. Stateless. */
 public final class RetryAfter {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
     /** A day. An endpoint that asks for more means that it does not know. */

@@ -21,8 +21,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One look for a name's addresses: asks name servers as resolv.conf(5) has it, until one can say. Blocks, for virtual
- * threads; confined to one.
+ * One DNS lookup of a host name's addresses: queries the name servers as resolv.conf(5) specifies until one gives a
+ * definite response. Blocking; confined to one virtual thread.
  *
  * <p>Both families are asked for at once. Every question has a socket and a number of its own, so that a stranger has
  * both to guess.

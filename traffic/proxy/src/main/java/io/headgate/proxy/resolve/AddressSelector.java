@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * To which of an endpoint's addresses a connection goes, as one worker sees it. Sans-I/O; confined to one event loop.
- * Times are monotonic nanoseconds.
+ * Selects which of an endpoint's IP addresses one worker connects to next. Sans-I/O; confined to one event loop. Times
+ * are monotonic nanoseconds.
  *
  * <p>The address with the fewest connections is first, in turn among equals, so that those of a name share its load.
  * One that took no connection is last for a while: so an address at which nobody listens, as often ::1 of localhost, is

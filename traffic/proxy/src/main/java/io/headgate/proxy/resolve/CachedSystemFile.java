@@ -9,7 +9,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What a file of the system says now: read again when it has changed. Thread-safe. */
+/** The parsed contents of a system file such as resolv.conf, read again whenever the file has changed. Thread-safe. */
 final class CachedSystemFile<T> {
     private final Path file;
     private final Function<String, T> parse;

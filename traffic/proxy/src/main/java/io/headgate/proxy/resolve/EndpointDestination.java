@@ -5,7 +5,9 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 
-/** Where connections to an endpoint go. */
+/**
+ * The target of connections to an endpoint: a fixed IP address and port, or a host name that is resolved continuously.
+ */
 public sealed interface EndpointDestination {
     /** Its addresses as of now, in a fixed order; none while its name has none. */
     List<InetSocketAddress> addresses();

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this machine knows about the names of others, and keeps knowing. Thread-safe.
+ * Resolves the host names of endpoints and keeps their addresses up to date. Thread-safe.
  *
  * <p>In this order: /etc/hosts; the name servers of /etc/resolv.conf; and for what these do not know whatever else the
  * system asks, such as mDNS. That goes through the JDK, which says nothing about times to live and blocks, so it is the

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Names that this machine knows by itself: hosts(5). Immutable. */
+/** The parsed contents of a hosts(5) file. Immutable. */
 final class HostsFile {
     private final Map<String, List<InetAddress>> addresses = new HashMap<>();
 

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one look for a name's addresses has found. Immutable.
+ * The result of one lookup of a host name's addresses. Immutable.
  *
  * @param four addresses of IPv4; null: nobody could say
  * @param six as {@code four}, of IPv6

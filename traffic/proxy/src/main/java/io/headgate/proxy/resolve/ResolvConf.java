@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which name servers this machine asks, and for what: resolv.conf(5). Immutable.
+ * The parsed contents of resolv.conf(5): name servers, search domains and options. Immutable.
  *
  * @param servers asked in this order, {@code 1..3}
  * @param search domains that names are looked for in

@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a name stands for, by all that has been found so far, and when to look again. Immutable; {@link #after} is the
- * whole machine.
+ * The current addresses of a host name, derived from all lookups so far, and the time of the next lookup. Immutable;
+ * {@link #after} is the only state transition.
  *
  * <pre>
  *   addresses found              those, until their time to live is over

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A name by which endpoints are reached, and the addresses that it has now. Thread-safe; made by {@link
+ * An endpoint's host name and the addresses that it currently resolves to. Thread-safe; created by {@link
  * HostNameResolver}.
  *
  * <p>It is looked up once when it is made, and from then on as long as somebody {@link #follow follows} it, by a

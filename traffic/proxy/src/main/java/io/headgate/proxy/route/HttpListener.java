@@ -10,7 +10,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A listener for requests, which virtual hosts and their routes distribute.
+ * The compiled configuration of an HTTP or HTTPS listener, with its virtual hosts and their routes.
  *
  * @param tls certificates, or null for clear text
  * @param headLimits what a request head may cost

@@ -3,7 +3,7 @@ package io.headgate.proxy.route;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
-/** One address that clients reach, compiled. Immutable; shared by all workers. */
+/** The compiled configuration of one address that accepts clients. Immutable; shared by all workers. */
 public sealed interface Listener permits HttpListener, TcpListener, UdpListener {
     /** The operator's name for it, unique in a {@link ProxySnapshot}. */
     String name();

@@ -4,7 +4,8 @@ import io.headgate.proxy.upstream.Pool;
 import java.util.List;
 
 /**
- * A whole compiled configuration. Immutable; the workers swap one for the next between two events of their loops.
+ * The complete compiled configuration of the proxy: listeners and pools. Immutable; each worker switches to the next
+ * snapshot between two events of its loop.
  *
  * @param revision grows with every change; shown by status and metrics
  * @param listeners names are unique

@@ -12,7 +12,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is done with a request once it matched. Immutable; shared by all workers.
+ * The compiled configuration of an HTTP route: the filters, action and policies for a matching request. Immutable;
+ * shared by all workers.
  */
 public final class Route {
     private static final HttpFilter[] NO_FILTERS = {};

@@ -5,7 +5,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What becomes of a request that matched a {@link Route}. */
+/**
+ * The action that a {@link Route} takes on a matching request: forward to a pool, split between pools, redirect or
+ * respond.
+ */
 public sealed interface RouteAction {
 
     /** It goes to an endpoint of one pool. */

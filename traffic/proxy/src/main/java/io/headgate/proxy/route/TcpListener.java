@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * A listener whose connections are passed on as they come.
+ * The compiled configuration of a layer 4 listener that relays TCP connections unchanged.
  *
  * @param target where they go
  * @param proxyProtocolFrom peers that begin with a PROXY header, which names the client

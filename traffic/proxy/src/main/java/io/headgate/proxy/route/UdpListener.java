@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * A listener whose datagrams are passed on as they come. The datagrams of one client, and what is answered to them, are
- * a session: they go to one endpoint.
+ * The compiled configuration of a layer 4 listener that relays UDP datagrams unchanged. One client's datagrams and
+ * their replies form a session, which uses one endpoint.
  *
  * @param idle silence after which a session ends
  * @param maxSessions at one time over all workers, {@code 1..}; the one longest silent makes room for a new one

@@ -1,6 +1,6 @@
 package io.headgate.proxy.stats;
 
-/** Why a client of a listener was sent away before it was done, where no request says it. */
+/** The reason why a listener closed a client's connection or session early, where no HTTP status records it. */
 public enum DisconnectReason {
     /** What had to be a PROXY header is none. */
     PROXY_HEADER("proxy-header"),

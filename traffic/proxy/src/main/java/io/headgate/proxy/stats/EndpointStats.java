@@ -1,6 +1,9 @@
 package io.headgate.proxy.stats;
 
-/** What one worker counted for one endpoint. Confined to that worker's event loop; totals are added up on it. */
+/**
+ * One worker's request and connection counters for one endpoint. Confined to that worker's event loop, where totals are
+ * also summed.
+ */
 public final class EndpointStats {
     public long connects;
     public long connectFailures;

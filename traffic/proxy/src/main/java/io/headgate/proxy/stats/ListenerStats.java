@@ -4,7 +4,10 @@ import io.headgate.http.HeadError;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** What one worker counted for one listener. Confined to that worker's event loop; totals are added up on it. */
+/**
+ * One worker's connection and datagram counters for one listener. Confined to that worker's event loop, where totals
+ * are also summed.
+ */
 public final class ListenerStats {
     public long accepted;
     public long refused;

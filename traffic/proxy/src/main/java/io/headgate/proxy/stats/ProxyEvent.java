@@ -2,7 +2,7 @@ package io.headgate.proxy.stats;
 
 import io.headgate.balance.BalanceEvent;
 
-/** Something an operator wants to read about later. */
+/** An event of the data plane that is reported to the operator's event log. */
 public sealed interface ProxyEvent {
     /**
      * TLS with an endpoint does not come about, so that requests fail there. Once a minute for each endpoint at most.

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Counters of all workers added up, as of one moment per worker. Filled by one worker after another; read by whoever
- * asked for it.
+ * The counters of all workers, summed. Each worker adds its own in turn, at one instant per worker; then the requesting
+ * thread reads them.
  */
 public final class ProxyStats {
     private final Map<String, ListenerStats> listeners = new TreeMap<>();

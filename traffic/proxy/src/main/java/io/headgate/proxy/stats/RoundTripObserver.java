@@ -2,7 +2,10 @@ package io.headgate.proxy.stats;
 
 import java.net.InetAddress;
 
-/** Is told how far away clients are. Called on event loops: has to be quick, and safe for several threads. */
+/**
+ * Receives sampled TCP round-trip times of client connections. Called on event loops, so it must be fast and
+ * thread-safe.
+ */
 @FunctionalInterface
 public interface RoundTripObserver {
     /** Of so many connections one is measured. */

@@ -3,7 +3,10 @@ package io.headgate.proxy.stats;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What one worker counted for one route. Confined to that worker's event loop; totals are added up on it. */
+/**
+ * One worker's request counters and latencies for one route. Confined to that worker's event loop, where totals are
+ * also summed.
+ */
 public final class RouteStats {
     /** Upper bounds of the latency buckets, in nanoseconds; a last bucket without bound follows. */
     private static final long[] BOUNDS_NANOS = {

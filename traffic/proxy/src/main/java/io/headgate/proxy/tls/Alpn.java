@@ -2,7 +2,7 @@ package io.headgate.proxy.tls;
 
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 
-/** Agreeing on a protocol inside the TLS handshake (RFC 7301). */
+/** Configures application protocol negotiation in the TLS handshake (ALPN, RFC 7301). */
 public final class Alpn {
     private Alpn() {}
 

@@ -3,7 +3,7 @@ package io.headgate.proxy.tls;
 import java.security.PublicKey;
 import java.security.interfaces.ECPublicKey;
 
-/** What a client must know to verify a certificate. */
+/** The type of a certificate's public key, which a TLS client must support to verify it. */
 enum CertificateKeyType {
     RSA,
     P256,

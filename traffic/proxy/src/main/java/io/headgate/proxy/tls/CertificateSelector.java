@@ -16,9 +16,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which certificates a client may be shown for the name that it asks for: of each kind of key the first that is for
- * that name, the most exact name first. Who asks for no name, or for an unknown one, may be shown the first of each
- * kind. Certificates are known by their place in the list, which is the order of preference. Immutable.
+ * Selects the server certificates for an SNI host name: for each key type, the first certificate that covers the name,
+ * most exact match first. A client that sends no name or an unknown one gets the first of each key type. Certificates
+ * are identified by their index in the list, which is the order of preference. Immutable.
  */
 public final class CertificateSelector {
     private final List<CertificateKeyType> kinds;

@@ -13,8 +13,9 @@ import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a client's first message, before the TLS library does: that takes one certificate, and goes on with a client
- * that wants another protocol than HTTP. Then it makes room for the handler of the handshake.
+ * Reads the TLS ClientHello before the TLS library does, then replaces itself with the handshake handler. This is
+ * needed because the library takes only one certificate, and would continue with a client that asks for a protocol
+ * other than HTTP.
  */
 public final class ClientHelloHandler extends AbstractSniHandler<Integer> {
     private static final int MAX_HELLO_BYTES = 16 * 1024;

@@ -9,8 +9,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a TLS client can do, as far as it decides which certificate it is shown and whether it wants HTTP (RFC 8446,
- * section 4.1.2).
+ * The capabilities in a TLS ClientHello that determine which certificate the client gets and whether it accepts HTTP
+ * (RFC 8446, section 4.1.2).
  *
  * @param modern whether it speaks TLS 1.3, where cipher suites say nothing about certificates
  * @param cipherSuites as numbers

@@ -23,8 +23,8 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificates of a listener, chosen by the name a client asks for (SNI). Shared by all workers; immutable but for
- * the contexts, which are made when they are needed.
+ * The TLS configuration of a listener, with certificates selected by SNI. Shared by all workers; immutable except for
+ * the contexts, which are created lazily.
  */
 public final class ServerTls {
     /** The oldest protocol version that is spoken. */

@@ -9,8 +9,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
 /**
- * The library that speaks TLS: BoringSSL where there is one for this machine, else Java's own. To load and try it is a
- * good part of a start, so whoever reads a certificate says so, and it is loaded while the rest is read. Any thread.
+ * Selects and loads the TLS implementation: BoringSSL if it is available for this platform, otherwise the JDK's.
+ * Loading and testing it is a large part of start-up, so reading a certificate starts that in the background while the
+ * rest of the configuration is read. Thread-safe.
  */
 public final class TlsLibrary {
     private static final AtomicBoolean IS_EXPECTED = new AtomicBoolean();

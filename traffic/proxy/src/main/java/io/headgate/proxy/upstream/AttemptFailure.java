@@ -2,7 +2,7 @@ package io.headgate.proxy.upstream;
 
 import io.headgate.http.HeadError;
 
-/** Why a try ended without a complete response. */
+/** The reason why an upstream attempt ended without a complete response. */
 public enum AttemptFailure {
     CONNECT(503, "connect-failure"),
     RESET(502, "reset"),

@@ -8,8 +8,8 @@ import java.util.SequencedSet;
 import java.util.function.Consumer;
 
 /**
- * The upstreams of one endpoint that are bound to a client each (see {@link ClientBindings}), and the division of the
- * endpoint's connection limit between them and the shared one. Confined to one event loop.
+ * Tracks the connection pools of one endpoint that are each bound to one client (see {@link ClientBindings}), and
+ * divides the endpoint's connection limit between them and the shared pool. Confined to one event loop.
  *
  * <p>Any client can get a binding by sending a header, so bindings must not be able to hold the limit. When a request
  * waits for room, an idle connection of another upstream is closed: a shared one first, then that of the oldest

@@ -13,7 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The upstream connections that are bound to one client connection. Confined to one event loop.
+ * The upstream connections that NTLM or Negotiate authentication has bound to one client connection. Confined to one
+ * event loop.
  *
  * <p>NTLM and Negotiate authenticate the connection, not the request (RFC 4559, section 6): the endpoint serves every
  * later request on it as the same user, and a handshake has to stay on one connection. So a request with such

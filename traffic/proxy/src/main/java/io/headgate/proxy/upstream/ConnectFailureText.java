@@ -8,7 +8,7 @@ import java.nio.channels.ClosedChannelException;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Why an endpoint cannot be spoken to, in a few words for a person who looks after it. */
+/** Turns the exception of a failed upstream connection into a short message for the operator. */
 public final class ConnectFailureText {
     /** Enough for a certificate's name; an endpoint may put anything there. */
     private static final int MAX_LENGTH = 300;

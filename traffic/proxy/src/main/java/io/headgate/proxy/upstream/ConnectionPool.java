@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One worker's connections to one endpoint: idle ones to reuse, and those waiting for one. Confined to that worker's
- * event loop.
+ * One worker's connections to one endpoint: idle connections for reuse, and requests waiting for one. Confined to that
+ * worker's event loop.
  *
  * <p>Where there is one address, the connection used last is reused first, so that those not needed end. Where a name
  * has several, it is the one longest idle, and an address that has too few connections gets another in the background:

@@ -8,8 +8,8 @@ import io.netty.channel.ChannelHandler;
 import java.util.List;
 
 /**
- * Makes one connection to an endpoint: at the first of its addresses that accepts, then TLS where the pool asks for it.
- * All of it is one try, within the pool's time to connect. Confined to one event loop.
+ * Opens one connection to an endpoint: tries its addresses in order until one accepts, then does the TLS handshake if
+ * the pool uses TLS. All of it counts as one attempt, within the pool's connect timeout. Confined to one event loop.
  */
 final class Dialer {
     /** Told once how it ended. */

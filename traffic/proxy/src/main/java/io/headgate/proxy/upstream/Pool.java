@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of endpoints that can serve the same requests, and how one is chosen and spoken to. Immutable; shared by all
- * workers.
+ * The compiled configuration of an upstream pool: interchangeable endpoints, their load-balancing policy, protocol,
+ * timeouts and health check. Immutable; shared by all workers.
  *
  * @param name unique in a {@code ProxySnapshot}; state carries over from one snapshot to the next by name
  * @param plan how an endpoint is chosen; its endpoints are those of {@code endpoints}, in the same order

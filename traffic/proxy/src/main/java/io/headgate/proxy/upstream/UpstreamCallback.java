@@ -8,8 +8,8 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who asks an endpoint something: the {@code RequestForwarder} of a client's request, or whoever else has a request to
- * send. Confined to one event loop.
+ * Receives the connection and response events of one upstream request. {@code RequestForwarder} implements it for
+ * proxied requests. Confined to one event loop.
  *
  * <p>{@link ConnectionPool#acquire} gives it a connection. Before that it may hear of {@link #connecting} or {@link
  * #waiting}, which is where it can give up: by {@link UpstreamStream#cancel} or {@link ConnectionPool#forget}. Then

@@ -10,7 +10,7 @@ import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 
-/** Builds the pipeline of a connection to an endpoint: TLS where the pool asks for it, then the handler. */
+/** Builds the Netty pipeline of an upstream connection: TLS if the pool uses it, then the protocol handler. */
 public final class UpstreamChannelInitializer extends ChannelInitializer<Channel> {
     public static final String WITHOUT_HTTP2 = "TLS without HTTP/2 (expected: h2 by ALPN)";
 

@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoint's side of one try of an {@link UpstreamCallback}: an HTTP/1 connection, or a stream of an HTTP/2 one.
+ * The upstream side of one request attempt by an {@link UpstreamCallback}: an HTTP/1 connection or an HTTP/2 stream.
  * Confined to its event loop.
  */
 public interface UpstreamStream {

@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS to the endpoints of a pool. Shared by all workers; immutable but for the last failure. Two are equal when they
- * were loaded from the same settings and the same file content.
+ * The TLS client configuration for a pool's endpoints. Shared by all workers; immutable except for the last failure.
+ * Two are equal if they were loaded from the same settings and file contents.
  */
 public final class UpstreamTls {
     private final SslContext context;

@@ -16,8 +16,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepares TLS to the endpoints of pools. Those that trust the same and speak the same share a context: one takes 10 ms
- * where it reads all authorities of the system. Confined to one thread.
+ * Creates the TLS client configuration of pools. Pools with the same CAs and protocol share an {@code SslContext},
+ * because creating one from the system trust store takes 10 ms. Confined to one thread.
  */
 public final class UpstreamTlsLoader {
     /**

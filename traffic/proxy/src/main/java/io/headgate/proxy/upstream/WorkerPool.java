@@ -16,8 +16,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One worker's part of a pool: its balancer, its connections and its retry budget. Confined to that worker's event
- * loop. Lives as long as the pool's name is configured; {@link #adopt} moves it from one snapshot to the next.
+ * One worker's state for a {@link Pool}: its load balancer, connections and retry budget. Confined to that worker's
+ * event loop. Lives while a pool of that name is configured; {@link #adopt} moves it from one snapshot to the next.
  */
 public final class WorkerPool {
     private final WorkerPools pools;

@@ -1,3 +1,21 @@
+/**
+ * Pools of endpoints, and each worker's connections to them.
+ *
+ * <p>A {@code Pool} is immutable configuration, shared by all workers. Everything else is confined to one event loop:
+ * {@code WorkerPools} holds a {@code WorkerPool} per pool, with its load balancer and retry budget, and that holds a
+ * {@code ConnectionPool} per endpoint. Clients share the connections to an endpoint, except for those that NTLM or
+ * Negotiate authenticates: see {@code ClientBindings}.
+ *
+ * <p>This package implements no version of HTTP. A {@code ConnectionFactory} creates each {@code ExclusiveConnection}
+ * (HTTP/1) and {@code MultiplexedConnection} (HTTP/2), and a request uses either through an {@code UpstreamStream}.
+ *
+ * <h2>Sending a request</h2>
+ *
+ * <p>Upstream connections know nothing of clients. They serve an {@code UpstreamCallback}, which {@code
+ * RequestForwarder} implements for proxied requests. Other code can send requests in the same way: {@code
+ * EndpointSelector} picks the endpoint, {@code ConnectionPool.acquire} provides the connection, and {@code
+ * EndpointSelector.end} reports the result to the balancer. {@code UpstreamCallbackTest} is a complete example.
+ */
 @NullMarked
 package io.headgate.proxy.upstream;
 

@@ -16,8 +16,8 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of a client from its connection, and what is read of its requests one after the other. Confined to one
- * event loop.
+ * The state of one client connection that its requests share: peer address, server certificate and bound upstream
+ * connections. Confined to one event loop.
  */
 public final class DownstreamConnection {
     private final RequestOrigin client;

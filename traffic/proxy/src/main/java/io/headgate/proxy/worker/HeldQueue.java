@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who waits, by rank and then in the order in which they came, each until a time of its own. Sans-I/O; confined to one
- * event loop.
+ * A queue of waiting requests, ordered by priority and then by arrival, each with its own deadline. Sans-I/O; confined
+ * to one event loop.
  *
  * <p>When all places are taken, somebody of a lower rank takes that of whoever came last of the highest one that has
  * more than its share. The time of who loses a place is over: {@link #overdue} gives them out.

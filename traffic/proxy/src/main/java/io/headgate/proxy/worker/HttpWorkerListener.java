@@ -6,8 +6,8 @@ import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.stats.ListenerStats;
 
 /**
- * One worker's part of a listener. Confined to that worker's event loop; lives as long as the listener's name and
- * address.
+ * One worker's state for an {@link HttpListener}: its share of the connection limit, timeouts and counters. Confined to
+ * that worker's event loop; lives while the listener keeps its name and address.
  */
 public final class HttpWorkerListener {
     private HttpListener listener;

@@ -2,10 +2,7 @@ package io.headgate.proxy.worker;
 
 import java.net.InetSocketAddress;
 
-/**
- * The socket by which clients of one listener reach one worker. Bound when it is made; then confined to that worker's
- * event loop.
- */
+/** The listening socket of one listener on one worker. Bound on creation; then confined to that worker's event loop. */
 public interface ListenSocket {
     /** With its real port. */
     InetSocketAddress localAddress();

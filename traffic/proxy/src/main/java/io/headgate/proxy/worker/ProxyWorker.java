@@ -58,8 +58,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One event loop and everything it owns: listeners, pools, connections, timers, scratch memory, counters. Nothing in
- * here is touched by another thread; {@code Proxy} talks to it by tasks.
+ * One event loop of the proxy and everything that it owns: listeners, pools, connections, timers, scratch buffers and
+ * counters. No other thread touches them; {@code Proxy} submits tasks to the loop.
  */
 public final class ProxyWorker {
     private static final Logger log = LoggerFactory.getLogger(ProxyWorker.class);
