@@ -26,7 +26,11 @@ public final class DurationConverter implements ITypeConverter<Duration> {
         return duration;
     }
 
-    /** @throws ParameterException if {@code given} is not in the range */
+    /**
+     * Validates a duration option.
+     *
+     * @throws ParameterException if {@code given} is not in the range
+     */
     public static void check(CommandSpec spec, String option, Duration given, DurationBounds range) {
         if (!range.contains(given)) {
             throw new ParameterException(

@@ -254,7 +254,11 @@ public final class StoreClientOptions {
         }
     }
 
-    /** @throws ParameterException if what was given for an option is not in the range */
+    /**
+     * Validates a duration option.
+     *
+     * @throws ParameterException if what was given for an option is not in the range
+     */
     public void check(String option, Duration given, DurationBounds range) {
         DurationConverter.check(spec, option, given, range);
     }

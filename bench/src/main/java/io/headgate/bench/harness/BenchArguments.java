@@ -23,6 +23,8 @@ public record BenchArguments(List<String> commandLine, Map<String, List<String>>
     }
 
     /**
+     * Parses a command line.
+     *
      * @param known names that take a value, without the dashes; {@code markdown} is always known and takes none
      * @throws BenchUsageException for an unknown name or a missing value
      */

@@ -6,7 +6,11 @@ import java.util.Locale;
 /** The minimum, median and maximum of a series of values. */
 public record MinMedianMax(double minimum, double median, double maximum) {
 
-    /** @throws IllegalArgumentException when there are no figures */
+    /**
+     * Summarises measurements.
+     *
+     * @throws IllegalArgumentException when there are no figures
+     */
     public static MinMedianMax of(double... figures) {
         if (figures.length == 0) {
             throw new IllegalArgumentException("figures: 0 (expected: at least 1)");

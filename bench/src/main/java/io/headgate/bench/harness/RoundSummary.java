@@ -36,12 +36,20 @@ public record RoundSummary(List<RoundMeasurement> rounds, long voided) {
         return rounds.isEmpty();
     }
 
-    /** @throws IllegalArgumentException when there are none */
+    /**
+     * Returns the minimum, median and maximum of a metric over the valid rounds.
+     *
+     * @throws IllegalArgumentException when there are none
+     */
     public MinMedianMax spread(ToDoubleFunction<RoundMeasurement> figure) {
         return MinMedianMax.of(rounds.stream().mapToDouble(figure).toArray());
     }
 
-    /** @throws IllegalArgumentException when there are none */
+    /**
+     * Returns the median of a metric over the valid rounds.
+     *
+     * @throws IllegalArgumentException when there are none
+     */
     public double median(ToDoubleFunction<RoundMeasurement> figure) {
         return spread(figure).median();
     }

@@ -116,7 +116,11 @@ public final class ServerProcess implements AutoCloseable {
         });
     }
 
-    /** @throws BenchFailure with the end of the log, when the server has ended */
+    /**
+     * Checks that the server is still running.
+     *
+     * @throws BenchFailure with the end of the log, when the server has ended
+     */
     public void requireAlive(String expected) throws IOException {
         if (!process.isAlive()) {
             throw new BenchFailure(

@@ -51,7 +51,11 @@ public final class FailoverLedger {
     /** What the store says at one moment. */
     public record Snapshot(WriterAssignment writer, SortedSet<String> guards) {}
 
-    /** @throws DataStoreException if the store does not answer */
+    /**
+     * Reads the ledger.
+     *
+     * @throws DataStoreException if the store does not answer
+     */
     public Snapshot known() {
         return asked(() -> store.run(IsolationLevel.STRICT, this::known));
     }

@@ -63,7 +63,11 @@ public final class FencingPolicy {
         RELEASE
     }
 
-    /** @param marginNanos how long before its right ends a server is killed */
+    /**
+     * Decides the fencing agent's next step.
+     *
+     * @param marginNanos how long before its right ends a server is killed
+     */
     public static Step next(Observation sight, long nowNanos, long marginNanos) {
         WritePermit right = sight.right();
         if (right == null) {

@@ -14,6 +14,8 @@ public final class WriterCheck {
     private WriterCheck() {}
 
     /**
+     * Checks which servers accept writes.
+     *
      * @param roles by server name
      * @param writerSite maps the name of a server to its site
      * @param isGuarded whether a server that is cut off stops taking writes by itself

@@ -11,7 +11,11 @@ import java.util.function.Consumer;
 public final class MetricsResponse {
     private MetricsResponse() {}
 
-    /** @param metrics adds the caller's metrics; those of the JVM follow them */
+    /**
+     * Returns the response to a scrape.
+     *
+     * @param metrics adds the caller's metrics; those of the JVM follow them
+     */
     public static Answer of(Request request, Consumer<ScrapeWriter> metrics) {
         ScrapeWriter.Format format = ScrapeWriter.Format.of(request.accept());
         return new Answer(200, format.contentType(), Answer.UNKNOWN, out -> {

@@ -15,7 +15,11 @@ public final class TemporaryDirectory implements AutoCloseable {
         this.path = path;
     }
 
-    /** @param prefix of its name */
+    /**
+     * Creates a temporary directory.
+     *
+     * @param prefix of its name
+     */
     public static TemporaryDirectory create(String prefix) throws IOException {
         return new TemporaryDirectory(Files.createTempDirectory(prefix));
     }

@@ -190,7 +190,11 @@ public final class KubernetesServer implements AutoCloseable {
         return post(administrator, path, json);
     }
 
-    /** @param json the fields that are others from now on */
+    /**
+     * Patches an object.
+     *
+     * @param json the fields that are others from now on
+     */
     public JsonNode change(String path, String json) throws InterruptedException {
         var body = new Request.Body("application/merge-patch+json", json);
         return administrator.json(new Request("PATCH", path, body, TIMEOUT));

@@ -12,12 +12,20 @@ import java.util.List;
 public final class QuickJava {
     private QuickJava() {}
 
-    /** @param arguments of {@code headgate} */
+    /**
+     * Returns the command line that starts Headgate.
+     *
+     * @param arguments of {@code headgate}
+     */
     public static List<String> headgate(String... arguments) {
         return headgate(List.of(), arguments);
     }
 
-    /** @param options of java */
+    /**
+     * Returns the command line that starts Headgate with these JVM options.
+     *
+     * @param options of java
+     */
     public static List<String> headgate(List<String> options, String... arguments) {
         List<String> words = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

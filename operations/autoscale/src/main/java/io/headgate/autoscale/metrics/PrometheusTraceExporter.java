@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Exports a long time range from Prometheus as a CSV trace for {@link io.headgate.scale.Backtest}. It holds one
+ * Exports a long time range from Prometheus as a CSV trace for {@code Backtest}. It holds one
  * response in memory at a time, whatever the length of the range. Confined to one thread, except for {@link #reached}.
  */
 public final class PrometheusTraceExporter {

@@ -39,7 +39,11 @@ public final class MonotonicQueue {
         return new MonotonicQueue(-1);
     }
 
-    /** @param minute not before that of the call before */
+    /**
+     * Adds the value of a minute.
+     *
+     * @param minute not before that of the call before
+     */
     public void add(long minute, double value) {
         double signed = sign * value;
         while (end > first && values[end - 1] <= signed) {
@@ -97,7 +101,11 @@ public final class MonotonicQueue {
         return low == first ? none : minutes[low - 1];
     }
 
-    /** @param index as {@link #since} gives it */
+    /**
+     * Returns the value at an index.
+     *
+     * @param index as {@link #since} gives it
+     */
     public double value(int index) {
         return sign * values[index];
     }

@@ -18,7 +18,11 @@ public final class SampleCoverage {
         words = new long[window / Long.SIZE + 2];
     }
 
-    /** @param minute later than that of the call before */
+    /**
+     * Records that a minute has a sample.
+     *
+     * @param minute later than that of the call before
+     */
     public void add(long minute) {
         long word = Math.floorDiv(minute, Long.SIZE);
         long before = last == Long.MIN_VALUE ? word - words.length : Math.floorDiv(last, Long.SIZE);

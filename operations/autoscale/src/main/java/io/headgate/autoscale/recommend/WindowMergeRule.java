@@ -44,7 +44,11 @@ public enum WindowMergeRule {
         return pick;
     }
 
-    /** @param large its recommendation, {@code small} likewise, both compared with the current size */
+    /**
+     * Selects the rule for the two windows' recommendations.
+     *
+     * @param large its recommendation, {@code small} likewise, both compared with the current size
+     */
     public static WindowMergeRule of(double large, double small, double size) {
         return ROWS[3 * column(large, size) + column(small, size)];
     }

@@ -8,7 +8,11 @@ import java.util.List;
 public final class ScalingPlans {
     private ScalingPlans() {}
 
-    /** @param settings keys of {@code scaling.api}, but for the pool */
+    /**
+     * Returns the plan for a pool with these settings.
+     *
+     * @param settings keys of {@code scaling.api}, but for the pool
+     */
     public static ScalingPlan of(String settings) {
         return all("""
                 listeners: { web: { bind: "127.0.0.1:80" } }

@@ -31,7 +31,11 @@ public record SoaConfig(
     /** Of what is not there: short, because a name that is made is wanted soon. */
     public static final int DEFAULT_NEGATIVE_TTL_SECONDS = 300;
 
-    /** @param digest asked for the serial number if none is written */
+    /**
+     * Returns the data of the SOA record.
+     *
+     * @param digest asked for the serial number if none is written
+     */
     public RecordData.Soa record(DnsName apex, List<DnsName> nameServers, LongSupplier digest) {
         return new RecordData.Soa(
                 primary == null ? nameServers.getFirst() : primary,

@@ -39,7 +39,11 @@ public final class JsonLineParser {
         this.parser = parser;
     }
 
-    /** @throws JacksonException if it is something else than one value in JSON */
+    /**
+     * Parses one JSON value into a YAML tree.
+     *
+     * @throws JacksonException if it is something else than one value in JSON
+     */
     public static YamlNode read(String file, String text) {
         try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), text)) {
             var line = new JsonLineParser(file, text, parser);

@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the synthetic checks (journeys) of a drill plan, supplying the secrets that they need. Thread-safe. */
 public record JourneyRunner(DrillPlan plan) {
-    /** @throws IOException naming the secret that cannot be read */
+    /**
+     * Runs a synthetic check from a vantage point.
+     *
+     * @throws IOException naming the secret that cannot be read
+     */
     public JourneyResult take(Journey journey, VantagePoint vantage) throws IOException, InterruptedException {
         Map<String, String> values = new HashMap<>();
         for (Map.Entry<String, Path> secret : plan.secrets().entrySet()) {

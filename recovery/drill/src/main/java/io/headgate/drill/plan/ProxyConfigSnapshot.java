@@ -41,7 +41,11 @@ public record ProxyConfigSnapshot(Configuration frontDoor, String text, Path fol
         return read(plan.configuration(), store, folder);
     }
 
-    /** @param file null: what nodes share */
+    /**
+     * Reads the configuration from a file or from the store.
+     *
+     * @param file null: what nodes share
+     */
     public static ProxyConfigSnapshot read(@Nullable Path file, Store store, Path folder) {
         return file == null ? shared(store, folder) : ofFile(file);
     }

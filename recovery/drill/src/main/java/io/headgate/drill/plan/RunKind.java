@@ -17,7 +17,11 @@ public enum RunKind {
     /** The site that takes no writes follows the one that does again. No clients move. */
     REJOIN;
 
-    /** @throws IllegalArgumentException if a newer release has another one */
+    /**
+     * Parses the stored name of a kind.
+     *
+     * @throws IllegalArgumentException if a newer release has another one
+     */
     public static RunKind of(String word) {
         return valueOf(word.toUpperCase(Locale.ROOT));
     }

@@ -67,7 +67,11 @@ public final class ProxyReadiness {
         return readiness.found;
     }
 
-    /** @param evidence names and values in turn */
+    /**
+     * Creates a finding.
+     *
+     * @param evidence names and values in turn
+     */
     public static ReadinessFinding finding(
             String id, Severity severity, String subject, String message, String expected, Object... evidence) {
         SequencedMap<String, String> named = new LinkedHashMap<>();

@@ -46,7 +46,11 @@ public final class PlanCommandRunner {
         return run(command, environment, ENDLESS);
     }
 
-    /** @throws IOException if it cannot be started, or has not ended within {@code limit}: then it is ended */
+    /**
+     * Runs a command and waits for it to exit.
+     *
+     * @throws IOException if it cannot be started, or has not ended within {@code limit}: then it is ended
+     */
     public static Result run(List<String> command, Map<String, String> environment, Duration limit)
             throws IOException, InterruptedException {
         var builder = new ProcessBuilder(command).redirectErrorStream(true);

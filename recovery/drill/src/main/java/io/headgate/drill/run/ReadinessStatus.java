@@ -48,7 +48,11 @@ public record ReadinessStatus(String plan, String checked, long critical, long w
                             ReadinessStatus::worst,
                             shown("WORST")));
 
-    /** @param found the worst first */
+    /**
+     * Summarises the findings of a plan's readiness check.
+     *
+     * @param found the worst first
+     */
     public static ReadinessStatus of(DrillPlan plan, List<ReadinessFinding> found, Instant now) {
         return new ReadinessStatus(
                 plan.name(),

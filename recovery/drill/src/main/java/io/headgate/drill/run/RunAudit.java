@@ -21,6 +21,8 @@ public final class RunAudit {
     private RunAudit() {}
 
     /**
+     * Returns the checks of a finished run.
+     *
      * @param parts what the run has done
      * @param isDone false if the run was rolled back
      */

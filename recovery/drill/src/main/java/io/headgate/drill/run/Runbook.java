@@ -38,7 +38,11 @@ public final class Runbook {
         return of(run.plan(), run.kind(), run.from());
     }
 
-    /** @param from the source site of the run */
+    /**
+     * Returns the steps of a run.
+     *
+     * @param from the source site of the run
+     */
     public static List<RunbookStep> of(DrillPlan plan, RunKind kind, String from) {
         List<RunbookStep> steps = included(from.equals(plan.from()) ? plan.steps() : plan.failbackSteps(), kind);
         return switch (kind) {

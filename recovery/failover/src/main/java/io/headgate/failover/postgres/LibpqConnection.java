@@ -23,7 +23,11 @@ public record LibpqConnection(Conninfo conninfo, String ca) {
             [ ! -s "$ca" ] || export PGSSLROOTCERT="$ca"
             """;
 
-    /** @param name of the server, for errors */
+    /**
+     * Returns the connection parameters for a server.
+     *
+     * @param name of the server, for errors
+     */
     public static LibpqConnection of(String name, PostgresLogin login, String host, int port) {
         Conninfo conninfo = Conninfo.of(name, login).to(host, port);
         Path ca = login.authority();

@@ -34,7 +34,11 @@ public record PostgresAudit(String store, PostgresCluster cluster, ExpectedState
             FROM pg_stat_archiver
             """;
 
-    /** @param isGuarded as {@link DataStore#isGuarded} */
+    /**
+     * Runs the checks.
+     *
+     * @param isGuarded as {@link DataStore#isGuarded}
+     */
     public List<DataStoreCheck> run(boolean isGuarded) {
         var standings = new LinkedHashMap<String, ReplicationStatus>();
         cluster.nodes().forEach(node -> standings.put(node.name(), cluster.standingAlone(node)));

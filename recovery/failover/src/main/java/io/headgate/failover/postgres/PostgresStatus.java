@@ -72,7 +72,11 @@ public record PostgresStatus(
         return position.timeline();
     }
 
-    /** @param primary null if no primary answers, so that the lag is unknown */
+    /**
+     * Returns this server's replication status.
+     *
+     * @param primary null if no primary answers, so that the lag is unknown
+     */
     public ReplicationStatus standing(String site, @Nullable PostgresStatus primary) {
         ReplicationStatus.Lag lag = null;
         if (isStandby && primary != null) {

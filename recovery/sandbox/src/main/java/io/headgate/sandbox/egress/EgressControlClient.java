@@ -48,7 +48,11 @@ public record EgressControlClient(Path door) {
         return new DataInputStream(Channels.newInputStream(channel));
     }
 
-    /** @throws IOException if nobody accepts there */
+    /**
+     * Connects to an address inside the sandbox.
+     *
+     * @throws IOException if nobody accepts there
+     */
     public SocketChannel connect(InetSocketAddress inside) throws IOException {
         SocketChannel channel = ask(EgressControlServer.Operation.CONNECT, out -> {
             out.writeUTF(host(inside));

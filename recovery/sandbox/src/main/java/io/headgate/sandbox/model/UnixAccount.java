@@ -29,7 +29,11 @@ public record UnixAccount(String name, int uid, int gid, String home) {
                 .orElse(new UnixAccount(Integer.toString(uid), uid, gid, "/"));
     }
 
-    /** @throws IOException if there is no such user */
+    /**
+     * Looks up a user by name.
+     *
+     * @throws IOException if there is no such user
+     */
     public static UnixAccount of(String name) throws IOException {
         return read(Files.readAllLines(PASSWD)).stream()
                 .filter(account -> account.name.equals(name))

@@ -108,7 +108,11 @@ public record NodeFile(
         return read(file, _ -> {});
     }
 
-    /** @param opening told of each file that matters to what comes of it, before it is looked at */
+    /**
+     * Reads and validates a node's file.
+     *
+     * @param opening told of each file that matters to what comes of it, before it is looked at
+     */
     public static Optional<Result> read(Path file, Consumer<Path> opening) {
         opening.accept(file);
         String text;

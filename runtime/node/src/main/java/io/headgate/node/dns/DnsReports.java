@@ -64,12 +64,18 @@ public final class DnsReports {
         }
     }
 
-    /** @throws IllegalArgumentException if the name is not answered by site, or one of the two is none */
+    /**
+     * Explains the response that a client gets for a host.
+     *
+     * @throws IllegalArgumentException if the name is not answered by site, or one of the two is none
+     */
     public static DnsExplainer.Explanation explain(DnsExplainer answers, String host, String client) {
         return answers.explain(host(answers, host), IpAddress.parse(client));
     }
 
     /**
+     * Lists the response for each client network.
+     *
      * @param host empty for all
      * @throws IllegalArgumentException if the name is not answered by site
      */

@@ -56,7 +56,11 @@ public final class EntryFields {
         count++;
     }
 
-    /** @throws IllegalArgumentException if the entry becomes longer than any */
+    /**
+     * Appends an octet to the current field.
+     *
+     * @throws IllegalArgumentException if the entry becomes longer than any
+     */
     public void append(int octet) {
         if (length == text.length) {
             if (length >= MAX_OCTETS) {

@@ -24,7 +24,11 @@ public final class ZoneFileVariants {
         this.tc = tc;
     }
 
-    /** @param records "owner ttl type data", names with their last dots */
+    /**
+     * Generates one of the ways to write these records as a zone file.
+     *
+     * @param records "owner ttl type data", names with their last dots
+     */
     public static String draw(TestCase tc, List<String> records) {
         var zone = new ZoneFileVariants(tc);
         records.forEach(zone::record);

@@ -134,7 +134,11 @@ public final class RawHttp2Connection implements AutoCloseable {
         return ByteBuffer.allocate(4).putInt(value).array();
     }
 
-    /** @param settings pairs of identifier and value */
+    /**
+     * Sends a SETTINGS frame.
+     *
+     * @param settings pairs of identifier and value
+     */
     public void sendSettings(int... settings) throws IOException {
         ByteBuffer payload = ByteBuffer.allocate(settings.length * 3);
         for (int i = 0; i < settings.length; i += 2) {

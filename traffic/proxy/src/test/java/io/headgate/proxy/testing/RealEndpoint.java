@@ -143,7 +143,11 @@ public enum RealEndpoint {
         void close();
     }
 
-    /** @param folder with the files that {@link #writeFiles} has written */
+    /**
+     * Starts the server.
+     *
+     * @param folder with the files that {@link #writeFiles} has written
+     */
     public abstract Started start(Path folder) throws IOException;
 
     public static void writeFiles(Path folder) throws IOException {

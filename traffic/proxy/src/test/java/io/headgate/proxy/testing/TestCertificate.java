@@ -36,7 +36,11 @@ public record TestCertificate(KeyStore store, Path certificateFile, Path keyFile
     private static final char[] PASSWORD = "changeit".toCharArray();
     private static final Map<List<String>, TestCertificate> MADE = new ConcurrentHashMap<>();
 
-    /** @param names DNS names and IPv4 addresses, at least one */
+    /**
+     * Generates a certificate.
+     *
+     * @param names DNS names and IPv4 addresses, at least one
+     */
     public static TestCertificate of(String... names) {
         return MADE.computeIfAbsent(List.of(names), _ -> make("EC", List.of(names)));
     }
