@@ -2,6 +2,7 @@ package io.headgate.ratelimit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.testkit.Await;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.util.List;
@@ -124,7 +125,7 @@ class LimitAccountingTest {
 
         assertThat(rejected.headers().firstValue("retry-after")).isPresent();
         assertThat(front.shown("a", "admitted")).isEqualTo(1L);
-        RateLimitedProxy.await(
+        Await.until(
                 "six rejections are counted", () -> front.shown("a", "refused").equals(6L));
         waiting.forEach(request -> request.cancel(true));
     }

@@ -3,6 +3,7 @@ package io.headgate.ratelimit;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.testkit.Await;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -68,7 +69,7 @@ class LimitRestartTest {
         try (RateLimitedProxy crashed = start()) {
             use(crashed);
             Path file = directory.resolve("node.state");
-            RateLimitedProxy.await(
+            Await.until(
                     "a snapshot has the ban",
                     () -> Files.exists(file)
                             && requireNonNull(LimitSnapshot.decode(Files.readAllBytes(file))
@@ -95,8 +96,7 @@ class LimitRestartTest {
                 first.limits().become(RateLimits.Role.REPLACED);
                 second.limits().become(RateLimits.Role.SERVING);
 
-                RateLimitedProxy.await(
-                        "the ban arrives", () -> second.shown("a", "banned").equals(1L));
+                Await.until("the ban arrives", () -> second.shown("a", "banned").equals(1L));
                 assertResumed(second);
             }
         }

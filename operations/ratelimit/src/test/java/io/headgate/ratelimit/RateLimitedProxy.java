@@ -25,14 +25,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -181,17 +179,6 @@ final class RateLimitedProxy implements AutoCloseable {
     void awaitWorking(int requests) throws InterruptedException {
         if (!working.tryAcquire(requests, 20, TimeUnit.SECONDS)) {
             throw new AssertionError("fewer than " + requests + " slow requests within 20 s");
-        }
-    }
-
-    /** Polls until a condition holds. */
-    static void await(String condition, Callable<Boolean> holds) throws Exception {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!holds.call()) {
-            if (deadlineNanos - System.nanoTime() <= 0) {
-                throw new AssertionError("not within 30 s: " + condition);
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
         }
     }
 

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.admin.CertificateExpiry;
 import io.headgate.admin.CertificateMonitor;
 import io.headgate.member.TlsFiles;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
+import io.headgate.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +32,7 @@ class CertificateMonitorTest {
         var events = new EventLog(later);
         try (var watch = new CertificateMonitor(events, later)) {
             watch.read(() -> TlsFiles.expiries(files, "store"));
-            Patience.until("the certificate is told of", () -> !events.since(0).isEmpty());
+            Await.until("the certificate is told of", () -> !events.since(0).isEmpty());
             assertThat(watch.ends())
                     .extracting(CertificateExpiry::file)
                     .containsExactly(
@@ -58,9 +58,9 @@ class CertificateMonitorTest {
                 }
                 return List.of(end);
             });
-            Patience.until("the first look", () -> looks.get() == 1);
+            Await.until("the first look", () -> looks.get() == 1);
             watch.serve(List.of());
-            Patience.until("the second one", () -> watch.ends().equals(List.of(end)));
+            Await.until("the second one", () -> watch.ends().equals(List.of(end)));
         }
     }
 }

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import com.sun.net.httpserver.HttpServer;
 import io.headgate.server.testing.PackedClassPath;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.QuickJava;
 import io.headgate.server.testing.RunningNode;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.torture.StoreMemberProcess;
 import io.headgate.server.torture.StorePrograms;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.Counterparts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -183,7 +183,7 @@ public final class NodeOutputTest {
                     "headgate_listener_connections{listener=\"pg\"} 0.0",
                     "headgate_listener_connections{listener=\"tls\"} 0.0",
                     "headgate_listener_connections{listener=\"web\"} 2.0")) {
-                Patience.until(settled, () -> get("/metrics").contains(settled));
+                Await.until(settled, () -> get("/metrics").contains(settled));
             }
             compare(masked(get("/status").replace(folder + "/", ""), JSON_MASKS), "status.json");
             compare(masked(sorted(get("/metrics").replace(folder + "/", "")), METRIC_MASKS), "metrics.txt");
@@ -191,7 +191,7 @@ public final class NodeOutputTest {
     }
 
     private static void await(StoreMemberProcess node, String words) throws Exception {
-        Patience.until(() -> words + " in: " + log(node), () -> log(node).contains(words));
+        Await.until(() -> words + " in: " + log(node), () -> log(node).contains(words));
     }
 
     private static String log(StoreMemberProcess node) {

@@ -11,9 +11,9 @@ import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.yaml.Json;
 import io.headgate.node.status.NodeStatus;
 import io.headgate.server.Main;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningNode;
 import io.headgate.telemetry.RowCells;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -75,7 +75,7 @@ final class StatusCommandTest {
                 """, RunningNode.ANY_PORT);
             assertThat(node.request("web", "/").body()).isEqualTo("hello");
             assertThat(node.request("web", "/reports").statusCode()).isEqualTo(503);
-            Patience.until(
+            Await.until(
                     "the reason is shown",
                     () -> render(node.ask("/status").body())
                             .lines()
@@ -126,7 +126,7 @@ final class StatusCommandTest {
         try (var node = new RunningNode()) {
             node.apply(yaml, RunningNode.ANY_PORT);
             node.admin.serving();
-            Patience.until(
+            Await.until(
                     () -> "a health event in " + node.eventKinds(),
                     () -> node.eventKinds().contains("health"));
             for (String path : List.of("/status", "/metrics", "/events")) {

@@ -3,8 +3,8 @@ package io.headgate.server.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.server.Main;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.QuickJava;
+import io.headgate.testkit.Await;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -64,12 +64,12 @@ class DemoTest {
                 .start();
         List<ProcessHandle> nodes = new ArrayList<>();
         try {
-            Patience.until("three nodes run", () -> demo.children().count() == 3);
+            Await.until("three nodes run", () -> demo.children().count() == 3);
             demo.children().forEach(nodes::add);
         } finally {
             demo.destroyForcibly();
         }
-        Patience.until("the nodes end", () -> nodes.stream().noneMatch(ProcessHandle::isAlive));
+        Await.until("the nodes end", () -> nodes.stream().noneMatch(ProcessHandle::isAlive));
     }
 
     @Test

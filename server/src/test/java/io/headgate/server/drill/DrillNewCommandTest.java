@@ -9,7 +9,7 @@ import io.headgate.failover.DataStoreSpec;
 import io.headgate.failover.PostgresServerSpec;
 import io.headgate.failover.postgres.PostgresPair;
 import io.headgate.server.Main;
-import io.headgate.server.testing.Patience;
+import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -74,7 +74,7 @@ class DrillNewCommandTest {
         try (PostgresPair pair = PostgresPair.start()) {
             pair.run("east", "CREATE ROLE watcher LOGIN PASSWORD 'secret' IN ROLE pg_monitor");
             try (Connection west = pair.connect("west")) {
-                Patience.until(
+                Await.until(
                         "west streams and has the role",
                         () -> !PostgresPair.column(
                                         west,

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.failover.postgres.PostgresPair;
 import io.headgate.server.drill.LedgerClient.Write;
-import io.headgate.server.testing.Patience;
+import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -81,7 +81,7 @@ final class FailoverScenario implements AutoCloseable {
      */
     List<Write> loseEast() throws Exception {
         if (!setup.isSynchronous()) {
-            Patience.until(
+            Await.until(
                     "west has the first writes",
                     () -> client.missingAt(west).size() < client.writes().size());
             pair.stallReplication("west");
@@ -105,7 +105,7 @@ final class FailoverScenario implements AutoCloseable {
         client.stop();
         assertThat(client.missingAt(pair.server(primary).port())).isEqualTo(lost);
         int standby = primary.equals("east") ? west : east;
-        Patience.until(
+        Await.until(
                 "the standby has all writes", () -> client.missingAt(standby).equals(lost));
         if (setup.isSynchronous()) {
             try (Connection connection = pair.connect(primary)) {

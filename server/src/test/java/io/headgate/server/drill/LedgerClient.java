@@ -1,7 +1,7 @@
 package io.headgate.server.drill;
 
 import io.headgate.failover.postgres.PostgresPair;
-import io.headgate.server.testing.Patience;
+import io.headgate.testkit.Await;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -98,7 +98,7 @@ final class LedgerClient implements AutoCloseable {
     /** Waits until the server at a port has acknowledged some more writes. */
     void awaitWritesAt(int port) throws Exception {
         int before = log.size();
-        Patience.until(
+        Await.until(
                 "the server at port " + port + " commits",
                 () -> writes().stream()
                                 .skip(before)

@@ -3,9 +3,9 @@ package io.headgate.server.drill;
 import io.headgate.configuration.error.Attempt;
 import io.headgate.configuration.yaml.Json;
 import io.headgate.failover.postgres.PostgresPair;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.torture.StorePrograms;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.Counterparts;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
@@ -127,7 +127,7 @@ final class PatroniMembers implements AutoCloseable {
 
     /** Waits until a condition in SQL holds on a member. */
     void await(String name, String condition) throws Exception {
-        Patience.until(
+        Await.until(
                 START_TIMEOUT,
                 () -> name + ": " + condition + "\n" + Attempt.at(() -> Files.readString(log(name))),
                 () -> {

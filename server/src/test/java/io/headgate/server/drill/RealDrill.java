@@ -16,8 +16,8 @@ import io.headgate.probe.ProbeResult;
 import io.headgate.probe.ValueExtractor;
 import io.headgate.probe.VantagePoint;
 import io.headgate.server.Main;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningNode;
+import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -109,7 +109,7 @@ final class RealDrill implements AutoCloseable {
                         usual.keepers()),
                 VantagePoint.ofMachine().with(new NameResolution.At(door)),
                 log);
-        Patience.until(
+        Await.until(
                 () -> "a client is served: "
                         + Attempt.at(() -> CanaryLog.read(log).probes()),
                 () -> CanaryLog.read(log).probes().stream().anyMatch(ProbeResult::passed));
@@ -296,7 +296,7 @@ final class RealDrill implements AutoCloseable {
         awaitReceivers(1);
         databases.run("west", "ALTER SYSTEM SET primary_conninfo = ''", "SELECT pg_reload_conf()");
         awaitReceivers(0);
-        Patience.until("orders come in that west has not got", haveOrdered::getAsBoolean);
+        Await.until("orders come in that west has not got", haveOrdered::getAsBoolean);
         databases.crash("east");
         databases.run("west", "ALTER SYSTEM RESET primary_conninfo", "SELECT pg_reload_conf()");
     }
@@ -327,7 +327,7 @@ final class RealDrill implements AutoCloseable {
 
     private void awaitReceivers(int count) throws Exception {
         try (Connection east = databases.connect("east")) {
-            Patience.until(
+            Await.until(
                     count + " standbys follow",
                     () -> PostgresPair.column(east, "SELECT 1 FROM pg_stat_replication")
                                     .size()
@@ -337,7 +337,7 @@ final class RealDrill implements AutoCloseable {
 
     private void awaitNewest() throws Exception {
         try (Connection west = databases.connect("west")) {
-            Patience.until(
+            Await.until(
                     "the newest order is at west",
                     () -> !PostgresPair.column(west, "SELECT id FROM orders WHERE id = '" + NEWEST + "'")
                             .isEmpty());

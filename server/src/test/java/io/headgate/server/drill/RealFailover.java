@@ -2,7 +2,7 @@ package io.headgate.server.drill;
 
 import io.headgate.process.TemporaryDirectory;
 import io.headgate.server.drill.SteadyCustomer.Order;
-import io.headgate.server.testing.Patience;
+import io.headgate.testkit.Await;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -39,7 +39,7 @@ final class RealFailover {
             }
             findings.say(drill.failures().isEmpty(), "clients have had no error meanwhile");
             try (var customer = drill.customer()) {
-                Patience.until("somebody orders", () -> !customer.orders.isEmpty());
+                Await.until("somebody orders", () -> !customer.orders.isEmpty());
                 move(drill, customer, "failover", "east", "west");
                 move(drill, customer, "failback", "west", "east");
                 lose(drill, customer);
@@ -51,8 +51,7 @@ final class RealFailover {
     private void move(RealDrill drill, SteadyCustomer customer, String what, String from, String to) throws Exception {
         JsonNode report = drill.move(what);
         findings.say(report.path("run").path("ending").asString("").equals("done"), what + " is done");
-        Patience.until(
-                to + " takes orders", () -> customer.orders.getLast().site().equals(to));
+        Await.until(to + " takes orders", () -> customer.orders.getLast().site().equals(to));
         List<String> taken = customer.orders.stream().map(Order::id).toList();
         Set<String> kept = drill.orders(to);
         findings.say(kept.containsAll(taken), to + " has all of " + taken.size() + " orders");
@@ -74,8 +73,7 @@ final class RealFailover {
         drill.loseEast(() -> customer.orders.size() > before + 10);
         JsonNode report = drill.move("disaster");
         findings.say(report.path("run").path("ending").asString("").equals("done"), "disaster is done");
-        Patience.until(
-                "west takes orders", () -> customer.orders.getLast().site().equals("west"));
+        Await.until("west takes orders", () -> customer.orders.getLast().site().equals("west"));
         Instant last = lastWrite(report);
         Set<String> kept = drill.orders("west");
         List<Order> late = customer.orders.stream()

@@ -5,9 +5,9 @@ import io.headgate.process.SelfCommand;
 import io.headgate.process.TemporaryDirectory;
 import io.headgate.server.Main;
 import io.headgate.server.drill.SiteWriter.Written;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.ServedStore;
 import io.headgate.server.testing.ServedStore.Place;
+import io.headgate.testkit.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -103,7 +103,7 @@ final class RunnerKills implements AutoCloseable {
         String from = primary();
         String to = from.equals("east") ? "west" : "east";
         String what = from.equals("east") ? "failover" : "failback";
-        Patience.until(from + " takes writes", () -> newest().equals(from));
+        Await.until(from + " takes writes", () -> newest().equals(from));
         taken.clear();
         String last = begin(what, number);
         boolean isStopped = number % STOPPED == 0;
@@ -116,8 +116,8 @@ final class RunnerKills implements AutoCloseable {
         String ending = report == null ? answer : report.at("/run/ending").asString("");
         List<String> expected = ending.equals("done") ? List.of(from, to) : List.of(from);
         String writer = expected.getLast();
-        Patience.until(() -> writer + " takes writes: " + answer, () -> newest().equals(writer));
-        Patience.until(
+        Await.until(() -> writer + " takes writes: " + answer, () -> newest().equals(writer));
+        Await.until(
                 writer + " has a standby",
                 () -> !column(writer, "SELECT 1 FROM pg_stat_replication").isEmpty());
         List<String> wrong = wrong(expected);

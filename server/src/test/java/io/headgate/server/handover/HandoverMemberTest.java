@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.headgate.member.StandaloneMember;
 import io.headgate.member.StoreMember;
 import io.headgate.server.testing.NodeProcess;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
 import io.headgate.telemetry.EventLog;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -151,9 +151,8 @@ class HandoverMemberTest {
             assertThat(ask()).isEqualTo("first");
             assertThat(store("store", "get", "key")).contains("value");
             apply("second");
-            Patience.until(node::said, () -> ask().equals("second"));
-            Patience.until(
-                    () -> store("nodes") + node.said(), () -> store("nodes").contains("one"));
+            Await.until(node::said, () -> ask().equals("second"));
+            Await.until(() -> store("nodes") + node.said(), () -> store("nodes").contains("one"));
             node.awaitEndOfThoseBefore();
             assertThat(store("nodes")).contains("one");
         }

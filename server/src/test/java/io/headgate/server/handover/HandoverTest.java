@@ -6,8 +6,8 @@ import io.headgate.cli.node.StatusText;
 import io.headgate.configuration.yaml.Json;
 import io.headgate.server.testing.FakeServiceManager;
 import io.headgate.server.testing.NodeProcess;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.ProxyClients;
+import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -68,7 +68,7 @@ class HandoverTest {
             assertThat(clients.lost()).as(node.said()).isEmpty();
 
             // systemd listens to the main process only, so that the order says who may have spoken.
-            Patience.until(
+            Await.until(
                     () -> "a last word in " + systemd.heard(),
                     () -> systemd.heard().size() == 7);
             String newest = "MAINPID=" + node.now().pid() + "\nREADY=1\n";

@@ -3,9 +3,9 @@ package io.headgate.server.handover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.server.testing.NodeProcess;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.ServedEtcd;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -43,7 +43,7 @@ class LimitHandoverTest {
 
     private void assertResumed(String unusedKey) throws Exception {
         for (String scope : List.of("node", "global")) {
-            Patience.until("an unused key is served by " + scope, () -> admits(scope, unusedKey));
+            Await.until("an unused key is served by " + scope, () -> admits(scope, unusedKey));
             assertThat(admits(scope, "used")).as(scope).isFalse();
         }
     }
@@ -92,7 +92,7 @@ class LimitHandoverTest {
                 assertResumed("second");
 
                 node.stop();
-                Patience.until("the node exits", () -> !node.now().isAlive());
+                Await.until("the node exits", () -> !node.now().isAlive());
             }
             try (var node = new NodeProcess(Files.createDirectory(directory.resolve("again")), Map.of(), run)) {
                 node.await("ready:");

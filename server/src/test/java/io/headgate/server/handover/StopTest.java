@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.server.testing.NodeProcess;
-import io.headgate.server.testing.Patience;
+import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -83,10 +83,10 @@ class StopTest {
             assertThat(askOnce(http, "/")).startsWith("http/1.1 200").doesNotContain("connection: close");
 
             node.stop();
-            Patience.until("new connections are refused", () -> isRefused(http));
+            Await.until("new connections are refused", () -> isRefused(http));
             node.await("draining: for up to 10 s");
             assertThat(ask(idle, "/")).startsWith("http/1.1 200").contains("connection: close");
-            Patience.until(node::said, () -> !node.now().isAlive());
+            Await.until(node::said, () -> !node.now().isAlive());
             assertThat(node.said()).contains("stopped: every connection ended by itself");
         }
     }
@@ -95,7 +95,7 @@ class StopTest {
     void aNodeThatNobodyAsksWhetherItIsReadyDoesNotWait() throws Exception {
         try (NodeProcess node = front.run(Map.of(), "--workers", "1")) {
             node.stop();
-            Patience.until(node::said, () -> !node.now().isAlive());
+            Await.until(node::said, () -> !node.now().isAlive());
         }
     }
 }

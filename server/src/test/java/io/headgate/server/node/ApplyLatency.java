@@ -11,10 +11,10 @@ import io.headgate.fleet.config.ConfigEditor.EditRequest;
 import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.torture.StoreMemberProcess;
 import io.headgate.server.torture.StorePrograms;
 import io.headgate.store.Store;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -200,7 +200,7 @@ final class ApplyLatency implements Callable<Integer> {
 
     /** Asks each node until it answers so. */
     private void awaitAll(String body) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + Patience.LIMIT.toNanos();
+        long deadlineNanos = System.nanoTime() + Await.LIMIT.toNanos();
         for (int port : ports) {
             while (!get(port).equals(body)) {
                 if (deadlineNanos - System.nanoTime() < 0) {

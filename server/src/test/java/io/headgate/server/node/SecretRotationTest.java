@@ -8,10 +8,10 @@ import io.headgate.configuration.yaml.Json;
 import io.headgate.demo.LoopbackHttpServer;
 import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.server.testing.LiveCommand;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningProxy;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -180,7 +180,7 @@ class SecretRotationTest {
 
         String first = olderReleasesRead();
         way.close();
-        Patience.until("edge-3 is missed", () -> run("nodes").out().contains("lost since "));
+        Await.until("edge-3 is missed", () -> run("nodes").out().contains("lost since "));
         assertThat(run("wait").err()).contains("edge-3 is lost since ", "edge-1 serves it", "edge-2 serves it");
         Run waiting = run("secret", "rotate", "--wait", "1s");
         assertThat(waiting.err()).contains("secret 1 is used, 2 accepted and used next", "is not used yet: edge-3");
@@ -201,7 +201,7 @@ class SecretRotationTest {
         for (Edge edge : edges) {
             edge.command().await("secret: secret 2 is used, 1 accepted until ");
         }
-        Patience.until("clients have cookies of the new secret", () -> {
+        Await.until("clients have cookies of the new secret", () -> {
             boolean areNew = true;
             for (Client client : clients) {
                 areNew &= !COOKIE.matcher(edges.getFirst().get(client.cookie)).find();
@@ -212,7 +212,7 @@ class SecretRotationTest {
         visiting.join();
         assertThat(lost).isEmpty();
         for (Edge edge : edges) {
-            Patience.until(edge.command()::said, () -> hearsAll(edge));
+            Await.until(edge.command()::said, () -> hearsAll(edge));
         }
 
         Run now = run("secret", "rotate", "--now");

@@ -9,9 +9,9 @@ import io.headgate.configuration.model.Configuration;
 import io.headgate.node.component.NodeComponent;
 import io.headgate.node.component.NodeComponent.Change;
 import io.headgate.proxy.route.ProxySnapshot;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningNode;
 import io.headgate.telemetry.RowCells;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.BindException;
@@ -195,7 +195,7 @@ class ServingNodeTest {
 
     private static void assertHoldsNothingOf(Version version) throws Exception {
         for (int port : version.ports().values()) {
-            Patience.until("port " + port + " is free", () -> isFree(port));
+            Await.until("port " + port + " is free", () -> isFree(port));
         }
         assertThat(openFiles()).doesNotContain(version.log());
     }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.demo.LoopbackHttpServer;
 import io.headgate.server.testing.LiveCommand;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
 import io.headgate.server.testing.ServedEtcd;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -188,7 +188,7 @@ class SharedConfigurationRunTest {
                 .isZero();
         east.command().await("ready:");
         west.command().await("ready:");
-        Patience.until(
+        Await.until(
                 () -> run("nodes").out(),
                 () -> run("nodes").out().lines().anyMatch(line -> line.matches("west-1 +west +1 .*")));
         assertThat(run("nodes", "remove", "west-1").err())
@@ -204,7 +204,7 @@ class SharedConfigurationRunTest {
 
         Edge again = start("west-1", folder.resolve("west-1.yaml"), west.port());
         again.command().await("ready:");
-        Patience.until(() -> run("nodes").out(), () -> !run("nodes").out().contains("stopped"));
+        Await.until(() -> run("nodes").out(), () -> !run("nodes").out().contains("stopped"));
         again.command().close();
         assertThat(run("nodes", "remove", "wets-1").err()).contains("no node wets-1, did you mean west-1?");
         assertThat(run("nodes", "remove", "west-1").out()).startsWith("west-1, stopped since 20");
@@ -258,7 +258,7 @@ class SharedConfigurationRunTest {
         taken.command().await("ready:");
         Edge mine = edge("mine", "east");
         mine.command().await("ready:");
-        Patience.until(
+        Await.until(
                 () -> run("nodes").out(),
                 () -> run("wait", "1", "--for", "1s").err().contains("mine serves it"));
         assertThat(run("nodes", "-o", "json").out())
@@ -281,11 +281,11 @@ class SharedConfigurationRunTest {
         zone(7, "");
         Edge edge = edge("edge-1", "east");
         edge.command().await("ready:");
-        Patience.until(() -> run("nodes").out(), () -> run("nodes").out().contains("example.com       7  edge-1\n"));
+        Await.until(() -> run("nodes").out(), () -> run("nodes").out().contains("example.com       7  edge-1\n"));
         zone(8, "www A 192.0.2\n");
         edge.command().await("com.zone:3:7 dns.zones.example.com.file: A address: 192.0.2 (expected: an IPv4 address)");
         zone(9, "www A 192.0.2.1\n");
-        Patience.until(() -> run("nodes").out(), () -> run("nodes").out().contains("example.com       9  edge-1\n"));
+        Await.until(() -> run("nodes").out(), () -> run("nodes").out().contains("example.com       9  edge-1\n"));
     }
 
     private void zone(int serial, String records) throws IOException {

@@ -4,7 +4,6 @@ import io.headgate.demo.StubResolver;
 import io.headgate.demo.StubResolver.Network;
 import io.headgate.process.TemporaryDirectory;
 import io.headgate.server.Main;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
 import io.headgate.server.torture.StoreCluster;
@@ -12,6 +11,7 @@ import io.headgate.server.torture.StoreMemberProcess;
 import io.headgate.server.torture.StoreNamespaces;
 import io.headgate.server.torture.StoreNetwork;
 import io.headgate.server.torture.StorePrograms;
+import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -225,7 +225,7 @@ final class SiteCuts implements Callable<Integer> {
                         Network.WEST.cidr(),
                         HOST,
                         TTL_SECONDS));
-        Patience.until(
+        Await.until(
                 START_TIMEOUT,
                 () -> "the store accepts a configuration",
                 () -> RunningStore.headgate(
@@ -277,7 +277,7 @@ final class SiteCuts implements Callable<Integer> {
 
     /** Each client is served at its own site. */
     private void awaitHome() throws Exception {
-        Patience.until(
+        Await.until(
                 () -> clients.stream().filter(client -> !client.isHome()).count() + " clients are not served at home",
                 () -> clients.stream().allMatch(Client::isHome));
     }
@@ -289,7 +289,7 @@ final class SiteCuts implements Callable<Integer> {
         long lostBefore = clients.stream().mapToLong(Client::takeLost).sum();
         network.unplug(EAST);
         long cutNanos = System.nanoTime();
-        Patience.until(
+        Await.until(
                 () -> "the clients of " + Network.EAST.site() + " are served elsewhere",
                 () -> clients.stream().allMatch(client -> client.isServedAt(Network.WEST)));
         TimeUnit.NANOSECONDS.sleep(cutNanos + TimeUnit.SECONDS.toNanos(awaySeconds) - System.nanoTime());

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.headgate.process.SchedulerTimeSlice;
 import io.headgate.process.ThreadPriorities;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.SystemThread;
 import io.headgate.server.torture.StorePrograms;
+import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
@@ -95,7 +95,7 @@ final class ThreadPrioritiesTest {
                 Thread.currentThread().interrupt();
             }
         });
-        Patience.until("it has said so", () -> last.getState() == Thread.State.WAITING);
+        Await.until("it has said so", () -> last.getState() == Thread.State.WAITING);
 
         assertThat(SystemThread.named("comes-last").getFirst().nice()).isEqualTo(ThreadPriorities.NICE);
         assertThat(SystemThread.named("VM Thread").getFirst().nice()).isEqualTo(before);

@@ -3,8 +3,8 @@ package io.headgate.server.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.QuickJava;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -83,7 +83,7 @@ class UnreadableFilesTest {
     }
 
     private void await(String event) throws Exception {
-        Patience.until(() -> event + " in " + said(), () -> said().contains(event));
+        Await.until(() -> event + " in " + said(), () -> said().contains(event));
     }
 
     private String said() {
@@ -132,7 +132,7 @@ class UnreadableFilesTest {
         await("revision 3 is in force");
         assertThat(get("/")).isEqualTo("three");
         started.destroy();
-        assertThat(started.waitFor(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
+        assertThat(started.waitFor(Await.LIMIT.toSeconds(), TimeUnit.SECONDS))
                 .as("it ends: %s", said())
                 .isTrue();
     }

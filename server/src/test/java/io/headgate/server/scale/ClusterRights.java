@@ -8,7 +8,7 @@ import io.headgate.autoscale.kubernetes.WorkloadScaler;
 import io.headgate.autoscale.metrics.RemoteApiException;
 import io.headgate.autoscale.recommend.ScalingResource;
 import io.headgate.server.drill.Findings;
-import io.headgate.server.testing.Patience;
+import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +54,7 @@ final class ClusterRights {
         grant();
         for (String context : List.of("token", "certificate")) {
             try (KubernetesClient client = cluster.client(cluster.server().address(), context)) {
-                Patience.until(
+                Await.until(
                         "rights of " + context,
                         () -> refused(() -> new WorkloadScaler(client).scale(RealCluster.API))
                                 .isEmpty());
@@ -96,14 +96,14 @@ final class ClusterRights {
         ObjectNode role = documented();
         String path = RBAC + "roles/headgate-scaling";
         var rules = (ArrayNode) role.path("rules");
-        Patience.until("that nothing is refused", () -> refusals(client).isEmpty());
+        Await.until("that nothing is refused", () -> refusals(client).isEmpty());
         findings.say(true, "the documented Role allows all that is asked for");
         for (int i = 0; i < rules.size(); i++) {
             ArrayNode others = rules.deepCopy();
             String missing = others.remove(i).path("resources").path(0).asString("");
             cluster.server().change(path, "{\"rules\":" + others + "}");
             List<String> said = new ArrayList<>();
-            Patience.until(() -> "a refusal of " + missing + ", not " + said, () -> {
+            Await.until(() -> "a refusal of " + missing + ", not " + said, () -> {
                 said.clear();
                 said.addAll(refusals(client));
                 return said.size() == 1 && said.getFirst().contains("resource \"" + missing + "\"");
@@ -111,7 +111,7 @@ final class ClusterRights {
             findings.say(true, "without " + missing + ": " + said.getFirst());
         }
         cluster.server().change(path, "{\"rules\":" + rules + "}");
-        Patience.until("that nothing is refused again", () -> refusals(client).isEmpty());
+        Await.until("that nothing is refused again", () -> refusals(client).isEmpty());
     }
 
     /** What people read of all that Headgate asks for and this one must not. */
@@ -150,7 +150,7 @@ final class ClusterRights {
     /** Why the endpoints of a service are not known, if they are not. */
     private static List<String> endpoints(KubernetesClient client) throws Exception {
         try (var service = new FollowedService(client, "api")) {
-            Patience.until(
+            Await.until(
                     "endpoints, or why there are none",
                     () -> service.count() >= 0 || !service.reasons().isEmpty());
             return service.reasons();

@@ -3,7 +3,7 @@ package io.headgate.server.scale;
 import io.headgate.server.drill.Findings;
 import io.headgate.server.handover.BusyClients;
 import io.headgate.server.testing.KubernetesServer;
-import io.headgate.server.testing.Patience;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -56,7 +56,7 @@ final class ClusterRun {
 
     /** Waits until the Deployment has so many replicas, and the node as many endpoints. */
     private void await(ScaledNode node, int replicas) throws Exception {
-        Patience.until(
+        Await.until(
                 MINUTES,
                 () -> replicas + " replicas, not: " + figures(node),
                 () -> wanted() == replicas && node.figure("serving").equals(String.valueOf(replicas)));
@@ -89,7 +89,7 @@ final class ClusterRun {
         await(node, 2);
         findings.say(true, "the pods of the Deployment are the pool's endpoints");
         await(node, 0);
-        Patience.until(
+        Await.until(
                 () -> "a pool that sleeps, not: " + figures(node),
                 () -> node.figure("state").equals("asleep"));
         findings.say(true, "without clients the pool sleeps");
@@ -123,7 +123,7 @@ final class ClusterRun {
             // At the end: the controllers of 1.20 may go on with slices as they were before, for minutes.
             cluster.server().stop();
             long before = clients.answered();
-            Patience.until("answers without an API server", () -> clients.answered() > before + 100);
+            Await.until("answers without an API server", () -> clients.answered() > before + 100);
             cluster.server().start();
             findings.say(
                     clients.failed().isEmpty(),
@@ -132,7 +132,7 @@ final class ClusterRun {
     }
 
     private void awaitProblem(ScaledNode node, String problem) throws Exception {
-        Patience.until(
+        Await.until(
                 MINUTES,
                 () -> problem + ", not " + figures(node),
                 () -> figures(node).contains(problem));

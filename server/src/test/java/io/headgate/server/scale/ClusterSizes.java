@@ -7,7 +7,7 @@ import io.headgate.autoscale.kubernetes.WorkloadScale;
 import io.headgate.autoscale.kubernetes.WorkloadScaler;
 import io.headgate.autoscale.metrics.RemoteApiException;
 import io.headgate.server.drill.Findings;
-import io.headgate.server.testing.Patience;
+import io.headgate.testkit.Await;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -128,7 +128,7 @@ final class ClusterSizes {
         String object = """
                 {"apiVersion": "%s/%s", "kind": "%s", "metadata": {"name": "real"}, "spec": %s}
                 """.formatted(group, version, kind, spec);
-        Patience.until("a cluster that knows " + kind, () -> {
+        Await.until("a cluster that knows " + kind, () -> {
             try {
                 return cluster.server().make(path, object).has("spec");
             } catch (RemoteApiException e) {

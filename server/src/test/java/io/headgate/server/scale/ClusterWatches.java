@@ -2,7 +2,7 @@ package io.headgate.server.scale;
 
 import io.headgate.autoscale.kubernetes.KubernetesClient;
 import io.headgate.server.drill.Findings;
-import io.headgate.server.testing.Patience;
+import io.headgate.testkit.Await;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -25,7 +25,7 @@ final class ClusterWatches {
     void look() throws Exception {
         try (KubernetesClient client = cluster.client(cluster.server().address(), "token");
                 var service = new FollowedService(client, "api")) {
-            Patience.until("why there is nothing", () -> !service.reasons().isEmpty());
+            Await.until("why there is nothing", () -> !service.reasons().isEmpty());
             String said = service.reasons().getFirst();
             findings.say(said.contains("expected: Kubernetes 1.21"), "without a translator: " + said);
         }
@@ -85,7 +85,7 @@ final class ClusterWatches {
                 .path("metadata")
                 .path("resourceVersion")
                 .asString("");
-        Patience.until(
+        Await.until(
                 "a watch that goes on from " + version,
                 () -> !cluster.translator().heard("resourceVersion=" + version).isEmpty());
         findings.say(

@@ -3,7 +3,7 @@ package io.headgate.server.scale;
 import io.headgate.autoscale.kubernetes.EndpointWatch;
 import io.headgate.autoscale.kubernetes.KubernetesClient;
 import io.headgate.autoscale.kubernetes.PodEndpoint;
-import io.headgate.server.testing.Patience;
+import io.headgate.testkit.Await;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -51,7 +51,7 @@ final class FollowedService implements EndpointWatch.Listener, AutoCloseable {
 
     /** Waits until there are so many. */
     void await(int count) throws Exception {
-        Patience.until(() -> count + " endpoints, not " + endpoints + reasons, () -> count() == count);
+        Await.until(() -> count + " endpoints, not " + endpoints + reasons, () -> count() == count);
     }
 
     @Override

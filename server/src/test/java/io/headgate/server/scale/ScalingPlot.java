@@ -2,7 +2,7 @@ package io.headgate.server.scale;
 
 import io.headgate.report.Chart;
 import io.headgate.report.Chart.Axis;
-import io.headgate.server.testing.Patience;
+import io.headgate.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,7 +61,7 @@ final class ScalingPlot {
                 + "    behavior: { small-window: 1m, large-window: 2m, evaluate: 5s, cool-down: 0s, drain: 2s }";
         try (var node = new ScaledNode(folder, scaling, KILOBYTES)) {
             node.process().await("ready:");
-            Patience.until("a replica", () -> node.figure("serving").equals("1"));
+            Await.until("a replica", () -> node.figure("serving").equals("1"));
             Map<Long, Duration> before = new HashMap<>();
             long begunNanos = System.nanoTime();
             double due = 0;

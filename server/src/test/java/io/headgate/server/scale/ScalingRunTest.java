@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.configuration.yaml.Json;
 import io.headgate.server.testing.NodeProcess;
 import io.headgate.server.testing.PackedClassPath;
-import io.headgate.server.testing.Patience;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -124,7 +124,7 @@ class ScalingRunTest {
                 assertThat(processes).as(node.said()).hasSize(1).doesNotContain(before);
                 before = processes.getFirst();
                 long last = before;
-                Patience.until(
+                Await.until(
                         () -> "a pool that sleeps in " + node.said(),
                         () -> column("state").equals("asleep"));
                 assertThat(runs(last)).isFalse();
@@ -136,10 +136,10 @@ class ScalingRunTest {
     void replicasAreStartedAgainAndPassToTheNextProcessAndEndWithTheLast() throws Exception {
         try (NodeProcess node = run("min-replicas: 2\n    max-replicas: 3")) {
             node.await("ready:");
-            Patience.until(() -> "two replicas in " + node.said(), () -> askAll().size() == 2);
+            Await.until(() -> "two replicas in " + node.said(), () -> askAll().size() == 2);
             List<Long> first = askAll();
             ProcessHandle.of(first.getFirst()).ifPresent(ProcessHandle::destroyForcibly);
-            Patience.until(
+            Await.until(
                     () -> "another replica in " + node.said(),
                     () -> replicas().filter(each -> !first.contains(each)).count() == 1
                             && column("serving").equals(2L));
@@ -153,8 +153,7 @@ class ScalingRunTest {
 
             node.stop();
             node.await("stopped:");
-            Patience.until(
-                    () -> "no replica in " + node.said(), () -> now.stream().noneMatch(ScalingRunTest::runs));
+            Await.until(() -> "no replica in " + node.said(), () -> now.stream().noneMatch(ScalingRunTest::runs));
         }
     }
 

@@ -1,6 +1,6 @@
 package io.headgate.server.scale;
 
-import io.headgate.server.testing.Patience;
+import io.headgate.testkit.Await;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ final class WakeTimes {
         try (var node = new ScaledNode(folder, scaling, /* work= */ 0)) {
             node.process().await("ready:");
             for (int i = 0; i < times; i++) {
-                Patience.until("a pool that sleeps", () -> node.figure("state").equals("asleep"));
+                Await.until("a pool that sleeps", () -> node.figure("state").equals("asleep"));
                 wake(node);
             }
         }

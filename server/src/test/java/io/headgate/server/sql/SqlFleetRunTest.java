@@ -3,9 +3,9 @@ package io.headgate.server.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.server.testing.LiveCommand;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.torture.StoreLoopback;
+import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,19 +100,19 @@ class SqlFleetRunTest {
         try (Connection client =
                 DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + port + "/headgate?user=ada")) {
             // A report reaches the others within seconds.
-            Patience.until(
+            Await.until(
                     "both nodes",
                     () -> ask(client, "select node from nodes order by node").equals(List.of("east-1", "west-1")));
             assertThat(ask(client, "select message from revisions")).hasSize(1);
 
             store.ok("put", "/headgate/node/older", OLDER);
-            Patience.until(
+            Await.until(
                     "the older node",
                     () -> ask(client, "select node from silent_nodes where why like '%address%'")
                             .equals(List.of("older")));
 
             west.close();
-            Patience.until(
+            Await.until(
                     "that one is missing",
                     () -> ask(client, "select node from absent_nodes where state = 'stopped'")
                             .equals(List.of("west-1")));

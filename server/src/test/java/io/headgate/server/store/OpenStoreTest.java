@@ -12,13 +12,13 @@ import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.AlarmResponse;
 import io.headgate.etcd.EtcdProto.StatusResponse;
 import io.headgate.member.StoreText;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.QuickJava;
 import io.headgate.server.testing.RunningNode;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
 import io.headgate.server.torture.StoreMemberProcess;
 import io.headgate.server.torture.StorePrograms;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.Counterparts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -71,7 +71,7 @@ class OpenStoreTest {
                         certs + "/n1.key"),
                 log)) {
             store.start();
-            Patience.until(() -> "it serves: " + said(store), () -> said(store).contains("ready: member"));
+            Await.until(() -> "it serves: " + said(store), () -> said(store).contains("ready: member"));
             assertThat(said(store)).contains("warning: " + StoreText.OPEN_TO_ANYBODY);
         } finally {
             StorePrograms.run("ip", "netns", "del", namespace);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.etcd.EtcdStore;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.QuickJava;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.torture.StoreLoopback;
@@ -12,6 +11,7 @@ import io.headgate.server.torture.StoreMemberProcess;
 import io.headgate.server.torture.StorePrograms;
 import io.headgate.store.Bytes;
 import io.headgate.store.RefusedException;
+import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -70,7 +70,7 @@ class StoreDescriptorsTest {
 
     private void awaitPut() throws Exception {
         String endpoint = client.getAuthority();
-        Patience.until(
+        Await.until(
                 () -> "it takes a put: " + said(),
                 () -> RunningStore.headgate("store", "put", "a", "1", "--endpoints", endpoint)
                                 .exitCode()
@@ -93,7 +93,7 @@ class StoreDescriptorsTest {
                 strangers.add(new Socket(address.getAddress(), address.getPort()));
             }
             // Who is refused is told so, the last one at the end.
-            strangers.getLast().setSoTimeout((int) Patience.LIMIT.toMillis());
+            strangers.getLast().setSoTimeout((int) Await.LIMIT.toMillis());
             assertThat(strangers.getLast().getInputStream().read()).isEqualTo(-1);
         } finally {
             for (Socket stranger : strangers) {
@@ -106,7 +106,7 @@ class StoreDescriptorsTest {
 
     @Test
     void withoutOneForItsLogItRefusesWritesUntilThereIsOne() throws Exception {
-        try (EtcdStore store = EtcdStore.connect(List.of(client), /* tls= */ null, Patience.LIMIT)) {
+        try (EtcdStore store = EtcdStore.connect(List.of(client), /* tls= */ null, Await.LIMIT)) {
             store.put(KEY, LARGE);
             allow(1);
             assertThatThrownBy(() -> {

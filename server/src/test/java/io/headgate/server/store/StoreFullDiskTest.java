@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import io.headgate.consensus.PaxosSettings;
 import io.headgate.log.LogSettings;
 import io.headgate.replica.ReplicaSettings;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
 import io.headgate.server.torture.StorePrograms;
+import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -64,7 +64,7 @@ final class StoreFullDiskTest {
         Path member = disk.resolve("member");
         try (RunningStore store = RunningStore.in(member, SETTINGS)) {
             // It has to become the leader first, which may take longer than a request.
-            Patience.until(
+            Await.until(
                     () -> "a put is taken: " + store.run("status"),
                     () -> store.run("put", "first", "1").exitCode() == 0);
             fill();
@@ -76,10 +76,10 @@ final class StoreFullDiskTest {
         try (RunningStore again = RunningStore.in(member, SETTINGS)) {
             demandReads(again);
             Files.delete(disk.resolve("ballast"));
-            Patience.until(
+            Await.until(
                     () -> "puts go on: " + again.run("status"),
                     () -> again.run("put", "last", "2").exitCode() == 0);
-            Patience.until(
+            Await.until(
                     () -> "nothing is wrong any more: " + again.run("status"),
                     () -> again.run("status").exitCode() == 0);
             assertThat(again.ok("get", "last")).isEqualTo("last\n2\n");
@@ -109,7 +109,7 @@ final class StoreFullDiskTest {
     }
 
     private static void demandReads(RunningStore store) throws Exception {
-        Patience.until(
+        Await.until(
                 () -> "it says that its disk is full: " + store.run("status"),
                 () -> store.run("put", "none", VALUE).exitCode() == 1
                         && saysThatItsDiskIsFull(store.run("status").out()));

@@ -3,7 +3,6 @@ package io.headgate.server.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.etcd.EtcdStore;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.QuickJava;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.torture.StoreLoopback;
@@ -11,6 +10,7 @@ import io.headgate.server.torture.StoreMemberProcess;
 import io.headgate.store.Bytes;
 import io.headgate.store.KeyRange;
 import io.headgate.store.RefusedException;
+import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -67,7 +67,7 @@ final class StoreHeapTest {
     void aStoreThatFillsTheHeapRefusesToGrowAndDoesEverythingElse() throws Exception {
         try (StoreMemberProcess member = member(SMALL_MIB)) {
             member.start();
-            try (EtcdStore store = EtcdStore.connect(List.of(client), /* tls= */ null, Patience.LIMIT)) {
+            try (EtcdStore store = EtcdStore.connect(List.of(client), /* tls= */ null, Await.LIMIT)) {
                 awaitPut(member);
                 fill(store);
                 assertThat(store.get(Bytes.of("a"))).as(said(member)).isPresent();
@@ -84,7 +84,7 @@ final class StoreHeapTest {
     void aMemberWhoseDataDoNotFitTheHeapExitsWithTheReason() throws Exception {
         try (StoreMemberProcess member = member(2 * SMALL_MIB)) {
             member.start();
-            try (EtcdStore store = EtcdStore.connect(List.of(client), /* tls= */ null, Patience.LIMIT)) {
+            try (EtcdStore store = EtcdStore.connect(List.of(client), /* tls= */ null, Await.LIMIT)) {
                 awaitPut(member);
                 for (int i = 0; i < PUTS_BEYOND_TINY_HEAP; i++) {
                     store.put(key(i), LARGE);
@@ -94,12 +94,12 @@ final class StoreHeapTest {
         }
         try (StoreMemberProcess smaller = member(TINY_MIB)) {
             smaller.start();
-            assertThat(smaller.awaitOwnEnd(Patience.LIMIT)).contains("its data do not fit the heap");
+            assertThat(smaller.awaitOwnEnd(Await.LIMIT)).contains("its data do not fit the heap");
         }
     }
 
     private void awaitPut(StoreMemberProcess member) throws Exception {
-        Patience.until(
+        Await.until(
                 () -> "it takes a put: " + said(member),
                 () -> RunningStore.headgate("store", "put", "a", "1", "--endpoints", client.getAuthority())
                                 .exitCode()

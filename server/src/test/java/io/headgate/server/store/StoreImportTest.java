@@ -18,10 +18,10 @@ import io.headgate.etcd.EtcdProto.RangeResponse;
 import io.headgate.etcd.EtcdProto.RequestOp;
 import io.headgate.etcd.EtcdProto.TxnRequest;
 import io.headgate.server.testing.Etcdctl;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
 import io.headgate.server.testing.ServedEtcd;
+import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -107,14 +107,14 @@ class StoreImportTest {
                             .setID(lease)
                             .setTTL(10_000 + lease)
                             .build(),
-                    Patience.LIMIT);
+                    Await.LIMIT);
         }
         for (int first = 0; first < KEYS; first += BATCH) {
             var txn = TxnRequest.newBuilder();
             for (int key = first; key < Math.min(KEYS, first + BATCH); key++) {
                 txn.addSuccess(RequestOp.newBuilder().setRequestPut(put(key)));
             }
-            etcd.call(EtcdMethods.TXN, txn.build(), Patience.LIMIT);
+            etcd.call(EtcdMethods.TXN, txn.build(), Await.LIMIT);
         }
         change(etcd);
         long compacted = page(etcd, LEAST, 0).getHeader().getRevision();
@@ -122,7 +122,7 @@ class StoreImportTest {
         etcd.call(
                 EtcdMethods.COMPACT,
                 CompactionRequest.newBuilder().setRevision(compacted).build(),
-                Patience.LIMIT);
+                Await.LIMIT);
         change(etcd);
         return compacted;
     }
@@ -139,7 +139,7 @@ class StoreImportTest {
                                             .setRequestDeleteRange(DeleteRangeRequest.newBuilder()
                                                     .setKey(key(key)))
                                     : RequestOp.newBuilder().setRequestPut(put(key))));
-            etcd.call(EtcdMethods.TXN, txn.build(), Patience.LIMIT);
+            etcd.call(EtcdMethods.TXN, txn.build(), Await.LIMIT);
         }
     }
 
@@ -158,7 +158,7 @@ class StoreImportTest {
     }
 
     private static RangeResponse page(EtcdConnection from, ByteString first, long revision) {
-        return from.call(EtcdMethods.RANGE, range(first, revision), Patience.LIMIT);
+        return from.call(EtcdMethods.RANGE, range(first, revision), Await.LIMIT);
     }
 
     private static RangeRequest range(ByteString first, long revision) {
@@ -219,7 +219,7 @@ class StoreImportTest {
 
     private static List<Long> leases(EtcdConnection of) {
         return of
-                .call(EtcdMethods.LEASE_LEASES, LeaseLeasesRequest.getDefaultInstance(), Patience.LIMIT)
+                .call(EtcdMethods.LEASE_LEASES, LeaseLeasesRequest.getDefaultInstance(), Await.LIMIT)
                 .getLeasesList()
                 .stream()
                 .map(LeaseStatus::getID)
@@ -231,6 +231,6 @@ class StoreImportTest {
         return of.call(
                 EtcdMethods.LEASE_TIME_TO_LIVE,
                 LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build(),
-                Patience.LIMIT);
+                Await.LIMIT);
     }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.server.testing.Etcdctl;
 import io.headgate.server.testing.LiveCommand;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningStore;
+import io.headgate.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -129,12 +129,12 @@ final class StoreLiveCommandsTest {
         store.ok("put", "l", "held", "--lease", lease);
         try (LiveCommand keepAlive = live("lease keep-alive", lease)) {
             // One at once, then one each third of a second: longer than the lease lives without them.
-            Patience.until(
+            Await.until(
                     () -> "seven renewals: " + keepAlive.said(),
                     () -> keepAlive.said().lines().count() >= 7);
             assertThat(store.ok("get", "l")).isEqualTo("l\nheld\n");
         }
-        Patience.until("the key goes with the lease", () -> store.ok("get", "l").isEmpty());
+        Await.until("the key goes with the lease", () -> store.ok("get", "l").isEmpty());
         try (LiveCommand keepAlive = live("lease keep-alive", lease)) {
             assertThat(keepAlive.ended()).isEqualTo(1);
             assertThat(keepAlive.said()).isEqualTo("lease " + lease + ": it has ended, or never was\n");
@@ -155,12 +155,12 @@ final class StoreLiveCommandsTest {
                             "--prefix=m/",
                             mirror.endpoint);
             try {
-                Patience.until(
+                Await.until(
                         () -> "m/1 is mirrored; " + mirroring,
                         () -> mirror.ok("get", "m/1").equals("m/1\nbefore\n"));
                 store.ok("put", "m/2", "meanwhile");
                 store.ok("del", "m/1");
-                Patience.until(
+                Await.until(
                         () -> "changes are mirrored; " + mirroring,
                         () -> mirror.ok("get", "", "--prefix").equals("m/2\nmeanwhile\n"));
             } finally {

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.server.SelfSignedCertificate;
 import io.headgate.server.testing.CapturedLibraryLog;
 import io.headgate.server.testing.Etcdctl;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
 import io.headgate.server.testing.ServedStore;
 import io.headgate.server.testing.ServedStore.Place;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.Counterparts;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -85,7 +85,7 @@ final class StoreMembersTest {
         join(learner, places.getFirst());
         awaitRole(learner, "learner");
         demandOneStore(learner);
-        Patience.until(
+        Await.until(
                 "the learner is promoted",
                 () -> etcdctl()
                                 .run("--endpoints=" + endpoints(), "member", "promote", "3")
@@ -384,7 +384,7 @@ final class StoreMembersTest {
                     .hasSize(puts);
         }
         for (Place learner : learners) {
-            Patience.until(
+            Await.until(
                     "the learner has all puts",
                     () -> at(learner, "get", "key ", "--prefix", "--keys-only", "--serializable")
                                     .lines()
@@ -402,7 +402,7 @@ final class StoreMembersTest {
 
     private Place leader() throws Exception {
         List<Place> leading = new ArrayList<>();
-        Patience.until("somebody leads", () -> {
+        Await.until("somebody leads", () -> {
             leading.clear();
             for (ServedStore member : members.values()) {
                 if (status(member.place()).path("role").asString().equals("leader")) {
@@ -422,7 +422,7 @@ final class StoreMembersTest {
     /** Waits until all say that a member has this role. */
     private void awaitRole(Place place, String role) throws Exception {
         for (ServedStore member : members.values()) {
-            Patience.until(
+            Await.until(
                     place + " is a " + role + " at " + member.place(),
                     () -> at(member.place(), "member list")
                             .lines()

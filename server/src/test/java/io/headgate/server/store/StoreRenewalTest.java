@@ -9,8 +9,8 @@ import io.headgate.member.TlsFiles;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.replica.ReplicaSettings;
 import io.headgate.server.SelfSignedCertificate;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningStore;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
@@ -60,7 +60,7 @@ class StoreRenewalTest {
             }
 
             replace("next.pem", "member.pem");
-            Patience.until("the key is found to be of another certificate", () -> member.tlsProblem() != null);
+            Await.until("the key is found to be of another certificate", () -> member.tlsProblem() != null);
             assertThat(member.tlsProblem()).contains("member.key is not the key of");
             assertThat(shown(clients)).isEqualTo(before);
             assertThat(status(clients))
@@ -71,7 +71,7 @@ class StoreRenewalTest {
 
             replace("next.key", "member.key");
             for (URI port : ports) {
-                Patience.until(port + " shows the new one", () -> shown(port).equals(after));
+                Await.until(port + " shows the new one", () -> shown(port).equals(after));
             }
             assertThat(member.tlsProblem()).isNull();
             assertThat(status(clients).exitCode()).isZero();

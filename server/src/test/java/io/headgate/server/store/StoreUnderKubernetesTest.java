@@ -8,10 +8,10 @@ import io.headgate.autoscale.metrics.JsonApiClient.Request;
 import io.headgate.autoscale.metrics.RemoteApiException;
 import io.headgate.autoscale.metrics.RemoteApiTls;
 import io.headgate.autoscale.metrics.RemoteResponse;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.QuickJava;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.torture.StoreMemberProcess;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.Counterparts;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
@@ -187,7 +187,7 @@ class StoreUnderKubernetesTest {
 
     private void awaitWrites() throws Exception {
         int wanted = acknowledged.size() + WRITES_PER_PHASE;
-        Patience.until(WAIT, () -> wanted + " writes", () -> acknowledged.size() >= wanted);
+        Await.until(WAIT, () -> wanted + " writes", () -> acknowledged.size() >= wanted);
     }
 
     private static String name(JsonNode object) {
@@ -232,7 +232,7 @@ class StoreUnderKubernetesTest {
 
     private static void await(JsonApiClient api, String path, StoreMemberProcess process) throws Exception {
         var failure = new AtomicReference<String>();
-        Patience.until(WAIT, () -> path + ": " + failure.get(), () -> {
+        Await.until(WAIT, () -> path + ": " + failure.get(), () -> {
             assertThat(process.ownEnd()).isNull();
             try {
                 return api.ask(Request.get(path, TIMEOUT)).length > 0;
@@ -246,7 +246,7 @@ class StoreUnderKubernetesTest {
     /** Returns the index of the leader. */
     private int leader() throws Exception {
         var leader = new AtomicInteger();
-        Patience.until(WAIT, () -> "a leader", () -> {
+        Await.until(WAIT, () -> "a leader", () -> {
             Member member = members.get(leader.updateAndGet(index -> (index + 1) % members.size()));
             try (JsonApiClient api = JsonApiClient.of(member.client, new ApiCredentials.Anonymous(), tls())) {
                 JsonNode status = api.json(new Request(

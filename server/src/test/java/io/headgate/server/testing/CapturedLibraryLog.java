@@ -3,6 +3,7 @@ package io.headgate.server.testing;
 import io.headgate.process.LibraryLog;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
+import io.headgate.testkit.Await;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
@@ -31,7 +32,7 @@ public final class CapturedLibraryLog implements AutoCloseable {
 
     /** Waits for a message that begins so, and has this in it in whatever case. */
     public void await(String logger, String beginning, String part) throws Exception {
-        Patience.until(
+        Await.until(
                 () -> "a message \"" + beginning + " .. " + part + "\" in " + of(logger),
                 () -> of(logger).stream()
                         .anyMatch(message -> message.startsWith(beginning)

@@ -1,6 +1,7 @@
 package io.headgate.server.testing;
 
 import io.headgate.server.testing.RunningStore.Run;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.Counterparts;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ public record Etcdctl(Path folder) {
         Path err = Files.createTempFile(folder, "etcdctl", ".err");
         Process process = start(out, err, arguments);
         process.getOutputStream().close();
-        boolean ended = process.waitFor(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
+        boolean ended = process.waitFor(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
         process.destroyForcibly();
         var run = new Run(ended ? process.exitValue() : -1, Files.readString(out), Files.readString(err));
         if (!ended) {

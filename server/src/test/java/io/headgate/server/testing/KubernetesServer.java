@@ -8,6 +8,7 @@ import io.headgate.autoscale.metrics.RemoteApiTls;
 import io.headgate.pki.CertificateIssuer;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.server.torture.StoreMemberProcess;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -106,7 +107,7 @@ public final class KubernetesServer implements AutoCloseable {
         command.addAll(more);
         var started = new StoreMemberProcess("kube-apiserver", command, folder.resolve("kube-apiserver.log"));
         started.start();
-        Patience.until(START, () -> "an API server that answers", () -> {
+        Await.until(START, () -> "an API server that answers", () -> {
             String end = started.ownEnd();
             if (end != null) {
                 throw new IOException(end);

@@ -1,6 +1,7 @@
 package io.headgate.server.testing;
 
 import io.headgate.server.Main;
+import io.headgate.testkit.Await;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +47,7 @@ public final class LiveCommand implements AutoCloseable {
 
     /** Waits until it has said this. */
     public void await(String text) throws Exception {
-        Patience.until(() -> "\"" + text + "\" in: " + said(), () -> said().contains(text) || exitCode.isDone());
+        Await.until(() -> "\"" + text + "\" in: " + said(), () -> said().contains(text) || exitCode.isDone());
         if (!said().contains(text)) {
             throw new AssertionError("ended with exit code " + exitCode.join() + ": " + said());
         }
@@ -54,13 +55,13 @@ public final class LiveCommand implements AutoCloseable {
 
     /** Waits until it ends by itself, and gives its exit code. */
     public int ended() throws Exception {
-        return exitCode.get(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
+        return exitCode.get(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** Ends it, if it has not ended, as a signal does. */
     @Override
     public void close() {
         thread.interrupt();
-        exitCode.orTimeout(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS).join();
+        exitCode.orTimeout(Await.LIMIT.toSeconds(), TimeUnit.SECONDS).join();
     }
 }

@@ -1,6 +1,7 @@
 package io.headgate.server.testing;
 
 import io.headgate.server.Main;
+import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -53,7 +54,7 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     public void await(String event) throws Exception {
-        Patience.until(() -> event + " in " + said(), () -> said().contains(event));
+        Await.until(() -> event + " in " + said(), () -> said().contains(event));
     }
 
     /** The one that serves. */
@@ -89,7 +90,7 @@ public final class NodeProcess implements AutoCloseable {
     /** Waits until none but the one that serves is there. */
     public void awaitEndOfThoseBefore() throws Exception {
         for (ProcessHandle before : processes.subList(0, processes.size() - 1)) {
-            Patience.until(() -> "the end of process " + before.pid() + " in " + said(), () -> !before.isAlive());
+            Await.until(() -> "the end of process " + before.pid() + " in " + said(), () -> !before.isAlive());
         }
     }
 

@@ -2,6 +2,7 @@ package io.headgate.server.testing;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.headgate.testkit.Await;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -114,7 +115,7 @@ public final class ProxyClients implements AutoCloseable {
     /** Waits until each has got so many more answers, or lost something. */
     public void awaitMore(int answers) throws Exception {
         Map<String, Long> before = answered();
-        Patience.until(
+        Await.until(
                 () -> answers + " more than " + before + " in " + answered() + lost(),
                 () -> !lost.isEmpty()
                         || answered().entrySet().stream()

@@ -9,7 +9,7 @@ import io.headgate.configuration.model.AccessLogConfig;
 import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.node.AccessLogFile;
 import io.headgate.server.testing.CapturedLibraryLog;
-import io.headgate.server.testing.Patience;
+import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -81,8 +81,7 @@ class AccessLogFileTest {
                 AccessLogFile.open(new SourcePosition("front.yaml", 3, 13), Path.of("access.log"), opening)) {
             isWaitedForNoMore.countDown();
             log.accept(new byte[] {'x'});
-            assertThat(written.await(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS))
-                    .isTrue();
+            assertThat(written.await(Await.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         }
     }
 

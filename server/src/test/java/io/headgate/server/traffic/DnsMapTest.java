@@ -29,8 +29,8 @@ import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.server.Main;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.QuickJava;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -262,7 +262,7 @@ class DnsMapTest {
         command.environment().put("CLASSPATH", System.getProperty("java.class.path"));
         Process node = command.start();
         try {
-            Patience.until(() -> "ready: in " + said(log), () -> said(log).contains("ready:"));
+            Await.until(() -> "ready: in " + said(log), () -> said(log).contains("ready:"));
             try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(US_ASCII));
                 assertThat(new String(socket.getInputStream().readAllBytes(), US_ASCII))

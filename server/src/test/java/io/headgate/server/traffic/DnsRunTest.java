@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.QuickJava;
 import io.headgate.server.torture.StoreMemberProcess;
 import io.headgate.server.torture.StorePrograms;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.Counterparts;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
@@ -79,7 +79,7 @@ class DnsRunTest {
         node.start();
         waitFor("ready:");
         // A JVM that has just begun may miss the time of its first probes.
-        Patience.until(() -> "four endpoints alive in " + said(), () -> said().split("-> healthy: first").length == 5);
+        Await.until(() -> "four endpoints alive in " + said(), () -> said().split("-> healthy: first").length == 5);
     }
 
     /** Replaces the file at once, as editors do. */
@@ -134,7 +134,7 @@ class DnsRunTest {
     }
 
     private void waitFor(String event) throws Exception {
-        Patience.until(() -> event + " in " + said(), () -> said().contains(event));
+        Await.until(() -> event + " in " + said(), () -> said().contains(event));
     }
 
     private String said() {
@@ -189,7 +189,7 @@ class DnsRunTest {
         assertThat(browse("198.51.100.0/24")).isEqualTo(EAST + " east");
 
         west = backend("west", port);
-        Patience.until(
+        Await.until(
                 "the site is answered again", () -> browse("198.51.100.0/24").startsWith(WEST + " "));
     }
 

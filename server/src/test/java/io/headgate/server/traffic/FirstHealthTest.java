@@ -6,8 +6,8 @@ import com.sun.net.httpserver.HttpServer;
 import io.headgate.balance.EndpointHealth;
 import io.headgate.proxy.health.HealthFeed;
 import io.headgate.proxy.health.HealthUpdate;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningNode;
+import io.headgate.testkit.Await;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
@@ -76,7 +76,7 @@ final class FirstHealthTest {
                       api: { health: { tcp: true, interval: 30s }, endpoints: ["127.0.0.1:%d"] }
                     """.formatted(accepts.getLocalPort()), null);
             // The check is answered, or the node would not have said so in its log.
-            Patience.until("a verdict", () -> node.eventKinds().contains("health"));
+            Await.until("a verdict", () -> node.eventKinds().contains("health"));
             assertThat(node.proxy.awaitFirstHealth(Duration.ofMillis(50))).isFalse();
 
             withheld.remove().run();

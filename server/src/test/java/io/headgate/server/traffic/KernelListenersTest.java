@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.headgate.server.testing.NodeProcess;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.QuickJava;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.torture.StoreMemberProcess;
 import io.headgate.server.torture.StorePrograms;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.Counterparts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -120,8 +120,8 @@ final class KernelListenersTest {
         starter.addAll(List.of("unshare", "--map-root-user"));
         node = nodeBehind(starter);
         node.start();
-        Patience.until(() -> "the listener answers: " + log(), () -> answers(9000));
-        Patience.until(
+        Await.until(() -> "the listener answers: " + log(), () -> answers(9000));
+        Await.until(
                 () -> "the rules are looked for: " + log(),
                 () -> log().contains("rules that an earlier run may have left in the kernel stay"));
     }
@@ -129,12 +129,12 @@ final class KernelListenersTest {
     @Test
     void whoForwardsNothingRemovesTheRulesOfAKilledProcess() throws Exception {
         node.start();
-        Patience.until(() -> "the kernel forwards: " + log(), this::answers);
+        Await.until(() -> "the kernel forwards: " + log(), this::answers);
         node.kill();
         Files.writeString(file, WITHOUT_KERNEL);
 
         node.start();
-        Patience.until(
+        Await.until(
                 () -> "the rules are gone: " + log(),
                 () -> !exec("nft", "list", "chains").contains("chain"));
         assertThat(answers(9000)).isTrue();
@@ -152,10 +152,10 @@ final class KernelListenersTest {
                     FRONT.replace("endpoints: [\"127.0.0.1:9000\"]", "endpoints: [\"api.test:9000\"]")
                             .replace("  front:", "  moved: { bind: \"127.0.0.2:9000\" }\n  front:"));
             node.start();
-            Patience.until(() -> "the listener answers: " + log(), this::answers);
+            Await.until(() -> "the listener answers: " + log(), this::answers);
             assertThat(exec("nft", "list", "chains")).contains("to/front/127.0.0.1_9000");
             Files.writeString(hosts, "127.0.0.2 api.test\n");
-            Patience.until(() -> "the rules lead elsewhere: " + log(), () -> {
+            Await.until(() -> "the rules lead elsewhere: " + log(), () -> {
                 try {
                     return exec("nft", "list", "chains").contains("to/front/127.0.0.2_9000");
                 } catch (IOException failed) {
@@ -182,7 +182,7 @@ final class KernelListenersTest {
 
     private static void start(StoreMemberProcess process) throws Exception {
         process.start();
-        Patience.until(() -> "ready, but " + log(process), () -> log(process).contains("ready: "));
+        Await.until(() -> "ready, but " + log(process), () -> log(process).contains("ready: "));
     }
 
     /** @param ttl makes one configuration another than the one before */
@@ -225,7 +225,7 @@ final class KernelListenersTest {
     }
 
     private void awaitWays(String site) throws Exception {
-        Patience.until(
+        Await.until(
                 () -> "all lead to " + site + ", but " + ways() + "\n" + log(),
                 () -> ways().equals(List.of(site, site, site)));
     }
@@ -254,7 +254,7 @@ final class KernelListenersTest {
     @Test
     void theRulesStayInForceWhileAnotherProcessTakesOver() throws Exception {
         node.start();
-        Patience.until(() -> "the node is ready: " + log(), () -> log().contains("ready: "));
+        Await.until(() -> "the node is ready: " + log(), () -> log().contains("ready: "));
         ProcessHandle before = ProcessHandle.of(node.pid()).orElseThrow();
 
         RunningStore.Run run = RunningStore.headgate("handover", Long.toString(before.pid()));
@@ -263,10 +263,10 @@ final class KernelListenersTest {
         ProcessHandle next = NodeProcess.successor(run.out());
         try {
             assertThat(answers()).isTrue();
-            Patience.until(() -> "the old process ends: " + log(), () -> !before.isAlive());
+            Await.until(() -> "the old process ends: " + log(), () -> !before.isAlive());
             assertThat(answers()).isTrue();
             next.destroy();
-            Patience.until(
+            Await.until(
                     () -> "the new one takes its rules with it: " + log(),
                     () -> !next.isAlive() && exec("nft", "list", "ruleset").isEmpty());
         } finally {
@@ -277,7 +277,7 @@ final class KernelListenersTest {
     @Test
     void theKernelForwardsFromTheStartToTheEndAndWhileTheProcessIsDead() throws Exception {
         node.start();
-        Patience.until(() -> "the listener answers: " + log(), this::answers);
+        Await.until(() -> "the listener answers: " + log(), this::answers);
         assertThat(exec("curl", "-sS", "http://127.0.0.1:9901/metrics"))
                 .containsPattern(
                         "headgate_kernel_connections_total\\{endpoint=\"127.0.0.1:9000\",listener=\"front\"} [1-9]");
@@ -285,14 +285,14 @@ final class KernelListenersTest {
         node.kill();
         assertThat(exec("nft", "list", "chains")).contains("chain listener/front");
         node.start();
-        Patience.until(() -> "the listener answers again: " + log(), this::answers);
+        Await.until(() -> "the listener answers again: " + log(), this::answers);
 
         // Another port for the kernel, and one that nobody can have: neither comes into force.
         Files.writeString(
                 file,
                 FRONT.replace("127.0.0.1:8000", "127.0.0.1:8001")
                         .replace("  api: { bind: \"127.0.0.1:9000\" }", "  api: { bind: \"192.0.2.1:9000\" }"));
-        Patience.until(() -> "the file is refused: " + log(), () -> log().contains("rejected: "));
+        Await.until(() -> "the file is refused: " + log(), () -> log().contains("rejected: "));
         assertThat(answers()).isTrue();
 
         node.terminate();

@@ -3,10 +3,10 @@ package io.headgate.server.traffic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.server.testing.Etcdctl;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningNode;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.telemetry.RowCells;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -97,7 +97,7 @@ final class Layer4Test {
         try (var client = new DatagramSocket()) {
             client.send(hello(node.proxy.localAddress("u")));
         }
-        Patience.until(
+        Await.until(
                 "the event",
                 () -> node.log.since(0).stream()
                         .anyMatch(event -> event.message().startsWith("listener u dropped datagrams (unreachable): ")));

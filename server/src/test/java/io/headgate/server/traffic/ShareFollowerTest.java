@@ -9,8 +9,8 @@ import io.headgate.limit.RateShare;
 import io.headgate.limit.TokenClaims;
 import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.ServedEtcd;
+import io.headgate.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -65,20 +65,20 @@ class ShareFollowerTest {
                     List.of(StoreEndpoint.parse(etcd.endpoint()).orElseThrow()), null);
             try (Node one = new Node("one", store)) {
                 try (Node other = new Node("other", store)) {
-                    Patience.until(
+                    Await.until(
                             "both have half of what any client may ask",
                             () -> Math.abs(one.perSecond(7) - other.perSecond(7)) < 1 && one.perSecond(7) > 450);
-                    Patience.until("one client gets nearly all where it is", () -> {
+                    Await.until("one client gets nearly all where it is", () -> {
                         other.request();
                         return other.perSecond(CLIENT) > 900;
                     });
                     assertThat(one.perSecond(CLIENT) + other.perSecond(CLIENT)).isLessThanOrEqualTo(1_000);
                 }
-                Patience.until("the one that is left has all of any client's", () -> one.perSecond(7) > 900);
+                Await.until("the one that is left has all of any client's", () -> one.perSecond(7) > 900);
                 try (Node draining = new Node("draining", store)) {
-                    Patience.until("a new node has half", () -> draining.perSecond(7) > 450);
+                    Await.until("a new node has half", () -> draining.perSecond(7) > 450);
                     draining.limits.freeze();
-                    Patience.until("a node without requests gives its share up", () -> one.perSecond(7) > 900);
+                    Await.until("a node without requests gives its share up", () -> one.perSecond(7) > 900);
                 }
             }
         }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.headgate.server.testing.LiveCommand;
 import io.headgate.server.testing.NodeProcess;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
 import io.headgate.server.testing.ServedEtcd;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import io.headgate.testkit.TestLevel;
 import java.io.IOException;
@@ -154,7 +154,7 @@ class SharedLimitTest {
         int before = served.size();
         for (int count = before + 1; count <= before + requests; count++) {
             int wanted = count;
-            Patience.until("request " + wanted + " is served", () -> served.size() >= wanted);
+            Await.until("request " + wanted + " is served", () -> served.size() >= wanted);
         }
     }
 

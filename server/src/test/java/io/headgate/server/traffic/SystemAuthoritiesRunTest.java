@@ -3,10 +3,10 @@ package io.headgate.server.traffic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.server.SelfSignedCertificate;
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.QuickJava;
 import io.headgate.server.testing.RunningProxy;
 import io.headgate.server.torture.StoreMemberProcess;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -60,12 +60,12 @@ class SystemAuthoritiesRunTest {
                     folder.resolve("data").toString());
             try (var node = new StoreMemberProcess("node", command, folder.resolve("node.log"))) {
                 node.start();
-                Patience.until(
+                Await.until(
                         node::toString,
                         () -> Files.readString(folder.resolve("node.log")).contains("ready: "));
                 assertThat(get(port)).startsWith("HTTP/1.1 50");
                 trust("c.pem");
-                Patience.until("trusted", () -> get(port).endsWith("ok"));
+                Await.until("trusted", () -> get(port).endsWith("ok"));
             }
         }
     }

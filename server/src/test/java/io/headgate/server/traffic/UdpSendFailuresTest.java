@@ -2,10 +2,10 @@ package io.headgate.server.traffic;
 
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import io.headgate.server.testing.Patience;
 import io.headgate.server.testing.QuickJava;
 import io.headgate.server.torture.StoreMemberProcess;
 import io.headgate.server.torture.StorePrograms;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.Counterparts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,7 +61,7 @@ final class UdpSendFailuresTest {
         try (var node = new StoreMemberProcess("node", command, directory.resolve("node.log"))) {
             shell(NETWORK);
             node.start();
-            Patience.until("the node is ready", () -> node.lastWords().contains("ready: "));
+            Await.until("the node is ready", () -> node.lastWords().contains("ready: "));
             awaitDrop("blocked", "send-error", "dig @127.0.0.1 -p 5301 +tries=1 +time=1 ns1.example.com || true");
             awaitDrop("slow", "send-buffer", "dd if=/dev/zero bs=60000 count=500 >/dev/udp/127.0.0.1/5302");
         } finally {
@@ -71,7 +71,7 @@ final class UdpSendFailuresTest {
 
     private void awaitDrop(String listener, String reason, String traffic) throws Exception {
         String counted = "headgate_listener_datagram_drops_total.*\"%s\".*\"%s\"} [1-9].*".formatted(listener, reason);
-        Patience.until("a drop with the reason " + reason, () -> {
+        Await.until("a drop with the reason " + reason, () -> {
             shell(traffic);
             return shell("curl -sS --noproxy '*' http://127.0.0.1:9901/metrics")
                     .lines()
