@@ -26,6 +26,15 @@ import org.jspecify.annotations.Nullable;
  * drift from them. Stateless; it uses reflection and is never on a hot path.
  */
 public final class OpenApi {
+    /** Generated clients take their type names from the schemas, so a renamed class keeps its released schema name. */
+    private static final Map<String, String> RELEASED_NAMES = Map.of(
+            "Autoscaler", "Capacity",
+            "DnsExplainer", "DnsAnswers",
+            "DnsReports", "DnsPages",
+            "NodeAdmin", "Admin",
+            "NodeEvent", "Event",
+            "NodeRegistry", "NodeRoster");
+
     private OpenApi() {}
 
     /** {@code List<item>}, which Java has no literal for. */
@@ -226,8 +235,7 @@ public final class OpenApi {
     }
 
     private static Map<String, Object> record(Class<?> type, Map<String, Object> schemas) {
-        String name =
-                type.getName().substring(type.getPackageName().length() + 1).replace('$', '.');
+        String name = schemaName(type);
         if (!schemas.containsKey(name)) {
             var schema = new LinkedHashMap<String, Object>();
             // First, since a record may contain its own kind.
@@ -245,6 +253,13 @@ public final class OpenApi {
             schema.put("required", required);
         }
         return reference(name);
+    }
+
+    private static String schemaName(Class<?> type) {
+        Class<?> outer = type.getEnclosingClass();
+        return outer == null
+                ? RELEASED_NAMES.getOrDefault(type.getSimpleName(), type.getSimpleName())
+                : schemaName(outer) + "." + type.getSimpleName();
     }
 
     private static Map<String, Object> reference(String name) {

@@ -219,6 +219,33 @@ class ConfigApiTest {
     }
 
     @Test
+    void schemasThatAreNamedAfterClassesKeepTheirReleasedNames() throws Exception {
+        assertThat(json(ask(AdminRole.READ, "GET", "/openapi.json", ""))
+                        .at("/components/schemas")
+                        .propertyNames())
+                .contains(
+                        "Admin.Alive",
+                        "Admin.Ready",
+                        "AdminServer.Refusal",
+                        "Capacity.Wanted",
+                        "ConfigApi.Applied",
+                        "ConfigApi.Configuration",
+                        "ConfigApi.Nodes",
+                        "ConfigApi.Revision",
+                        "ConfigDiff",
+                        "ConfigDiff.Field",
+                        "ConfigEditor.Change",
+                        "DnsAnswers.Explanation",
+                        "DnsAnswers.Network",
+                        "DnsAnswers.Site",
+                        "DnsPages.Networks",
+                        "Event",
+                        "NodeReport",
+                        "NodeReport.ZoneSerial",
+                        "NodeRoster.Entry");
+    }
+
+    @Test
     void adminCommandsWithoutHttpsReportThatThePortUsesTls() {
         String plain = admin.replace("https://", "");
         for (String command :
