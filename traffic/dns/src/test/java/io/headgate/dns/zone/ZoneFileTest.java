@@ -6,7 +6,7 @@ import static io.headgate.property.Generators.sampledFrom;
 import static io.headgate.property.Generators.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.dns.KnotServerTest;
+import io.headgate.dns.KnotTest;
 import io.headgate.dns.ResponderFixture;
 import io.headgate.dns.wire.DnsName;
 import io.headgate.dns.wire.ResourceRecord;
@@ -104,8 +104,8 @@ public class ZoneFileTest {
         Outcome.Read read = read(written);
         assertThat(read.warnings()).isEmpty();
         ResponderFixture asked = ResponderFixture.plain(read.zone());
-        for (String name : KnotServerTest.interesting(records)) {
-            for (int type : KnotServerTest.TYPES) {
+        for (String name : KnotTest.interesting(records)) {
+            for (int type : KnotTest.TYPES) {
                 assertThat(ResponderFixture.describe(asked.ask(name, type)))
                         .as("%s %s", name, Type.string(type))
                         .isEqualTo(ResponderFixture.describe(expected.ask(name, type)));

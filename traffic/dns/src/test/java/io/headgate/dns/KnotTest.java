@@ -36,26 +36,25 @@ import org.xbill.DNS.Type;
  * Zone files that are drawn are served by Knot and by us; every question of interest gets the same answer from both.
  */
 @Tag("system-dns")
-public class KnotServerTest {
-    public static final int[] TYPES = {
-        Type.A,
-        Type.AAAA,
-        Type.NS,
-        Type.CNAME,
-        Type.SOA,
-        Type.MX,
-        Type.TXT,
-        Type.SRV,
-        Type.DS,
-        Type.HTTPS,
-        Type.NAPTR,
-        Type.TLSA,
-        Type.SSHFP,
-        Type.SVCB,
-        Type.CAA,
-        Type.DNAME,
-        65_280
-    };
+public class KnotTest {
+    public static final List<Integer> TYPES = List.of(
+            Type.A,
+            Type.AAAA,
+            Type.NS,
+            Type.CNAME,
+            Type.SOA,
+            Type.MX,
+            Type.TXT,
+            Type.SRV,
+            Type.DS,
+            Type.HTTPS,
+            Type.NAPTR,
+            Type.TLSA,
+            Type.SSHFP,
+            Type.SVCB,
+            Type.CAA,
+            Type.DNAME,
+            65_280);
 
     /** Of all questions of all zones. */
     private static final Map<QueryOutcome, Integer> outcomes = new EnumMap<>(QueryOutcome.class);
