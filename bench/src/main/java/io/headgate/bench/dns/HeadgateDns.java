@@ -65,9 +65,9 @@ record HeadgateDns(HeadgateBuild headgate) implements DnsSubject {
         return headgate.launch(file);
     }
 
-    /** A variant may be an older checkout, whose records all stand in the configuration. */
+    /** The first release, which also has no rate limits, takes records only from its configuration file. */
     private boolean readsZoneFiles() {
-        return Files.exists(headgate.root().resolve("traffic/dns/src/main/java/io/headgate/dns/zone/ZoneFile.java"));
+        return headgate.documents("limits.md");
     }
 
     /** The host with its policy, and a pool that has an endpoint at each site. */

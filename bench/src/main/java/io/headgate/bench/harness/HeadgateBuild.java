@@ -56,6 +56,11 @@ public record HeadgateBuild(String name, Path root, String arguments) implements
         return headgate;
     }
 
+    /** Returns whether this is a checkout whose manual has a page. An older version may lack the feature. */
+    public boolean documents(String page) {
+        return Files.exists(root.resolve("docs").resolve(page));
+    }
+
     @Override
     public String version() throws IOException, InterruptedException {
         if (!Files.isExecutable(launcher())) {

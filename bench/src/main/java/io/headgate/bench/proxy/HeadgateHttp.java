@@ -1,6 +1,5 @@
 package io.headgate.bench.proxy;
 
-import io.headgate.bench.harness.BenchOutput;
 import io.headgate.bench.harness.HeadgateBuild;
 import io.headgate.bench.process.ServerLaunch;
 import java.io.IOException;
@@ -68,7 +67,7 @@ public record HeadgateHttp(HeadgateBuild headgate) implements ProxySubject {
 
     /** Another checkout may be an older one that rejects rate limits. */
     private boolean knowsLimits() {
-        return headgate.root().equals(BenchOutput.root());
+        return headgate.documents("limits.md");
     }
 
     @Override
