@@ -24,7 +24,7 @@ record ContainerImage(ReleaseInputs release) {
     /**
      * Writes the image.
      *
-     * @param complete see {@link InstallationLayout#complete}
+     * @param complete see {@link InstallationBuilder#complete}
      * @param documents of which it has the licences
      */
     void write(PackageTree complete, PackageTree documents, Path to) throws IOException, InterruptedException {

@@ -31,7 +31,7 @@ record DebianPackage(ReleaseInputs release, String maintainer) {
     /**
      * Writes the package.
      *
-     * @param complete see {@link InstallationLayout#complete}
+     * @param complete see {@link InstallationBuilder#complete}
      * @param documents what people and their shells read
      */
     void write(PackageTree complete, PackageTree documents, Path to) throws IOException, InterruptedException {

@@ -105,7 +105,7 @@ public final class PackageCommand implements Callable<Integer> {
     }
 
     private void make(ReleaseInputs release, Set<Kind> kinds, Path dist) throws IOException, InterruptedException {
-        var installation = new InstallationLayout(release);
+        var installation = new InstallationBuilder(release);
         PackageTree documents = documents(release, installation);
         String name = "headgate-" + release.version();
         Path made = release.scratch().resolve("made");
@@ -142,7 +142,7 @@ public final class PackageCommand implements Callable<Integer> {
     }
 
     /** What people and their shells read, at the places below {@code bin}'s folder where man and bash look for it. */
-    private static PackageTree documents(ReleaseInputs release, InstallationLayout installation) throws IOException {
+    private static PackageTree documents(ReleaseInputs release, InstallationBuilder installation) throws IOException {
         PackageTree documents = new PackageTree()
                 .file("docs/README.md", release.source("README.md"))
                 .file("docs/CHANGELOG.md", release.source("CHANGELOG.md"))

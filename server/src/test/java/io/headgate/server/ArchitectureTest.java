@@ -143,16 +143,20 @@ class ArchitectureTest {
                 .check(PRODUCT);
     }
 
+    /** They may use the address classes of java.net, which are values. */
     @Test
     void trafficPoliciesAndCodecsDoNoIoAndStartNoThread() {
         noClasses()
                 .that()
-                .resideInAnyPackage(headgate("http balance limit gossip dns"))
+                .resideInAnyPackage(headgate("http preamble balance limit gossip dns"))
                 .and()
                 .resideOutsideOfPackages(headgate("dns.server"))
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("java.net..", "java.nio.file..", "java.nio.channels..", "io.netty..", "org.slf4j..")
+                .resideInAnyPackage("java.nio.file..", "java.nio.channels..", "io.netty..", "org.slf4j..")
+                .orShould()
+                .dependOnClassesThat()
+                .haveNameMatching("java\\.net\\..*(Socket|Channel|URL|URI|NetworkInterface)")
                 .orShould()
                 .dependOnClassesThat()
                 .resideInAnyPackage(headgate("handover libc"))
@@ -162,21 +166,6 @@ class ArchitectureTest {
                 .orShould()
                 .dependOnClassesThat()
                 .areAssignableTo(Executor.class)
-                .check(PRODUCT);
-    }
-
-    /** It may use the address classes of java.net, which are values. */
-    @Test
-    void preamblesAreParsedWithoutASocket() {
-        noClasses()
-                .that()
-                .resideInAnyPackage(headgate("preamble"))
-                .should()
-                .dependOnClassesThat()
-                .haveNameMatching("java\\.net\\..*(Socket|Channel|URL|URI|NetworkInterface)")
-                .orShould()
-                .dependOnClassesThat()
-                .resideInAnyPackage("java.io..", "java.nio.file..", "java.nio.channels..")
                 .check(PRODUCT);
     }
 

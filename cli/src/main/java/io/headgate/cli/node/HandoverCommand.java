@@ -3,7 +3,7 @@ package io.headgate.cli.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.headgate.cli.CommandError;
-import io.headgate.process.HandoverServer;
+import io.headgate.process.HandoverRequestListener;
 import io.headgate.process.HandoverSocket;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -43,14 +43,14 @@ public final class HandoverCommand implements Callable<Integer> {
         try {
             Path desk = HandoverSocket.ofProcess(process);
             try (SocketChannel channel = connect(desk)) {
-                channel.write(ByteBuffer.wrap((HandoverServer.ASKED + "\n").getBytes(UTF_8)));
+                channel.write(ByteBuffer.wrap((HandoverRequestListener.ASKED + "\n").getBytes(UTF_8)));
                 var lines = new BufferedReader(Channels.newReader(channel, UTF_8));
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                    if (line.equals(HandoverServer.DONE)) {
+                    if (line.equals(HandoverRequestListener.DONE)) {
                         return CommandLine.ExitCode.OK;
                     }
-                    if (line.startsWith(HandoverServer.FAILED)) {
-                        return CommandError.say(spec, line.substring(HandoverServer.FAILED.length()));
+                    if (line.startsWith(HandoverRequestListener.FAILED)) {
+                        return CommandError.say(spec, line.substring(HandoverRequestListener.FAILED.length()));
                     }
                     out.println(line);
                     out.flush();

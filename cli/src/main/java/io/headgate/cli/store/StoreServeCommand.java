@@ -13,7 +13,7 @@ import io.headgate.member.StoreEndpoint;
 import io.headgate.member.StoreMember;
 import io.headgate.member.StoreText;
 import io.headgate.process.HandoverCoordinator;
-import io.headgate.process.HandoverServer;
+import io.headgate.process.HandoverRequestListener;
 import io.headgate.process.Signals;
 import io.headgate.process.ThreadPriorities;
 import io.headgate.store.MemberStatus;
@@ -133,7 +133,7 @@ final class StoreServeCommand {
             Signals.on("TERM", stop::countDown);
             Signals.on("INT", stop::countDown);
             List<String> arguments = spec.root().commandLine().getParseResult().originalArgs();
-            try (var _ = HandoverServer.open(new HandoverCoordinator(served, arguments, events, manager))) {
+            try (var _ = HandoverRequestListener.open(new HandoverCoordinator(served, arguments, events, manager))) {
                 stop.await();
             }
             Exception failure = served.failure();

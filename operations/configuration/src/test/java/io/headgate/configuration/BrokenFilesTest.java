@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Every file in {@code broken/} ends with the problems it has, one {@code #>} line each, all of them and nothing else.
- * Run with the environment variable {@code HEADGATE_REWRITE} set to rewrite them, and review the difference.
+ * Run with {@code -Dheadgate.rewrite=true} to rewrite them, and review the difference.
  */
 public final class BrokenFilesTest {
 
@@ -51,7 +51,7 @@ public final class BrokenFilesTest {
                         .map(line -> line.startsWith("f:") ? line.substring(2) : line)
                         .toList();
 
-        if (System.getenv("HEADGATE_REWRITE") != null) {
+        if (Boolean.getBoolean("headgate.rewrite")) {
             Files.writeString(
                     file, text + actual.stream().map(line -> MARK + line + "\n").collect(Collectors.joining()));
             return;

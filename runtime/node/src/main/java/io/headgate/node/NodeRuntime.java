@@ -22,7 +22,7 @@ import io.headgate.process.ControlQueue;
 import io.headgate.process.ControlQueue.Order;
 import io.headgate.process.GracefulShutdown;
 import io.headgate.process.HandoverCoordinator;
-import io.headgate.process.HandoverServer;
+import io.headgate.process.HandoverRequestListener;
 import io.headgate.process.MaintenanceThread;
 import io.headgate.process.Signals;
 import io.headgate.process.ThreadPriorities;
@@ -326,7 +326,8 @@ public final class NodeRuntime {
         var estate = new HandoverState(node, proxy, member, upkeep, () -> orders.give(Order.LEAVE));
         try (upkeep;
                 HealthFeed.Subscription _ = node.followHealth(upkeep::add);
-                var _ = HandoverServer.open(new HandoverCoordinator(estate, settings.arguments(), events, manager))) {
+                var _ = HandoverRequestListener.open(
+                        new HandoverCoordinator(estate, settings.arguments(), events, manager))) {
             node.admin().serving();
             events.publish(NodeEvent.Kind.READY, summary);
             manager.ready(summary);

@@ -58,7 +58,7 @@ class DnsMapFilesTest {
         database().write(file);
         // The full example names it.
         Path ofExample = TestConfigurations.FOLDER.resolve("country.mmdb");
-        if (System.getenv("HEADGATE_REWRITE") != null) {
+        if (Boolean.getBoolean("headgate.rewrite")) {
             database().write(ofExample);
         }
         assertThat(file).hasSameBinaryContentAs(ofExample);

@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Moves the leadership of Headgate's store or an etcd cluster to a site. Confined to one thread.
+ * The failover step that moves the leadership of Headgate's store or an etcd cluster to the target site. Confined to
+ * one thread.
  *
  * <p>The request goes to the target member first: Headgate's store forwards it to the leader, so the leader's client
  * port need not be reachable. etcd accepts it only on the leader, which is then looked for at the plan's endpoints and

@@ -25,15 +25,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts handover requests from {@code headgate handover} on its own threads. A client sends {@link #ASKED} and
- * receives progress lines until one is {@link #DONE} or {@link #FAILED}.
+ * Listens on a Unix socket for {@code headgate handover}, starts the handover and reports its progress. A client sends
+ * {@link #ASKED} and receives progress lines until one is {@link #DONE} or {@link #FAILED}.
  */
-public final class HandoverServer implements AutoCloseable {
+public final class HandoverRequestListener implements AutoCloseable {
     public static final String ASKED = "handover";
     public static final String DONE = "done";
     public static final String FAILED = "failed: ";
 
-    private static final Logger LOG = LoggerFactory.getLogger(HandoverServer.class);
+    private static final Logger LOG = LoggerFactory.getLogger(HandoverRequestListener.class);
 
     /** For a new process that has to be ended. */
     private static final Duration LAST_ANSWER_PATIENCE = Duration.ofSeconds(6);
@@ -48,14 +48,14 @@ public final class HandoverServer implements AutoCloseable {
      */
     private final Semaphore turn = new Semaphore(1);
 
-    private HandoverServer(Path path, ServerSocketChannel socket, HandoverCoordinator succession) {
+    private HandoverRequestListener(Path path, ServerSocketChannel socket, HandoverCoordinator succession) {
         this.path = path;
         this.socket = socket;
         this.succession = succession;
     }
 
     /** Opens the desk of this process; gives null where it cannot have one, which only those miss who ask. */
-    public static @Nullable HandoverServer open(HandoverCoordinator succession) {
+    public static @Nullable HandoverRequestListener open(HandoverCoordinator succession) {
         try {
             Path path = HandoverSocket.ofThisProcess();
             Path folder = Objects.requireNonNull(path.getParent());
@@ -66,7 +66,7 @@ public final class HandoverServer implements AutoCloseable {
             Files.deleteIfExists(path);
             ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
             socket.bind(UnixDomainSocketAddress.of(path));
-            var desk = new HandoverServer(path, socket, succession);
+            var desk = new HandoverRequestListener(path, socket, succession);
             Thread.ofPlatform().daemon().name("headgate-handover").start(desk::run);
             return desk;
         } catch (IOException | UnsupportedOperationException e) {

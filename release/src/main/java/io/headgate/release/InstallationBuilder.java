@@ -13,17 +13,17 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 
 /**
- * The directory layout of an installed Headgate: {@code bin/headgate}, {@code lib} with its class path, and {@code
+ * Assembles the file tree of a release package: {@code bin/headgate}, {@code lib} with its class path, and {@code
  * runtime} if it bundles Java. {@code release/launcher} starts it.
  */
-final class InstallationLayout {
+final class InstallationBuilder {
     /** Jars with nothing but one system's native libraries. */
     private static final Pattern NATIVE = Pattern.compile(".*-(?<system>(linux|osx|windows)-(x86_64|aarch_64))\\.jar");
 
     private final ReleaseInputs release;
     private final SortedMap<String, Path> jars = new TreeMap<>();
 
-    InstallationLayout(ReleaseInputs release) throws IOException {
+    InstallationBuilder(ReleaseInputs release) throws IOException {
         this.release = release;
         Path lib = release.source("server/target/headgate/lib");
         try (DirectoryStream<Path> built = Files.newDirectoryStream(lib, "*.jar")) {
