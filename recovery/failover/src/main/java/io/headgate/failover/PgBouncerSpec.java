@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The address, admin login and configuration file of a PgBouncerSpec instance in front of a data store.
+ * The address, admin login and configuration file of a PgBouncer instance in front of a data store.
  *
  * @param login a user in {@code admin_users}; its database is {@code pgbouncer}
  * @param databases the entries of {@code [databases]} that lead to the data store; may include {@code *}
- * @param file the configuration file with those entries, on PgBouncerSpec's machine
+ * @param file the configuration file with those entries, on PgBouncer's machine
  * @param machine runs programs there, as a user that may write the file and its directory
  */
 public record PgBouncerSpec(

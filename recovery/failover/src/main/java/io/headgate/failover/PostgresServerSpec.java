@@ -7,7 +7,7 @@ import java.util.List;
  * The addresses, directories and control commands of a PostgreSQL server, version 13 or later.
  *
  * @param host the address that Headgate connects to
- * @param internalHost the address that other servers and PgBouncerSpec connect to; usually {@code host}
+ * @param internalHost the address that other servers and PgBouncer connect to; usually {@code host}
  * @param internalPort the port that they connect to; usually {@code port}
  * @param data the data directory on the server's machine
  * @param configuration the directory with {@code postgresql.conf}: the data directory, or one such as {@code

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** A real PgBouncerSpec in transaction mode, in front of the database {@code postgres}. */
+/** A real PgBouncer in transaction mode, in front of the database {@code postgres}. */
 final class PgBouncerProcess implements AutoCloseable {
     final int port = FreePorts.next();
 

@@ -256,13 +256,12 @@ public record RateLimitConfig(
     /** What a refused client is told of its quota. */
     public enum Fields implements ConfigKeyword {
         /**
-         * {@code ResponseRateLimit} and {@code ResponseRateLimit-Policy}, as draft-ietf-httpapi-ratelimit-headers-11
+         * {@code RateLimit} and {@code RateLimit-Policy}, as draft-ietf-httpapi-ratelimit-headers-11
          * has them.
          */
         RATELIMIT("ratelimit"),
         /**
-         * {@code X-ResponseRateLimit-Limit}, {@code X-ResponseRateLimit-Remaining} and {@code
-         * X-ResponseRateLimit-Reset}.
+         * {@code X-RateLimit-Limit}, {@code X-RateLimit-Remaining} and {@code X-RateLimit-Reset}.
          */
         X_RATELIMIT("x-ratelimit"),
         NONE("none");

@@ -22,10 +22,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pauses, repoints and resumes one PgBouncerSpec through its admin console and its configuration file. Idempotent.
+ * Pauses, repoints and resumes one PgBouncer through its admin console and its configuration file. Idempotent.
  *
- * <p>The console is reached with {@code psql} on PgBouncerSpec's machine. The JDBC driver cannot connect to it: the
- * driver sends {@code SET extra_float_digits}, which PgBouncerSpec up to 1.25 rejects.
+ * <p>The console is reached with {@code psql} on PgBouncer's machine. The JDBC driver cannot connect to it: the
+ * driver sends {@code SET extra_float_digits}, which PgBouncer up to 1.25 rejects.
  */
 public record PgBouncerConsole(PgBouncerSpec pooler) {
     /**
@@ -180,7 +180,7 @@ public record PgBouncerConsole(PgBouncerSpec pooler) {
         }
     }
 
-    /** Returns why Headgate could not repoint this PgBouncerSpec. Changes nothing. */
+    /** Returns why Headgate could not repoint this PgBouncer. Changes nothing. */
     List<String> problems() {
         try {
             List<String> problems = new ArrayList<>();

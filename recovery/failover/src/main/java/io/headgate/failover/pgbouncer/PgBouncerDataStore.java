@@ -33,7 +33,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A data store behind PgBouncerSpec. Clients are paused before a primary is fenced, and resumed at whichever server
+ * A data store behind PgBouncer. Clients are paused before a primary is fenced, and resumed at whichever server
  * takes the writes next, so that they see a delay instead of errors.
  */
 public record PgBouncerDataStore(PostgresBackedStore store, List<PgBouncerConsole> poolers) implements DataStore {

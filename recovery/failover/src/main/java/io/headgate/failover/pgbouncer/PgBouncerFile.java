@@ -8,13 +8,13 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The text of a PgBouncerSpec configuration file, in which the addresses of databases are replaced. Sans-I/O. */
+/** The text of a PgBouncer configuration file, in which the addresses of databases are replaced. Sans-I/O. */
 record PgBouncerFile(String text) {
     private static final Pattern SECTION = Pattern.compile("\\s*\\[([^]]*)].*", Pattern.DOTALL);
     private static final Pattern ENTRY =
             Pattern.compile("(\\s*(?:\"((?:[^\"]|\"\")*+)\"|([^\\s=;#]+))\\s*=\\s*)(.*?)(\\s*)", Pattern.DOTALL);
 
-    /** PgBouncerSpec doubles a quote inside quotes, where libpq uses a backslash. */
+    /** PgBouncer doubles a quote inside quotes, where libpq uses a backslash. */
     private static final Pattern PAIR = Pattern.compile("(\\w+)\\s*=\\s*('(?:[^']|'')*+'|\\S*)");
 
     /** Returns the names in {@code [databases]}. The file may be one that is included there, without a header. */
