@@ -1,5 +1,6 @@
 package io.headgate.http;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -113,6 +114,16 @@ public final class RequestHead extends MessageHead {
             throw new IllegalStateException("only a complete head can be copied");
         }
         return copy;
+    }
+
+    /** Returns a copy of this complete head with another method, or null if that would not be a valid head. */
+    public @Nullable RequestHead withMethod(String name) {
+        byte[] start = name.getBytes(StandardCharsets.ISO_8859_1);
+        int restBytes = headersEnd() + "\r\n".length() - methodEnd();
+        byte[] own = Arrays.copyOf(start, start.length + restBytes);
+        System.arraycopy(bytes(), methodEnd(), own, start.length, restBytes);
+        var copy = new RequestHead(limits());
+        return copy.parse(own, 0, own.length) == own.length ? copy : null;
     }
 
     private int parseRequestLine(byte[] octets, int to) {

@@ -5,7 +5,9 @@ import io.headgate.http.RequestHead;
 import io.headgate.http.RequestMethod;
 import io.headgate.http.RequestPath;
 import io.headgate.http.TargetForm;
+import io.headgate.proxy.filter.HttpFilter;
 import io.headgate.proxy.message.LocalResponse;
+import io.headgate.proxy.message.RequestHeaderLookup;
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.route.RouteAction;
@@ -14,6 +16,7 @@ import io.headgate.proxy.stats.ListenerStats;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.HttpWorkerListener;
 import io.headgate.proxy.worker.ProxyWorker;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the route of a request by its host and path. Stateless. */
@@ -40,9 +43,7 @@ final class Router {
             return reply(exchange, SERVER_IS_THERE);
         }
         RequestPath path = client.path();
-        int pathLength = request.pathEnd() - request.pathStart();
-        if (!path.parsePlain(request.bytes(), request.pathStart(), request.pathEnd())
-                && !path.parse(worker.pathScratch(RequestPath.scratchBytes(pathLength)))) {
+        if (!parsePath(worker, request, path)) {
             return reply(exchange, LocalResponse.error(400, "bad-path"));
         }
         HttpListener listener = at.listener();
@@ -54,11 +55,36 @@ final class Router {
         if (host == null || !client.servesHost(request)) {
             return reply(exchange, LocalResponse.error(421, "no-host"));
         }
-        Route route = host.routes().find(request, path);
+        Route route = request.method() == RequestMethod.OPTIONS ? findForPreflight(worker, host, request, path) : null;
+        if (route == null) {
+            route = host.routes().find(request, path);
+        }
         if (route == null) {
             return reply(exchange, withoutRoute(path, at.stats()));
         }
         return route.leadsOut(path) ? reply(exchange, LocalResponse.error(400, "ambiguous-path")) : route;
+    }
+
+    private static boolean parsePath(ProxyWorker worker, RequestHead request, RequestPath path) {
+        return path.parsePlain(request.bytes(), request.pathStart(), request.pathEnd())
+                || path.parse(worker.pathScratch(RequestPath.scratchBytes(request.pathEnd() - request.pathStart())));
+    }
+
+    /** Returns the route of the request that a CORS preflight announces, if that route responds to preflights. */
+    private static @Nullable Route findForPreflight(
+            ProxyWorker worker, VirtualHost host, RequestHead request, RequestPath path) {
+        String method = RequestHeaderLookup.value(request, "access-control-request-method");
+        RequestHead announced = method == null || request.find(HeaderId.ORIGIN) < 0 ? null : request.withMethod(method);
+        if (announced == null) {
+            return null;
+        }
+        Route route = host.routes().find(announced, path);
+        if (route != null && Arrays.stream(route.filters()).anyMatch(HttpFilter::respondsToPreflights)) {
+            return route;
+        }
+        // The lookup has recorded its outcome in the path.
+        parsePath(worker, request, path);
+        return null;
     }
 
     private static @Nullable Route reply(Exchange exchange, LocalResponse response) {

@@ -16,4 +16,12 @@ public interface HttpFilter {
 
     /** Called instead of {@link #onRequest} when an earlier filter has returned {@link FilterResult.Respond}. */
     default void onSkipped(FilterContext request, LocalResponse response) {}
+
+    /**
+     * Returns whether this filter responds to every CORS preflight. Its route then gets the preflights of the methods
+     * that it matches, whether or not it matches OPTIONS.
+     */
+    default boolean respondsToPreflights() {
+        return false;
+    }
 }

@@ -1,6 +1,7 @@
 package io.headgate.configuration.filter.cors;
 
 import static io.headgate.configuration.filter.cors.CorsPolicy.ANY;
+import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import io.headgate.http.HeaderId;
 import io.headgate.http.RequestHead;
@@ -18,11 +19,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Responds to the CORS preflights of one route, and sets the CORS headers of all its other responses. Immutable; the
- * results for origins without a wildcard are built once.
+ * Responds to the CORS preflights of one route, and sets the CORS headers of all its other responses. Immutable.
  */
 final class CorsFilter implements HttpFilter {
     /** The route's counters. Requests without {@code Origin} are not counted. */
@@ -51,9 +52,13 @@ final class CorsFilter implements HttpFilter {
     private static final String PREFLIGHT_VARY =
             "Origin, Access-Control-Request-Method, Access-Control-Request-Headers";
 
+    /** Results are built ahead for this many origins. Thousands of routes may each repeat a long list. */
+    private static final int MAX_PREBUILT = 16;
+
     private final CorsPolicy policy;
     private final boolean allowsAnyOrigin;
-    private final Map<String, FilterResult> exactOrigins = new HashMap<>();
+    private final Set<String> exactOrigins;
+    private final Map<String, FilterResult> prebuiltResults = new HashMap<>();
     private final List<OriginPattern> patterns = new ArrayList<>();
     /** The result for a request without an allowed origin, or for every request if all origins are allowed. */
     private final FilterResult otherwise;
@@ -61,6 +66,9 @@ final class CorsFilter implements HttpFilter {
     CorsFilter(CorsPolicy policy) {
         this.policy = policy;
         allowsAnyOrigin = policy.origins().contains(ANY);
+        exactOrigins = policy.origins().stream()
+                .filter(origin -> !origin.contains(ANY))
+                .collect(toUnmodifiableSet());
         if (allowsAnyOrigin) {
             // The same headers on every response need no Vary (Fetch, "CORS protocol and HTTP caches").
             otherwise = new FilterResult.Continue(new FixedHeaders(responseHeaders(ANY)));
@@ -69,8 +77,8 @@ final class CorsFilter implements HttpFilter {
             for (String origin : policy.origins()) {
                 if (origin.contains(ANY)) {
                     patterns.add(OriginPattern.of(origin));
-                } else {
-                    exactOrigins.put(origin, allow(origin));
+                } else if (prebuiltResults.size() < MAX_PREBUILT) {
+                    prebuiltResults.put(origin, allow(origin));
                 }
             }
         }
@@ -92,13 +100,18 @@ final class CorsFilter implements HttpFilter {
             return otherwise;
         }
         request.count(Counter.ALLOWED);
-        FilterResult prebuilt = allowsAnyOrigin ? otherwise : exactOrigins.get(origin);
+        FilterResult prebuilt = allowsAnyOrigin ? otherwise : prebuiltResults.get(origin);
         return prebuilt == null ? allow(origin) : prebuilt;
+    }
+
+    @Override
+    public boolean respondsToPreflights() {
+        return true;
     }
 
     private boolean allowsOrigin(String origin) {
         return allowsAnyOrigin
-                || exactOrigins.containsKey(origin)
+                || exactOrigins.contains(origin)
                 || patterns.stream().anyMatch(pattern -> pattern.matches(origin));
     }
 

@@ -42,15 +42,12 @@ public final class CorsFilterType implements RouteFilterType<CorsPolicy> {
 
     @Override
     public @Nullable CorsPolicy read(YamlValue value, @Nullable MatchConfig match) {
-        if (match != null && !match.methods().isEmpty() && !match.methods().contains("OPTIONS")) {
-            value.warning(Kind.CONFLICT, "preflight requests do not match this route. Add OPTIONS to match.method.");
-        }
         if (match != null
                 && !match.headers().stream().allMatch(header -> header.name().equals("origin"))) {
             value.warning(
                     Kind.CONFLICT,
-                    "preflight requests lack the headers of a page's request, and may not match this route. Add cors"
-                            + " to a route that matches them.");
+                    "preflight requests lack the headers of a page's request, and may not match this route. Make"
+                            + " sure that another route with cors matches them.");
         }
         return value.object(CorsFilterType::policy);
     }
@@ -99,7 +96,7 @@ public final class CorsFilterType implements RouteFilterType<CorsPolicy> {
         return origin != null
                 ? origin
                 : value.wrong("*, or SCHEME://HOST[:PORT] in ASCII without a path or a final slash, such as"
-                        + " https://app.example.com or https://*.example.com");
+                        + " https://app.example.com or https://*.example.com; a wildcard needs two labels after it");
     }
 
     private static @Nullable String header(YamlValue value) {

@@ -1,5 +1,6 @@
 package io.headgate.configuration.filter.cors;
 
+import io.headgate.pki.AddressText;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,8 +25,8 @@ record OriginPattern(String prefix, String suffix) {
     private static final int MAX_PORT = 65_535;
 
     /**
-     * Returns a configured origin or pattern as browsers write it, in lower case and without a default port (RFC 6454,
-     * section 6.2). Returns null if it is malformed.
+     * Returns a configured origin or pattern as browsers write it, in lower case, without a default port (RFC 6454,
+     * section 6.2) and with a compressed IPv6 address. Returns null if it is malformed.
      */
     static @Nullable String normalize(String text) {
         Matcher parts = SYNTAX.matcher(text.toLowerCase(Locale.ROOT));
@@ -38,7 +39,11 @@ record OriginPattern(String prefix, String suffix) {
         if (port > MAX_PORT) {
             return null;
         }
-        return isDefault ? scheme + "://" + parts.group(2) : parts.group();
+        String host = parts.group(2);
+        if (host.startsWith("[")) {
+            host = "[" + AddressText.canonical(host.substring(1, host.length() - 1)) + "]";
+        }
+        return scheme + "://" + host + (port == 0 || isDefault ? "" : ":" + port);
     }
 
     /** Splits a normalized pattern at its wildcard. */

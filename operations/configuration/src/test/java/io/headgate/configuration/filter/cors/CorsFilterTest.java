@@ -23,6 +23,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -78,6 +79,10 @@ final class CorsFilterTest {
                       - { name: api, pool: api, cors: %4$s }
                       - { match: { path: /down }, pool: down, cors: %4$s }
                       - { match: { path: /moved }, redirect: { path: / }, cors: %4$s }
+                      - { match: { path: /split, method: [GET] }, respond: {}, cors: { allow-origins: ["*"] } }
+                      - { match: { path: /split, method: [PUT] }, respond: {}, cors: %4$s }
+                      - { match: { path: /split, method: [DELETE] }, respond: {} }
+                      - { match: { path: /split, method: [OPTIONS] }, respond: { status: 418 } }
                       - match: { path: /edited }
                         respond: { body: ok }
                         headers: { response: { set: { access-control-allow-origin: "*", vary: Accept } } }
@@ -133,6 +138,39 @@ final class CorsFilterTest {
                 method,
                 "Access-Control-Request-Headers",
                 headers);
+    }
+
+    @Test
+    void aPreflightGoesToTheRouteOfTheAnnouncedMethodIfThatHasCors() throws Exception {
+        serve(LISTED);
+        String announces = "Access-Control-Request-Method";
+
+        assertThat(send("OPTIONS", "/split", "Origin", APP, announces, "PUT"))
+                .contains(entry("status", "204"), entry(ALLOW_ORIGIN, APP));
+        assertThat(send("OPTIONS", "/split", "Origin", APP, announces, "GET"))
+                .contains(entry("status", "204"), entry(ALLOW_ORIGIN, "*"));
+        assertThat(send("OPTIONS", "/split", "Origin", APP, announces, "DELETE"))
+                .containsOnly(entry("status", "418"));
+        assertThat(send("OPTIONS", "/split", "Origin", APP, announces, "PUT /")).containsOnly(entry("status", "418"));
+        assertThat(send("OPTIONS", "/split", announces, "PUT")).containsOnly(entry("status", "418"));
+    }
+
+    @Test
+    void anIpv6OriginMatchesInTheFormThatBrowsersSend() throws Exception {
+        serve("{ allow-origins: ['http://[0:0:0:0:0:0:0:1]:3000'] }");
+
+        assertThat(send("GET", "/", "Origin", "http://[::1]:3000")).containsEntry(ALLOW_ORIGIN, "http://[::1]:3000");
+    }
+
+    @Test
+    void theLastOriginOfALongListIsAllowed() throws Exception {
+        serve("{ allow-origins: "
+                + IntStream.range(0, 100)
+                        .mapToObj(i -> "https://s" + i + ".test")
+                        .toList() + " }");
+
+        assertThat(send("GET", "/", "Origin", "https://s99.test")).containsEntry(ALLOW_ORIGIN, "https://s99.test");
+        assertThat(send("GET", "/", "Origin", "https://s100.test")).doesNotContainKey(ALLOW_ORIGIN);
     }
 
     @Test
@@ -228,7 +266,7 @@ final class CorsFilterTest {
             preflight(APP, "PUT", "x-key");
         }
         List<FilterRow> rows = FilterRow.of(new CorsFilterType(), reloaded, proxy.stats());
-        assertThat(rows).hasSize(4);
+        assertThat(rows).hasSize(6);
         assertThat(Stream.of(CorsFilter.Counter.values()).map(rows.getFirst().counters()::count))
                 .containsExactly(2L, 1L, 3L, 1L);
     }
