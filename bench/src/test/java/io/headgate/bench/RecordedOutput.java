@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Output of load generators, recorded; figures in it are edited where a test needs a unit or an error that was not
- * seen.
+ * Recorded output of load generators. Values are edited where a test needs a unit or an error that did not occur in the
+ * recording.
  */
 public final class RecordedOutput {
     private RecordedOutput() {}

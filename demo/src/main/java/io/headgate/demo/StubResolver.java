@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * What resolves a name for clients of one network: it asks name servers until one answers, tells them the network (RFC
- * 7871), and keeps the answer for as long as that says, as resolvers do. Guarded by itself; a client that asks waits
- * for those before it.
+ * A DNS stub resolver for the clients of one network. It queries name servers until one responds, sends the network as
+ * EDNS Client Subnet (RFC 7871), and caches the response for its TTL, as real resolvers do. Synchronized on itself;
+ * concurrent lookups wait for earlier ones.
  */
 public final class StubResolver {
     /** About what resolvers wait before they ask the next server. */

@@ -11,7 +11,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
-/** Time passes for real, but what clients see is made up. */
+/** Tests the demo runner in real time, with fake client observations. */
 class DemoRunnerTest {
     private static final Duration DURATION = Duration.ofSeconds(1);
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node hands over after a package manager has replaced the files of the Java that it runs on. */
+/** Checks that a node hands over after a package manager has replaced the files of its Java runtime. */
 @Tag("system-package")
 final class JavaUpdateTest {
     /** Replaces each file of $2 with that of $1 under a new inode, as dpkg does. */

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The build of {@code ./headgate} in a fresh clone, and how it coexists with that of {@code ./verify}. */
+/** Tests the build that {@code ./headgate} runs in a fresh clone, and how it coexists with that of {@code ./verify}. */
 @Tag("exhaustive")
 final class LauncherTest {
     private static final String NULL_BUG = """

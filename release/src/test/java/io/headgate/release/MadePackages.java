@@ -14,8 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The packages, made once for all tests: in a clone of this checkout, with what is not committed yet, and with the jars
- * that Maven has built here. That takes most of a minute, which the report charges to the first test that needs them.
+ * The release packages, built once for all tests in a clone of this checkout, with its uncommitted changes and the jars
+ * that Maven has built here. The build takes most of a minute, which the report attributes to the first test that needs
+ * the packages.
  */
 final class MadePackages {
     private static @Nullable MadePackages all;

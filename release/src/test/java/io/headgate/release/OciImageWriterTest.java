@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The image format, with small layers. {@link ImageTest} runs the real image. */
+/** Checks the OCI image format with small layers. {@link ImageTest} runs the real image. */
 final class OciImageWriterTest {
     @TempDir
     private Path directory = Path.of("");

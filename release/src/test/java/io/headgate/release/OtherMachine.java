@@ -15,9 +15,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A machine of its own, as far as a test can have one: the files of this one, but no Java and no checkout, and whatever
- * is written there is gone with it; and a network with nothing but loopback. Takes root, or else the test says so and
- * is not counted.
+ * An approximation of a separate machine: it has this machine's files but no Java and no checkout, its writes are
+ * discarded with it, and its network has only loopback. Requires root; otherwise the test is skipped with a message.
  */
 final class OtherMachine implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 120;

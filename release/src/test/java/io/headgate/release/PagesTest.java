@@ -14,7 +14,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The program gives what the pages show. {@code docs/try} without arguments types the slower pages, too. */
+/**
+ * Checks that the program's output matches the documentation pages. {@code docs/try} without arguments also runs the
+ * commands of the slower pages.
+ */
 @Tag("system-package")
 final class PagesTest {
     private static final String JAVA_HOME = System.getProperty("java.home");

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Runs programs of this machine. */
+/** Runs programs on the local machine. */
 final class Shell {
     /** What a program said on both outputs. */
     record Said(int exitCode, String text) {

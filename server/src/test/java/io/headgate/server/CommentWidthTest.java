@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The formatter keeps code within 120 columns, and leaves comments alone. */
+/** Checks that comments fit in 120 columns, because the formatter enforces that width only for code. */
 final class CommentWidthTest {
     private static final int COLUMNS = 120;
 

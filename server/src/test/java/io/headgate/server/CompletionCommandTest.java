@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real shells complete what the command prints for them. */
+/** Checks that the completion scripts that the command prints work in real shells. */
 @Tag("system-node")
 class CompletionCommandTest {
     @TempDir

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What others build on, and what that needs: {@code ./mvnw -Plibraries} installs it with its Javadoc. {@code
- * docs/examples/library/try} does so, and builds a project with it.
+ * Tests the libraries that other projects build on, and their dependencies. {@code ./mvnw -Plibraries} installs them
+ * with their Javadoc; {@code docs/examples/library/try} does so and builds a project against them.
  */
 @Tag("system-node")
 class LibrariesTest {

@@ -25,8 +25,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The Java that other programs are written against, a line for each type and for each thing that they can call: the
- * libraries in {@code proof}, and the store's client. Confined to one thread.
+ * The public Java API, with one line for each type and each callable member: the libraries in {@code proof}, and the
+ * store client. Confined to one thread.
  */
 final class LibrarySurface {
     /** Whole packages, each by one of its classes. */

@@ -44,8 +44,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What every release has left on disks and in stores opens whole. {@code released/make} has written the archives, and
- * with them what the release itself said of their content.
+ * Checks that the data that each release wrote to disks and stores can be read in full. {@code released/make} wrote the
+ * archives, together with the release's own description of their contents.
  */
 @Tag("system-node")
 class ReleasedDataTest {

@@ -38,9 +38,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What others rely on in a build, as lists of lines: {@link SurfaceTest} compares it with what was released. It asks as
- * a user does wherever that says enough, and uses little of the program, so that it also compiles beside an older
- * release.
+ * The public interfaces of a build, as lists of lines that {@link SurfaceTest} compares with the released ones. It
+ * queries the program as a user would wherever that is sufficient, and uses few internals, so that it also compiles
+ * against an older release.
  */
 final class Surface {
     private static final JsonMapper JSON = new JsonMapper();

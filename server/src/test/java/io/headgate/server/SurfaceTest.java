@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What was written against a release keeps working: everything that it offered is there. With {@code
- * -Dheadgate.release=true} what this build offers besides is taken into the lists, as a release does that is named.
+ * Checks backward compatibility: everything that a release offered must still exist. With {@code
+ * -Dheadgate.release=true}, the additions of this build are written to the lists, as is done when a release is named.
  */
 class SurfaceTest {
     private static final Path LISTS = Path.of("src/test/resources/io/headgate/server/released");

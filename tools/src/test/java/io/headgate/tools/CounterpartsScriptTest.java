@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code tools/counterparts} with an empty cache and a stub of micromamba. */
+/** Tests {@code tools/counterparts} with an empty cache and a stub of micromamba. */
 class CounterpartsScriptTest {
     /** Installs a caddy of the version that replaces the placeholder, and logs its command. */
     private static final String MICROMAMBA = """

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The result of a run, in a checkout whose Maven and installer are stubs. Maven itself ignores failed tests. */
+/**
+ * Checks the result of a {@code verify} run in a checkout whose Maven and installer are stubs. Maven itself ignores
+ * failed tests.
+ */
 class VerifyTest {
     private static final String REPORT = """
             mkdir -p a/target/checked/surefire-reports

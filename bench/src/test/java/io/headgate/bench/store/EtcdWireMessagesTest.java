@@ -8,7 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Bytes by hand, after etcd's {@code rpc.proto} and {@code kv.proto}. */
+/** Checks the wire messages against bytes written by hand from etcd's {@code rpc.proto} and {@code kv.proto}. */
 final class EtcdWireMessagesTest {
     /** Cluster 1, member 2, revision 300, term 4. */
     private static final String HEADER = "0a09" + "0801" + "1002" + "18ac02" + "2004";

@@ -25,8 +25,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
- * Whatever {@code check} accepts, {@code run} can serve: nothing that the reader lets through is refused by the
- * balancer, the HTTP rules or the proxy.
+ * Checks that {@code run} can serve every configuration that {@code check} accepts: the balancer, the HTTP rules and
+ * the proxy reject nothing that passes the reader.
  */
 class AcceptedCompilesTest {
     private static final JsonMapper JSON = new JsonMapper();

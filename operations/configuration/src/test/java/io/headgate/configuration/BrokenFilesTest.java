@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Every file in {@code broken/} ends with the problems it has, one {@code #>} line each, all of them and nothing else.
- * Run with {@code -Dheadgate.rewrite=true} to rewrite them, and review the difference.
+ * Checks that every file in {@code broken/} produces exactly the problems listed at its end, one {@code #>} line each.
+ * Run with {@code -Dheadgate.rewrite=true} to rewrite them, and review the diff.
  */
 public final class BrokenFilesTest {
 

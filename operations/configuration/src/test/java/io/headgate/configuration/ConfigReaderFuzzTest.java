@@ -6,8 +6,8 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Whatever the bytes, the reader answers: no exception, no endless loop. Normal runs replay the seeds beside this
- * class; {@code JAZZER_FUZZ=1} searches.
+ * Checks that the reader returns a result for any bytes, with no exception and no infinite loop. Normal runs replay the
+ * seeds beside this class; {@code JAZZER_FUZZ=1} fuzzes for new inputs.
  */
 final class ConfigReaderFuzzTest {
 

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The reader answers for every file that a few random edits make of a real one. Complements the fuzz test: it starts
- * from good files.
+ * Checks that the reader returns a result for every file made by a few random edits of a real one. Complements the fuzz
+ * test by starting from valid files.
  */
 final class MutatedFilesTest {
 

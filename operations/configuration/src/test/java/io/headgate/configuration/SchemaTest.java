@@ -48,8 +48,8 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
- * The published schema, the reader and the documentation describe one language. The reader does not use the schema, so
- * an independent validator (over an independent YAML binding) is the judge here.
+ * Checks that the published schema, the reader and the documentation describe the same language. The reader does not
+ * use the schema, so an independent validator (over an independent YAML binding) is the oracle.
  */
 final class SchemaTest {
 

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 
-/** Configurations that tests read, at a fixed time and in a folder that has the files they name. */
+/** Configurations for tests, read at a fixed time and in a directory that contains the files they reference. */
 public final class TestConfigurations {
 
     public static final Path FOLDER =

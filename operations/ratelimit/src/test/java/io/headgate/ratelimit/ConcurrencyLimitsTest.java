@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What clients get whose requests come while others are under way. */
+/** Checks the responses to requests that arrive while others are in flight. */
 class ConcurrencyLimitsTest {
     private static final String BY_HEADER = "priority: { header: x-priority, from: [\"127.0.0.0/8\"] }";
 

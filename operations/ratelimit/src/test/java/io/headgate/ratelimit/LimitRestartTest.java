@@ -15,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks what the next process knows of the buckets and bans of the previous one. */
+/** Checks which buckets and bans a new process restores from the previous one. */
 class LimitRestartTest {
     private static final String LIMIT = "a: { rate: 1/d, burst: 3, key: \"header:x-key\", ban: 1h }";
 

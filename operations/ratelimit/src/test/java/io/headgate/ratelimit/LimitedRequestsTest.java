@@ -11,7 +11,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What clients of a proxy with limits get. A limit of one or two a day gives nothing back while a test runs. */
+/**
+ * Checks the responses of a proxy with rate limits. A limit of one or two requests per day refills nothing during a
+ * test.
+ */
 class LimitedRequestsTest {
     private static RateLimitedProxy front(HttpClient.Version version) throws Exception {
         return new RateLimitedProxy(version);

@@ -38,7 +38,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * A proxy whose routes have limits, an endpoint behind it, and a client of HTTP/1.1 or HTTP/2.
+ * A proxy whose routes have limits, an endpoint behind it, and an HTTP/1.1 or HTTP/2 client.
  *
  * <p>The endpoint answers with the status that the path ends with, or with 200. What begins with {@code /slow} it
  * answers when the test says so; with {@code /busy} it has {@code Retry-After: 30}.

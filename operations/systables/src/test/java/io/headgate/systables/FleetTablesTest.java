@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Nodes that answer one another over real sockets, asked by SQL at the one named {@code a}. */
+/** Tests nodes that query one another over real sockets. SQL queries go to the node named {@code a}. */
 class FleetTablesTest {
     private static final TablesTestNode.Word WORD = new TablesTestNode.Word("sesame ");
 

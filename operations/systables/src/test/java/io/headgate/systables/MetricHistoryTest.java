@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A history beside one that simply keeps everything. */
+/** Compares the metric history with a reference implementation that keeps everything. */
 class MetricHistoryTest {
     private static final long TEN_SECONDS = 10_000;
     private static final List<Double> VALUES = List.of(

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** A node of which nothing is there but its tables: {@code ports}, with three rows, and {@code logs}. */
+/** A fake node that consists only of its tables: {@code ports}, with three rows, and {@code logs}. */
 final class TablesTestNode implements AutoCloseable {
     /** A certificate that is its own authority. */
     private static final Path CERTIFICATE =

@@ -4,7 +4,7 @@ import io.headgate.proxy.accesslog.CompletedExchange;
 import io.headgate.proxy.accesslog.ExchangeObserver;
 import java.nio.ByteBuffer;
 
-/** What it costs to count a refused request: nanoseconds, for few clients and for a flood from many. */
+/** Measures the cost of counting a rejected request, in nanoseconds, for a few clients and for a flood from many. */
 final class TallyCost {
     private static final int REQUESTS = 20_000_000;
 

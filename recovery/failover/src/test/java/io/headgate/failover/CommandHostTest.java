@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Words arrive as they were, also by way of ssh, which gives them to a shell. */
+/** Checks that command arguments arrive unchanged, even through ssh, which passes them to a shell. */
 class CommandHostTest {
     /** What ssh does: it joins its words, and a shell at the other end takes them apart. */
     private static final String SSH = """

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Two guarded servers, whoever fails over, and all that may go wrong, in every order. Time passes in steps; a lease has
- * {@link #LEASE} of them, and its server one less. What a guard has seen of the store is as old as can be, and its
- * requests take a step to arrive.
+ * Simulates two servers with fencing agents, a failover coordinator, and all possible faults in every order. Time
+ * passes in steps; a lease lasts {@link #LEASE} steps, and its server's deadline is one step shorter. An agent's view
+ * of the store is as stale as possible, and its requests take one step to arrive.
  */
 class FencingSimulationTest {
     private static final int LEASE = 3;

@@ -8,7 +8,9 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes orders one by one until the server is gone, and knows which were acknowledged, and when they were written. */
+/**
+ * Writes orders one at a time until the server is gone, and records which were acknowledged and when they were written.
+ */
 public final class WritingClient implements AutoCloseable {
     public static final String TABLE =
             "CREATE TABLE orders (id int PRIMARY KEY, at timestamptz DEFAULT clock_timestamp())";

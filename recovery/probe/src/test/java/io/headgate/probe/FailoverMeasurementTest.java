@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What is measured, beside what has happened: a site that dies, one that takes over, and DNS that says so. */
+/**
+ * Compares the measurements with the actual events: one site fails, another takes over, and DNS reflects the change.
+ */
 class FailoverMeasurementTest {
     private static final int INTERVAL = 1_000;
     private static final int END = 300_000;

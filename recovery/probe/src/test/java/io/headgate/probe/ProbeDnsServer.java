@@ -7,7 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
-/** A name server that has one IPv4 address for every name, for a second. Thread-safe. */
+/** A DNS server that returns one IPv4 address for every name, with a TTL of one second. Thread-safe. */
 final class ProbeDnsServer implements AutoCloseable {
     private static final int HEADER_OCTETS = 12;
     private static final int TTL_SECONDS = 1;

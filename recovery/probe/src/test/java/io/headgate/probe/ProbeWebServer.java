@@ -15,8 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * A server whose answers are written out octet by octet, so that they can be as wrong as they like. One request for
- * each connection. Thread-safe.
+ * A server whose responses are specified byte by byte, so that they can be arbitrarily malformed. It serves one request
+ * per connection. Thread-safe.
  */
 final class ProbeWebServer implements AutoCloseable {
     private final ServerSocket socket;

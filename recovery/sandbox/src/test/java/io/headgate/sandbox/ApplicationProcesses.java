@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The processes of an application, seen from outside, with all that it has started.
+ * The processes of an application, including all that it has started, as seen from outside.
  *
  * @param processes at one moment
  */

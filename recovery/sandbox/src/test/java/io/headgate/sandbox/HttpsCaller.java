@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.net.HttpURLConnection;
 import java.net.URI;
 
-/** An application in Java: posts to an address and prints what it is answered. */
+/** A Java application that posts to a URL and prints the response. */
 final class HttpsCaller {
     private HttpsCaller() {}
 

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A process that has opened bubbles: in each something that never ends has left its parent, and something else has
- * called out. Prints the folder of each and what the caller said, and closes them at the end of its input.
+ * A process that opens sandboxes. In each, one process detaches from its parent and never exits, and another makes an
+ * outbound call. Prints each sandbox's directory and the caller's output, and closes the sandboxes at the end of its
+ * input.
  */
 final class SandboxOwner {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

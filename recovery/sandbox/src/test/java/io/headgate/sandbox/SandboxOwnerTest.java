@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 
-/** Bubbles of other processes. */
+/** Tests sandboxes that other processes own. */
 @Tag("system-drill")
 class SandboxOwnerTest {
     private static final int PATIENCE_SECONDS = 60;

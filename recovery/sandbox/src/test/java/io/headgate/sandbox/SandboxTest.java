@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real programs in real bubbles. */
+/** Runs real programs in real sandboxes. */
 @Tag("system-drill")
 class SandboxTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

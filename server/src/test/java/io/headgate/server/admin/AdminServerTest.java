@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who may do what, and what the log says of it. Each token is the name of its owner. */
+/** Checks authorization and how it is logged. Each token is the name of its owner. */
 class AdminServerTest {
     private final EventLog log = new EventLog(InstantSource.system());
     private final HttpClient client = HttpClient.newHttpClient();

@@ -26,7 +26,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
-/** The alerts and the dashboard of docs/examples, as the real Prometheus takes them. */
+/** Checks the alerts and the dashboard in docs/examples with a real Prometheus. */
 @Tag("system-node")
 class AlertsTest {
     private static final Path RULES = Path.of("../docs/examples/prometheus.rules.yaml");

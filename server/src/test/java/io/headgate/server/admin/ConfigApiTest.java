@@ -29,7 +29,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A node whose admin endpoint speaks TLS and wants tokens, and those who have one. */
+/**
+ * Tests the configuration API of a node whose admin endpoint uses TLS and requires tokens, with clients that hold one.
+ */
 @Tag("system-fleet")
 class ConfigApiTest {
     private static final JsonMapper JSON = new JsonMapper();

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** What a scrape gives, and what docs/metrics.md says it does. */
+/** Checks the output of a scrape, and compares it with docs/metrics.md. */
 final class MetricsTest {
     private static final Path DOCUMENT = Path.of("../docs/metrics.md");
     private static final String TABLE = "| metric | type | labels | meaning |\n|---|---|---|---|\n";

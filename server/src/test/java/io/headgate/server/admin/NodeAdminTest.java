@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The admin endpoint over real sockets. */
+/** Tests the admin endpoint over real sockets. */
 final class NodeAdminTest {
     private static final String HELLO = """
         listeners:

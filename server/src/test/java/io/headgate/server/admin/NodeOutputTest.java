@@ -29,8 +29,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What operators see of a node that has every kind of object, compared with stored files of JSON, metrics and text,
- * since programs read them. With {@code -Dheadgate.rewrite=true} the files are written instead of compared.
+ * Compares the JSON, metrics and text output of a node that has every kind of object with golden files, since programs
+ * parse that output. With {@code -Dheadgate.rewrite=true} the files are written instead of compared.
  */
 @Tag("system-node")
 public final class NodeOutputTest {

@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code headgate status}: what it prints, and what it says when there is nothing to print. */
+/** Checks the output of {@code headgate status}, including its messages when there is no status to print. */
 final class StatusCommandTest {
     private static final Path ODD_STATUS = Path.of("src/test/resources/io/headgate/server/shown/odd-status.json");
 

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What somebody has written is text wherever others read it. */
+/** Checks that user input is shown as literal text wherever other users read it. */
 class TextTest {
     private static final String FORGED =
             "first\nrevision 9, 2030-01-01T00:00:00.000Z, somebody@else: not by me\u001b[31m";

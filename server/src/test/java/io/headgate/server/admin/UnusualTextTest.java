@@ -35,7 +35,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What people and their tools write, on its way through {@code headgate apply}, a store and {@code headgate get}. */
+/**
+ * Tests unusual text from users and their tools on its way through {@code headgate apply}, a store and {@code headgate
+ * get}.
+ */
 class UnusualTextTest {
     /** Of each kind that YAML, JSON, a terminal or a reader treats otherwise than a letter. */
     private static final List<String> PIECES = List.of(

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The whole demo: real processes, sockets and health checks, and a site that really stops. */
+/** Runs the whole demo with real processes, sockets and health checks, and a site that actually stops. */
 @Tag("system-node")
 class DemoTest {
 

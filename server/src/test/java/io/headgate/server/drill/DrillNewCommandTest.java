@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code drill new} against a real primary and standby. */
+/** Tests {@code drill new} against a real primary and standby. */
 @Tag("system-drill")
 class DrillNewCommandTest {
     @TempDir

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code headgate drill} on real PostgreSQL under write load. {@link FailoverMatrixTest} has more set-ups. */
+/** Tests {@code headgate drill} on real PostgreSQL under write load. {@link FailoverMatrixTest} covers more set-ups. */
 @Tag("system-drill")
 class FailoverDrillTest {
     @TempDir

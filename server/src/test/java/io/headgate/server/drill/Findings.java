@@ -2,7 +2,7 @@ package io.headgate.server.drill;
 
 import java.util.List;
 
-/** What a program that looks at real parts has found, told line by line. Any thread. */
+/** The results of a program that checks real components, printed one per line. Thread-safe. */
 public final class Findings {
     private volatile boolean isWell = true;
 

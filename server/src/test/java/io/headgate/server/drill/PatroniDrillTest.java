@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code headgate drill} with real Patroni under write load. */
+/** Tests {@code headgate drill} with real Patroni under write load. */
 @Tag("system-drill")
 class PatroniDrillTest {
     private static final String FAIL = "fail: { command: [\"false\"], undo: nothing }";

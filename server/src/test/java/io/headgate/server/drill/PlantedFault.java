@@ -1,6 +1,9 @@
 package io.headgate.server.drill;
 
-/** What may be wrong at a site that nobody uses, and by what a rehearsal shows it. */
+/**
+ * A fault that can be injected at an idle site, with the synthetic check and the report text by which a rehearsal
+ * reveals it.
+ */
 enum PlantedFault {
     HARD_CODED_PRIMARY("price", "Connection refused"),
     MISSING_CERTIFICATE("receipt", "No such file"),

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A rehearsal by somebody whom the kernel lets make no namespaces. */
+/** Tests a rehearsal run by a user without permission to create namespaces. */
 @Tag("system-drill")
 class ProxyRehearsalTest {
     /** Root of a namespace that may have no others in it, and without the rights of root. */

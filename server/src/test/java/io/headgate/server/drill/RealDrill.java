@@ -44,9 +44,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Drills with real parts: at each of two sites a shop, {@code shop.py}, and a PostgreSQL, of which west's follows
- * east's; the program in front of them; and a canary that orders all the time. What is wrong at west harms nobody as
- * long as east is there.
+ * A fixture for drills with real components: a shop application, {@code shop.py}, and a PostgreSQL server at each of
+ * two sites, with west replicating from east; Headgate in front of them; and a canary that places orders continuously.
+ * A fault at west affects no client as long as east is up.
  *
  * <pre>
  *   canary ── front door ──┬── shop at east ── PostgreSQL, primary

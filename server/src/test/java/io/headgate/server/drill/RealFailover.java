@@ -9,9 +9,9 @@ import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Drills with real parts, for minutes: a rehearsal for each planted fault, then a failover, the way back, and the loss
- * of a site, while somebody orders all the time. {@code server/drills} runs it; {@code server/drills failover} leaves
- * the rehearsals out, and {@code server/drills kills} has {@link RunnerKills}.
+ * Runs drills with real components, which takes minutes: a rehearsal for each injected fault, then a failover, a
+ * failback and the loss of a site, while a client places orders continuously. {@code server/drills} runs it; {@code
+ * server/drills failover} skips the rehearsals, and {@code server/drills kills} runs {@link RunnerKills}.
  */
 final class RealFailover {
     /** A canary and a customer see the same end of a service at most a probe apart. */

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A rehearsal that runs the plan's steps against a primary and a standby made from the copy. */
+/** Tests a rehearsal that runs the plan's steps against a primary and a standby made from the copy. */
 @Tag("system-drill")
 class RunbookRehearsalTest {
     @TempDir

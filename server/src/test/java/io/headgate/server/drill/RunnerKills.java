@@ -34,9 +34,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Failovers of a real PostgreSQL, there and back, whose runner is killed: each time a step later, and somebody else
- * goes on, or has everything put back. Meanwhile both databases are written to, whenever they let somebody. {@code
- * server/drills kills} runs it, in some minutes.
+ * Runs failovers and failbacks of a real PostgreSQL and kills the runner, one step later each time. Another runner then
+ * resumes the run or rolls it back. Meanwhile, clients write to both databases whenever they accept writes. {@code
+ * server/drills kills} runs it, which takes a few minutes.
  */
 final class RunnerKills implements AutoCloseable {
     private static final int KILLS = 10;

@@ -9,8 +9,8 @@ import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Writes into one site's database whenever that lets it, past everything that decides who should. Two of them show
- * whether there is one writer at any time.
+ * Writes directly to one site's database whenever it accepts writes, bypassing all routing. Two instances show whether
+ * there is a single writer at any time.
  */
 final class SiteWriter implements AutoCloseable {
     private static final int PAUSE_MILLIS = 20;

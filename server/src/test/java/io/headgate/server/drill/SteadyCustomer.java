@@ -12,8 +12,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Orders all the time and writes down what came of it, so that a canary's figures can be compared with something that
- * has none of its code.
+ * Places orders continuously and records the results, so that a canary's measurements can be compared with an oracle
+ * that shares none of its code.
  */
 final class SteadyCustomer implements AutoCloseable {
     private static final int PAUSE_MILLIS = 50;

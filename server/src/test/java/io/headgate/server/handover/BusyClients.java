@@ -10,7 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** Clients who each ask again as soon as they have an answer. */
+/** Clients that each send the next request as soon as they receive a response. */
 public final class BusyClients implements AutoCloseable {
     private final Supplier<CompletableFuture<HttpResponse<String>>> asking;
     private final AtomicLong answered = new AtomicLong();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the old process does when a handover fails, step by step. */
+/** Checks the old process's behaviour when a handover fails, step by step. */
 class HandoverCoordinatorTest {
     @TempDir
     Path folder;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that keeps the store, its configuration in it, is taken over with all that it has. */
+/** Checks that a node that is a store member, with its configuration in that store, hands over all its state. */
 @Tag("system-store")
 class HandoverMemberTest {
     @TempDir

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** A front door that speaks every protocol, its configuration, and the endpoint behind it. */
+/** A proxy that serves every protocol, its configuration, and the endpoint behind it. */
 record HandoverProxy(Path folder, HttpServer endpoint, List<DatagramSocket> udp, int admin, ProxyClients.Front ports)
         implements AutoCloseable {
     private static final String BODY = "from the endpoint";

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Processes take over from one another while clients ask. */
+/** Tests handovers between processes while clients send requests. */
 @Tag("system-node")
 class HandoverTest {
     @AutoClose

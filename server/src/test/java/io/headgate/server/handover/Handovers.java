@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * {@code server/handovers [TIMES]}: one process takes over from another again and again
- * while clients ask by every protocol. Prints what each client got, and exits with 1 if one lost anything.
+ * Runs repeated handovers between processes while clients send requests over every protocol: {@code server/handovers
+ * [TIMES]}. Prints each client's results, and exits with 1 if any client lost anything.
  */
 final class Handovers {
     private static final int TIMES = 200;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a process ends that is told to, by SIGTERM. */
+/** Checks how a process shuts down on SIGTERM. */
 @Tag("system-node")
 class StopTest {
     private static final int PATIENCE_MILLIS = 20_000;

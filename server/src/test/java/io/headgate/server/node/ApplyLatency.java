@@ -36,7 +36,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * How long it takes from applying a change until every node answers by it: real processes, a store of one member,
+ * Measures the time from applying a change until every node serves it, with real processes, a single-member store and
  * requests over loopback. {@code bench/apply} runs this from the command line.
  */
 @Command(

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each row of the table, with every other process out of reach. */
+/** Checks each row of the coordination table while every other process is unreachable. */
 @Tag("system-node")
 class CoordinationTableTest {
     private static final Bytes KEY = Bytes.of("key");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What somebody edits in a node's own file while it runs. Each token is the name of its owner. */
+/** Tests edits to a node's own configuration file while the node runs. Each token is the name of its owner. */
 @Tag("system-fleet")
 class NodeConfigWatcherTest {
     @TempDir

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two nodes that serve and keep the store, and a witness that only keeps it; each knows the others by their
- * certificates.
+ * Tests two nodes that serve traffic and are store members, and a witness that is only a store member. They
+ * authenticate one another by certificate.
  */
 @Tag("system-fleet")
 class NodeRolesTest {

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes under clients that hold cookies, while somebody has their secret changed. */
+/** Rotates the nodes' secret while they serve clients that hold cookies. */
 @Tag("system-fleet")
 class SecretRotationTest {
     private static final Pattern COOKIE = Pattern.compile("(?i)set-cookie: (hg=[^;]+)");

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two nodes that share a configuration by a store, as operators have them: {@code run}, {@code apply} and the others.
+ * Tests two nodes that share a configuration through a store, using the commands that operators use: {@code run},
+ * {@code apply} and the others.
  */
 @Tag("system-fleet")
 class SharedConfigurationRunTest {

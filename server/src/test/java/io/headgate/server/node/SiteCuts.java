@@ -28,9 +28,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * What clients notice when a site is cut off: two sites and a witness, each in a network namespace with real processes,
- * and clients that resolve through the sites' DNS and honour what it says about time. {@code bench/sites} runs this
- * from the command line.
+ * Measures the effect on clients when a site is partitioned. Two sites and a witness each run as real processes in a
+ * network namespace, and clients resolve names through the sites' DNS and honour its TTLs. {@code bench/sites} runs
+ * this from the command line.
  *
  * <pre>
  *   east: node, backend      west: node, backend      witness: member of the store

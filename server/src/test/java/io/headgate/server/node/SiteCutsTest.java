@@ -8,7 +8,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** One cut; {@code bench/sites} makes ten and says how long they were felt. */
+/** Tests one site partition; {@code bench/sites} runs ten and reports how long they affected clients. */
 @Tag("exhaustive")
 class SiteCutsTest {
     private static StoreNamespaces namespaces() {

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A node in a process of its own goes on serving, and ends when it is told to, whatever becomes of what it reads and
- * writes.
+ * Checks that a node in its own process keeps serving, and exits on request, whatever happens to the files that it
+ * reads and writes.
  */
 @Tag("system-node")
 class UnreadableFilesTest {

@@ -26,8 +26,8 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
- * Who is let in, and what each may. The Role is the one that docs/scaling-sources.md shows: with it nothing is refused,
- * and without any one of its rules people read what is.
+ * Checks Kubernetes authentication and RBAC authorization. The Role is the one in docs/scaling-sources.md: with it no
+ * request is denied, and without any one of its rules the denied request is reported to the operator.
  */
 final class ClusterRights {
     private static final String RBAC = "/apis/rbac.authorization.k8s.io/v1/namespaces/shop/";

@@ -11,8 +11,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * A node whose pool is a Deployment: it sleeps, wakes for the first request, follows its clients, and leaves alone what
- * somebody else decides. Kubernetes' own controllers make pods and say where they are; only the kubelet is played.
+ * Checks a node whose pool is a Deployment: it scales to zero, scales up for the first request, follows the load, and
+ * does not interfere with another party's scaling decisions. Kubernetes' own controllers create the pods and publish
+ * their addresses; only the kubelet is fake.
  */
 final class ClusterRun {
     private static final String DEPLOYMENT = RealCluster.DEPLOYMENTS + "/api";

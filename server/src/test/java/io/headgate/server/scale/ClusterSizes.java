@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
-/** How many replicas there are, while others write to the same object, or decide the same. */
+/** Checks the replica count while other clients write to the same object or also scale it. */
 final class ClusterSizes {
     private static final String PATH = RealCluster.DEPLOYMENTS + "/api";
     private static final String TARGET = "{\"apiVersion\":\"apps/v1\",\"kind\":\"Deployment\",\"name\":\"api\"}";

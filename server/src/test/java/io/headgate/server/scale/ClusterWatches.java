@@ -6,7 +6,7 @@ import io.headgate.testkit.Await;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The endpoints of a service, whatever the cluster does to lists and watches. */
+/** Checks that the endpoints of a Service are tracked, whatever the cluster does to lists and watches. */
 final class ClusterWatches {
     /** Headgate asks for 500 at once. */
     private static final int MANY = 600;

@@ -16,9 +16,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
- * What a scheduler and the kubelet of one node do for the pods of the namespace {@code shop}. Each is a server on a
- * loopback address of its own, the one that {@link SliceTranslator} puts in the place of the pod's. A pod that is to
- * end goes on for some seconds, as those do that know of balancers.
+ * A fake scheduler and single-node kubelet for the pods of the namespace {@code shop}. Each pod is a server on its own
+ * loopback address, which {@link SliceTranslator} substitutes for the pod's address. A terminating pod keeps serving
+ * for a few seconds, as pods designed to run behind a load balancer do.
  */
 final class FakeKubelet implements AutoCloseable {
     private static final String PODS = "/api/v1/namespaces/shop/pods";

@@ -9,7 +9,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
-/** The endpoints of a service in the namespace {@code shop}, as Headgate follows them. Any thread. */
+/** The endpoints of a Service in the namespace {@code shop}, as Headgate watches them. Thread-safe. */
 final class FollowedService implements EndpointWatch.Listener, AutoCloseable {
     private final Queue<String> reasons = new ConcurrentLinkedQueue<>();
     private final Thread thread;

@@ -16,8 +16,9 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Headgate asks of Kubernetes, asked of a real one: {@code RealCluster PROGRAMS}, the folder of kube-apiserver and
- * kube-controller-manager. {@code operations/autoscale/real-kubernetes} builds them and runs this.
+ * Runs Headgate's Kubernetes requests against a real cluster: {@code RealCluster PROGRAMS}, where the argument is the
+ * directory of kube-apiserver and kube-controller-manager. {@code operations/autoscale/real-kubernetes} builds them and
+ * runs this.
  *
  * <p>Kubernetes 1.20 cannot resize pods, and metrics come from another program: of these only refusals are looked at.
  */

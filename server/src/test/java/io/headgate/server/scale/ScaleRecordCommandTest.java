@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Records from a server that answers as Prometheus does; PrometheusTest of {@code usage} asks a real one. */
+/**
+ * Tests recording from a fake Prometheus server; {@code PrometheusTest} in {@code operations/autoscale} queries a real
+ * one.
+ */
 final class ScaleRecordCommandTest {
     @TempDir
     Path folder;

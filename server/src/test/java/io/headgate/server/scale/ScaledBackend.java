@@ -12,8 +12,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A program that a node starts as a replica: says how many bytes it was sent, and which process it is. Ends as programs
- * do that know nothing of a front door: at once, when it is told to.
+ * A program that a node starts as a replica. It responds with the number of bytes received and the identity of its
+ * process. Like a program that is unaware of a load balancer, it exits immediately when signalled.
  */
 final class ScaledBackend {
     /** What it says when it has answered for the first time, before the time. */

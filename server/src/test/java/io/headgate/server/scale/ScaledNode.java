@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A node that scales its pool {@code api}, and a client of both. */
+/** A node that scales its pool {@code api}, and a client for both the node and the pool. */
 final class ScaledNode implements AutoCloseable {
     private final Path folder;
     private final String actuator;

@@ -16,9 +16,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * Draws how the size of a pool follows its load: {@code ScalingPlot FILE [MINUTES]}. A real node starts and stops
- * replicas that compute something for each request, while there are more requests for a third of the time, and then
- * fewer. Windows are as short as minutes can be.
+ * Plots how the size of a pool follows its load: {@code ScalingPlot FILE [MINUTES]}. A real node starts and stops
+ * replicas that compute something for each request, while the request rate is raised for a third of the time and then
+ * lowered. The windows are as short as one-minute resolution allows.
  */
 final class ScalingPlot {
     /** What a replica can do when it is full. */

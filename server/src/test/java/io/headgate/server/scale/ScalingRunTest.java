@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that starts and stops the processes that serve its clients. */
+/** Tests a node that starts and stops the processes that serve its clients. */
 @Tag("system-scale")
 class ScalingRunTest {
     private static final int CLIENTS = 60;

@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Stands before an API server that knows EndpointSlices as v1beta1 only, as those before 1.21 do, and lets its clients
- * have v1. The fields that Headgate reads have the same names in both. Any thread.
+ * A proxy that offers v1 EndpointSlices in front of an API server that supports only v1beta1, as those before 1.21 do.
+ * The fields that Headgate reads have the same names in both versions. Thread-safe.
  *
  * <p>Watches end after seconds instead of a minute, so that tests see how they do.
  *

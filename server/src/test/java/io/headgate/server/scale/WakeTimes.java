@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Says how long the first request of a pool that sleeps waits, and for what: {@code WakeTimes [TIMES]}. It lets the
- * pool of a real node fall asleep and asks it, again and again.
+ * Measures how long the first request to a pool that has scaled to zero waits, and for what: {@code WakeTimes [TIMES]}.
+ * It repeatedly lets the pool of a real node scale to zero and then sends a request.
  */
 final class WakeTimes {
     private static final int USUALLY = 10;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What SQL shows of a node, and what docs/sql-tables.md says it does. */
+/** Checks the SQL tables of a node, and compares them with docs/sql-tables.md. */
 final class NodeTablesTest {
     private static final Path DOCUMENT = Path.of("../docs/sql-tables.md");
     private static final String LIST = "## All tables\n\n";

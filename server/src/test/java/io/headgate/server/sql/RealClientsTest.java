@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The clients that users have, in front of a whole front door made from a file. */
+/** Tests real SQL clients against a complete Headgate node built from a configuration file. */
 @Tag("system-proxy")
 class RealClientsTest {
     private static final int UPLOAD_BYTES = 5_000_000;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two nodes of one store as operators have them, one of which is asked by SQL what both know. */
+/** Runs two nodes of one store as operators do, and queries one of them with SQL for the data of both. */
 @Tag("system-sql")
 class SqlFleetRunTest {
     private static final String FRONT = """

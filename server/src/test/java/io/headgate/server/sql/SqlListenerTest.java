@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where a configuration says it, asked by {@code headgate sql}. */
+/** Queries the SQL listener that a configuration defines with {@code headgate sql}. */
 final class SqlListenerTest {
     private static final String REST = """
             listeners: { web: { bind: "127.0.0.1:80" } }

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A store that other machines reach and that asks nobody for a certificate, in a network that no other machine is in.
+ * Tests a store that is reachable from other machines and requires no client certificate, in an isolated network with
+ * no other machine.
  */
 @Tag("system-store")
 class OpenStoreTest {

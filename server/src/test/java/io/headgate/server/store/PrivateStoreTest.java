@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A store has the secret of cookies and gossip in it, which a node refuses to use if others may read it. */
+/**
+ * Checks that a store's files are private to their owner. A store contains the secret for cookies and gossip, which a
+ * node does not use if others can read it.
+ */
 class PrivateStoreTest {
     @TempDir
     Path folder;

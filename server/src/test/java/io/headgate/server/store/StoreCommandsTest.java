@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The commands against a member in this process. Each test has keys of its own. */
+/** Tests the store commands against an in-process member. Each test uses its own keys. */
 @Tag("system-store")
 final class StoreCommandsTest {
     private static final Path DOCUMENT = Path.of("../docs/store.md");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who says once where the store is need not say it at each command. */
+/** Checks that the store's address can be configured once instead of being passed to each command. */
 @Tag("system-store")
 class StoreDefaultsTest {
     private static final Said NOTHING = new Said(null, null, null, null);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member that may open few files. */
+/** Tests a member with a low limit on open file descriptors. */
 @Tag("system-store")
 class StoreDescriptorsTest {
     private static final int ALLOWED = 400;

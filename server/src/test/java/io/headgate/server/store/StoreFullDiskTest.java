@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member whose disk is full. The disk is a small one in memory: who may not mount that skips the test. */
+/**
+ * Tests a member whose disk is full. The disk is a small in-memory file system; the test is skipped without permission
+ * to mount it.
+ */
 @Tag("system-store")
 final class StoreFullDiskTest {
     /** Small files, so that the log wants another one soon; a client is told soon that nobody knows. */

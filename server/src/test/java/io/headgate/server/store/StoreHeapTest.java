@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members with a small heap, in processes of their own. */
+/** Tests members with a small heap, each in its own process. */
 @Tag("system-store")
 final class StoreHeapTest {
     private static final int SMALL_MIB = 112;

@@ -39,8 +39,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * An etcd with leases and history moves over, and is compared key by key. How many keys it has says {@code
- * -Dheadgate.import.keys=100000}.
+ * Imports an etcd with leases and history, and compares the result key by key. {@code -Dheadgate.import.keys=100000}
+ * sets the number of keys.
  */
 @Tag("system-store")
 class StoreImportTest {

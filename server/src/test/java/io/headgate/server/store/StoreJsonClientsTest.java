@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Debian's clients that speak JSON to etcd, and know nothing of Headgate. */
+/** Tests Debian's clients for etcd's JSON API, which are unaware of Headgate. */
 @Tag("system-store")
 class StoreJsonClientsTest {
     @TempDir

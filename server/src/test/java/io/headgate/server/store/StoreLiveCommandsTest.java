@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Commands that go on, or ask back, or change what can be read of the past. Each test has keys of its own. */
+/** Tests commands that keep running, prompt for input, or change the readable history. Each test uses its own keys. */
 @Tag("system-store")
 final class StoreLiveCommandsTest {
     @TempDir

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Clusters that grow, move and shrink under an operator's hands, by our commands and by etcdctl's. */
+/** Grows, moves and shrinks clusters as an operator would, with Headgate's commands and with etcdctl. */
 @Tag("system-store")
 final class StoreMembersTest {
     private static final JsonMapper JSON = new JsonMapper();

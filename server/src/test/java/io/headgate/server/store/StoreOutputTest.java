@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What commands show of a store and of the nodes in it, compared with stored files, since programs and people read it.
- * With {@code -Dheadgate.rewrite=true} the files are written instead of compared.
+ * Compares the commands' output about a store and its nodes with golden files, since programs and people read it. With
+ * {@code -Dheadgate.rewrite=true} the files are written instead of compared.
  */
 @Tag("system-store")
 class StoreOutputTest {

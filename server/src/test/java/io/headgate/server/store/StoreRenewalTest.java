@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Certificates that are replaced under a member of the store. */
+/** Tests replacing the certificates of a running store member. */
 @Tag("system-store")
 class StoreRenewalTest {
     @TempDir

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** A real kube-apiserver with three members as its etcd, over mutual TLS. */
+/** Runs a real kube-apiserver with three members as its etcd, over mutual TLS. */
 @Tag("exhaustive")
 class StoreUnderKubernetesTest {
     private static final Duration WATCH_TIMEOUT = Duration.ofMinutes(5);

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Bad usage is told before anything is done, and who a member is stays what it is. */
+/** Checks that usage errors are reported before any action is taken, and that a member's identity does not change. */
 @Tag("system-store")
 final class StoreUsageTest {
     @TempDir

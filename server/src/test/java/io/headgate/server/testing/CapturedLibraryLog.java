@@ -8,7 +8,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 
-/** What libraries and modules log in this process, from when this is made until it is closed. */
+/** Captures the log output of libraries and modules in this process, from construction until it is closed. */
 public final class CapturedLibraryLog implements AutoCloseable {
     private final EventLog events = new EventLog(InstantSource.system());
 

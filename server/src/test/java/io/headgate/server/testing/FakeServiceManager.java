@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
-/** Stands in for systemd: hears what services say of themselves, and does nothing. Thread-safe. */
+/** A fake systemd that receives the status notifications of services and takes no action. Thread-safe. */
 public final class FakeServiceManager implements AutoCloseable {
     private final Path path;
     private final List<String> heard = new CopyOnWriteArrayList<>();

@@ -21,8 +21,8 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A real API server of Kubernetes with an etcd of its own, both on loopback, and an administrator's access to it.
- * Started and stopped by one thread; any may ask.
+ * A real Kubernetes API server with its own etcd, both on loopback, and administrator access to it. One thread starts
+ * and stops it; any thread may send requests.
  */
 public final class KubernetesServer implements AutoCloseable {
     /** It makes a processor work for some seconds. */

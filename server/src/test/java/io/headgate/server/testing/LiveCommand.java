@@ -7,9 +7,7 @@ import java.io.StringWriter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/**
- * A {@code headgate} command that goes on until it is interrupted, on a thread of this process. Confined to one thread.
- */
+/** A {@code headgate} command that runs on a thread of this process until it is interrupted. Confined to one thread. */
 public final class LiveCommand implements AutoCloseable {
     private final StringWriter said = new StringWriter();
     private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A {@code headgate} command that serves in a process of its own, and in those that take over from it. Confined to one
- * thread, but for {@link #said}.
+ * A {@code headgate} command that serves in its own process, and in that process's successors after a handover.
+ * Confined to one thread, except for {@link #said}.
  */
 public final class NodeProcess implements AutoCloseable {
     private final Path log;

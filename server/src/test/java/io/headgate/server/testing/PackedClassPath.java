@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * This JVM's class path with its folders packed into jars, as an installed program has it: a jar is open from the
- * start, while a folder needs a file descriptor for each class, also when there is none left.
+ * This JVM's class path with its directories packed into jars, as in an installed program. A jar is open from the
+ * start, while a directory needs a file descriptor for each class that is loaded, even when none is left.
  */
 public final class PackedClassPath {
     private static final String PACKED = pack(System.getProperty("java.class.path"));

@@ -36,8 +36,8 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that ask a front door again and again, by every protocol, and count what they are not answered. None of them
- * tries anything twice. Each has a thread of its own.
+ * Clients that send requests to a proxy continuously, over every protocol, and count the requests that get no response.
+ * They never retry. Each has its own thread.
  */
 public final class ProxyClients implements AutoCloseable {
     private static final InetAddress HERE = InetAddress.getLoopbackAddress();

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The words that start Headgate for a test, in a process of its own. It has only Java's quick compiler: it ends before
- * the other one would have paid off. Its class path is in {@code CLASSPATH}, or among the options.
+ * Builds the command line that starts Headgate in its own process for a test. The JVM uses only the C1 compiler,
+ * because the process exits before C2 would pay off. The class path comes from {@code CLASSPATH} or from the options.
  */
 public final class QuickJava {
     private QuickJava() {}

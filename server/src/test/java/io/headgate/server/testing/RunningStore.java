@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A store of one member in this process, as {@code store serve} starts it, and the commands that talk to it. */
+/** A single-member store in this process, as {@code store serve} starts it, and the commands that connect to it. */
 public final class RunningStore implements AutoCloseable {
     public final StoreMember member;
     public final String endpoint;

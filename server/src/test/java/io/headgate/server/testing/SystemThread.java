@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A thread of this process as Linux has it.
+ * A thread of this process as the Linux kernel reports it.
  *
  * @param number by which the system knows it
  * @param nice how much less than others it gets of a busy processor

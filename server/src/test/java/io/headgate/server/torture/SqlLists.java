@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
 /**
- * Lists in tables, to which clients of several nodes append by SQL, and the check that what they saw was strictly
- * serializable. Several threads may run clients; the history is guarded by this.
+ * A list-append workload on SQL tables for clients of several nodes, and the check that their history is strictly
+ * serializable. Several threads may run clients; the history is guarded by {@code this}.
  */
 final class SqlLists {
     private static final int LISTS = 5;

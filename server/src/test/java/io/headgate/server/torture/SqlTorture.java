@@ -26,8 +26,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Three nodes that keep a store and answer SQL, each a process, which are killed under clients; {@code
- * state/sql/torture} runs this. What clients have seen is judged by {@link SqlLists}.
+ * Runs three nodes that are store members and serve SQL, each in its own process, and kills them under client load;
+ * {@code state/sql/torture} runs this. {@link SqlLists} checks the clients' history.
  */
 @Command(
         name = "state/sql/torture",

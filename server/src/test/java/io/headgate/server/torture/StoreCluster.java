@@ -24,8 +24,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store of real processes, {@code headgate store serve}, each with a folder and, where that can be had, a network of
- * its own. There is one place more than there are members: there a new one joins before another one leaves.
+ * A store of real {@code headgate store serve} processes, each with its own directory and, where available, its own
+ * network namespace. There is one more slot than there are members, so that a new member can join before another
+ * leaves.
  *
  * <p>Who begins and ends members is one thread at a time. Clients, and who the members are, may be asked for by all.
  *

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/** Something that goes wrong with a cluster, and is put right again. Members go by their places. */
+/** A fault that is injected into a cluster and then healed. Members are identified by their slots. */
 sealed interface StoreFault {
     void strike(StoreCluster cluster) throws IOException, InterruptedException;
 

@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * Lets things go wrong, one or two at a time, puts them right, and demands each time that the cluster goes on. What,
- * where and for how long is drawn, so a seed gives the same faults again, though not at the same moments of what
- * clients do. Confined to one thread.
+ * Injects faults, one or two at a time, heals them, and checks each time that the cluster makes progress. The kind,
+ * target and duration are random, so a seed reproduces the same faults, though not their timing relative to client
+ * operations. Confined to one thread.
  */
 final class StoreFaults {
     /**

@@ -33,10 +33,10 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * Lists to which transactions append and which they read, several at once, and the check that this was strictly
- * serializable. Half of them are etcd's: read, then write if nothing was modified. The others are interactive, at
- * {@code STRICT}, and commit again under the same id as long as nobody knows: an append that happened twice shows.
- * Several threads may run clients; the lists are guarded by this.
+ * A list-append workload whose transactions read and append to several lists at once, and the check that its history is
+ * strictly serializable. Half of the transactions are etcd-style: read, then write if nothing was modified. The others
+ * are interactive, at {@code STRICT}, and retry the commit under the same id while its outcome is unknown, so a
+ * duplicate append is detected. Several threads may run clients; the lists are guarded by {@code this}.
  */
 final class StoreLists {
     private static final int LISTS = 5;

@@ -5,7 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** All members on loopback ports, where no link can be cut. */
+/** A network with all members on loopback ports, where no link can be cut. */
 public record StoreLoopback(List<InetSocketAddress> clients, List<InetSocketAddress> peers) implements StoreNetwork {
     public StoreLoopback {
         clients = List.copyOf(clients);

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a store in a process of its own, which is started, stopped and killed. Guarded by itself: one thread
- * uses it, but it may be closed by another when the whole program ends, and is not started again after that.
+ * One store member in its own process, which can be started, stopped and killed. Synchronized on itself: one thread
+ * uses it, but another may close it when the whole program exits, after which it is not restarted.
  */
 public final class StoreMemberProcess implements AutoCloseable {
     /** A killed process is gone at once, unless the machine is very busy. */

@@ -8,7 +8,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Each member in a network namespace of its own, joined by a bridge on which this process is too.
+ * A network with each member in its own network namespace, connected by a bridge to which this process is also
+ * attached.
  *
  * <pre>
  *   this process      hgt123n0         hgt123n1         hgt123n2  …   namespaces

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/** What joins the members of a store and its clients. Members go by their places, from 0. Confined to one thread. */
+/**
+ * The network that connects the members of a store and its clients. Members are identified by their slots, from 0.
+ * Confined to one thread.
+ */
 public interface StoreNetwork extends AutoCloseable {
     /** What goes before a command that is to run where this member is. */
     List<String> prefix(int member);

@@ -18,8 +18,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /**
- * Changes who the members are, whatever goes wrong meanwhile: looks who they are, asks for what is still to be done,
- * and looks again. So nothing depends on what became of a call that nobody answered. Confined to one thread.
+ * Changes the cluster membership despite concurrent faults: lists the members, requests the remaining changes, and
+ * lists them again. It therefore never depends on the outcome of a call that got no response. Confined to one thread.
  */
 final class StoreOperator {
     /** For one change: the start of a JVM, and some faults, on a machine with ten times more to do than it can. */

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Looks whether a cluster in which nothing is wrong does what it must. Its calls may be made by any thread. */
+/** Checks that a cluster with no active fault works correctly. Any thread may call it. */
 final class StoreProbe {
     private static final ByteString KEY = ByteString.copyFromUtf8("probe");
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

@@ -5,7 +5,7 @@ import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Short programs of the system that are run to their end. */
+/** Runs short system programs to completion. */
 public final class StorePrograms {
     private StorePrograms() {}
 

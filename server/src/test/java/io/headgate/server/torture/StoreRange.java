@@ -2,7 +2,7 @@ package io.headgate.server.torture;
 
 import com.google.protobuf.ByteString;
 
-/** The keys from one on up to another, as etcd's requests say it. */
+/** A key range from a first key up to an end key, as in etcd's requests. */
 record StoreRange(ByteString first, ByteString end) {
     /** All keys that begin so. {@code prefix} ends with a slash, whose successor is {@code '0'}. */
     static StoreRange startingWith(String prefix) {

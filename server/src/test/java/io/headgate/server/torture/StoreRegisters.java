@@ -25,8 +25,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Registers that clients write, read and compare and set, at random members, and the check that every answer fits one
- * order of all of them. Several threads may run {@link Client#step}; the lists are guarded by this.
+ * Registers that clients write, read and compare-and-set at random members, and the check that all responses fit one
+ * order of the operations (linearizability). Several threads may run {@link Client#step}; the lists are guarded by
+ * {@code this}.
  *
  * <p>A write that nobody answered may happen at any later time, so that each makes the check longer by all the places
  * it may have: a register that has some of them is left for a new one.

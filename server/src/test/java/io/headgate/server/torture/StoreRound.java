@@ -11,8 +11,8 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
 /**
- * Some seconds of clients on keys of their own, whose history is then checked and forgotten: so an hour takes no more
- * memory than a minute.
+ * A few seconds of client operations on dedicated keys. The history is then checked and discarded, so an hour takes no
+ * more memory than a minute.
  */
 final class StoreRound {
     private static final int REGISTER_CLIENTS = 5;

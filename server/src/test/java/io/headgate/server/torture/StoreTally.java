@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What was done, what went wrong on purpose, and what must not be. Guarded by itself. */
+/** A tally of operations, injected faults and violations. Synchronized on itself. */
 final class StoreTally {
     private final Map<String, Long> operations = new TreeMap<>();
     private final Map<String, Long> faults = new TreeMap<>();

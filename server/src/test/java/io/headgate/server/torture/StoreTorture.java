@@ -31,8 +31,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * A cluster of real processes that are killed, stopped and cut off from each other under clients whose every answer is
- * checked. docs/store-torture.md says what is checked; {@code state/torture} runs this from the command line.
+ * Kills, stops and partitions the real processes of a cluster under client load, and checks every response.
+ * docs/store-torture.md describes the checks; {@code state/torture} runs this from the command line.
  *
  * <p>Four kinds of threads: this one starts rounds of clients; one lets things go wrong; one watches; one checks the
  * rounds that have ended, removes their keys and compacts, so that members also go on from checkpoints.

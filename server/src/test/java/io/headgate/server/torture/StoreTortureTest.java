@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Real processes and real faults, for as long as a build can wait; {@code state/torture} does it for an hour. Links are
- * cut where network namespaces can be had, which takes root; the report says whether they were.
+ * Runs real processes under real faults for as long as a build allows; {@code state/torture} does so for an hour. Links
+ * are cut only where network namespaces are available, which requires root; the report states whether they were.
  */
 @Tag("exhaustive")
 class StoreTortureTest {

@@ -22,9 +22,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
 /**
- * Replaces the program of all members by that of another release, one after the other: to today's, back again while
- * somebody holds the format, and to today's for good. After each step every member has to write, and something goes
- * wrong. Confined to one thread.
+ * Runs a rolling upgrade of all members between releases: to the current build, back again while a format hold is set,
+ * and finally to the current build. After each step every member must accept a write, and a fault is injected. Confined
+ * to one thread.
  */
 final class StoreUpgrade {
     private static final ByteString HOLD = ByteString.copyFrom(RunningMember.FORMAT_HOLD.toArray());

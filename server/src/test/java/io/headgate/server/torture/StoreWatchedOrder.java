@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Whether what a watch of a prefix told since the first revision is every event once and in order. It needs no other
- * source: a key's versions are counted by one from its creation, so that a missing event is a gap and a second one a
+ * Checks that a prefix watch from the first revision delivers every event exactly once and in order. It needs no other
+ * source: a key's version increases by one from its creation, so a missing event shows as a gap and a duplicate as a
  * repetition. Confined to one owner.
  */
 final class StoreWatchedOrder {

@@ -19,9 +19,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches all that the clients write, from the first revision to the last, at one member after another: where a stream
- * breaks or goes quiet, the next one begins after the last event seen. {@link #run} has a thread; the rest may be
- * called by others. What both use is guarded by this.
+ * Watches all client writes from the first revision to the last, at one member after another. When a stream breaks or
+ * stalls, the next one resumes after the last event seen. {@link #run} has its own thread; other threads may call the
+ * remaining methods. Shared state is guarded by {@code this}.
  */
 final class StoreWatcher implements Runnable {
     /** A member cut off from the others tells nothing, and does not say so: then another one is asked. */

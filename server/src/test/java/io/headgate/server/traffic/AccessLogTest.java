@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Lines of the access log as a node writes them, read back as JSON. */
+/** Checks the access log lines that a node writes by parsing them as JSON. */
 class AccessLogTest {
     private static final JsonMapper JSON = new JsonMapper();
 

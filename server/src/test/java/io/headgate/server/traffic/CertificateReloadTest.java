@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Certificates that are replaced under a running front door, seen by real handshakes. */
+/** Replaces the certificates of a running proxy and checks the result with real TLS handshakes. */
 class CertificateReloadTest {
     @TempDir
     private Path folder = Path.of("");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node in a process of its own, asked by dig and curl. Its two sites are two addresses of this machine. */
+/** Queries a node in its own process with dig and curl. Its two sites are two addresses of this machine. */
 @Tag("system-dns")
 class DnsRunTest {
     private static final String EAST = "127.0.1.1";

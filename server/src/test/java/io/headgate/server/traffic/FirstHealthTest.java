@@ -20,7 +20,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a node waits for before it says that it is ready. */
+/** Checks that a node waits for the first health check results before it reports readiness. */
 @Tag("system-node")
 final class FirstHealthTest {
 

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code headgate run} with a listener that the kernel forwards, in a network namespace of its own, where it is its own
- * endpoint. Needs root: who may not make a namespace skips the test.
+ * Tests {@code headgate run} with a listener that the kernel forwards, in its own network namespace, where the node is
+ * its own endpoint. Requires root; the test is skipped without permission to create a namespace.
  */
 @Tag("system-kernel")
 final class KernelListenersTest {

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Services behind tcp and udp listeners made from a file, and what an operator sees of them. */
+/**
+ * Tests services behind TCP and UDP listeners built from a configuration file, and the information that an operator
+ * sees about them.
+ */
 final class Layer4Test {
     @TempDir
     Path folder;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** What {@code headgate limit} says of a node whose client has been refused twice. */
+/** Checks the output of {@code headgate limit} for a node that has rejected a client twice. */
 final class LimitCommandTest {
     private static final String FRONT = """
             listeners: { web: { bind: "127.0.0.1:8080" } }

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** docs/examples/limits.yaml does what its comments say, in front of a service that knows nobody's password. */
+/**
+ * Checks that docs/examples/limits.yaml behaves as its comments describe, in front of a service that rejects every
+ * password.
+ */
 final class LimitsExampleTest {
     private final RunningNode node = new RunningNode();
     private final HttpServer service;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that keep a limit together by a real etcd, in real time. */
+/** Tests nodes that enforce a global limit through a real etcd, in real time. */
 @Tag("system-limits")
 class ShareFollowerTest {
     private static final RateShare LIMIT = new RateShare(1_000, 1_000);

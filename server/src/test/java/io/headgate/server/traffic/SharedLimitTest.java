@@ -40,8 +40,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Five nodes that keep one limit together, by a real etcd, in front of a service that writes down when it is asked.
- * Clients move from some nodes to others, and one node is killed: that has a process of its own.
+ * Tests five nodes that enforce one global limit through a real etcd, in front of a service that records the time of
+ * each request. Clients move from some nodes to others, and one node, which runs in its own process, is killed.
  */
 @Tag("system-limits")
 class SharedLimitTest {

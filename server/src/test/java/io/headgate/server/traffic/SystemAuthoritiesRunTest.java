@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A node on a machine whose authorities change. {@code SSL_CERT_FILE} names them, and only a process of its own sees
- * it.
+ * Tests a node on a machine whose trusted CAs change. {@code SSL_CERT_FILE} specifies them, so the node must run in its
+ * own process to see the variable.
  */
 @Tag("system-proxy")
 class SystemAuthoritiesRunTest {

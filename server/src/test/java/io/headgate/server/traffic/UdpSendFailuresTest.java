@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The drops of a UDP listener that need a firewall or a slow link, in a network namespace. Skipped without root. */
+/**
+ * Tests the drops of a UDP listener that need a firewall or a slow link, in a network namespace. Skipped without root.
+ */
 @Tag("system-proxy")
 @Tag("exhaustive")
 final class UdpSendFailuresTest {

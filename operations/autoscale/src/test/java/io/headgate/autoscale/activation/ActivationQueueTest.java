@@ -15,7 +15,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Scale to zero after the limits, for requests with the path "/". */
+/** Tests scale to zero as the stage after the limits, for requests with the path "/". */
 class ActivationQueueTest {
     private static final RequestQueue LIMIT_QUEUE = new RequestQueue("limit", 1, 0);
 

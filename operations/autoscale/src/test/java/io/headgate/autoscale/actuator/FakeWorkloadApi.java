@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** As much of a cluster's API as it takes to scale one Deployment. Any thread. */
+/** A fake Kubernetes API with just enough to scale one Deployment. Thread-safe. */
 final class FakeWorkloadApi implements AutoCloseable {
     private static final Pattern CORES = Pattern.compile("\"cpu\":\\s*\"([0-9]+)m\"");
     private static final Pattern REPLICAS = Pattern.compile("\"replicas\":\\s*([0-9]+)");

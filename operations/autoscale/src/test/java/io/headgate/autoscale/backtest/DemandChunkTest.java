@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** What makes a backtest fast, compared with what anybody would write. */
+/** Compares the optimized data structures that make a backtest fast with naive implementations. */
 final class DemandChunkTest {
     /** So that many are alike; some are not known. */
     private static double[] loads(TestCase tc) {

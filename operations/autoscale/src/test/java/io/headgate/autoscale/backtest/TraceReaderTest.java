@@ -18,7 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** CSV as people have it: read right, or refused with its place. Line ends are written as \n, tabs as \t. */
+/**
+ * Checks that real-world CSV is either parsed correctly or rejected with the error's location. Line endings are written
+ * as \n, tabs as \t.
+ */
 final class TraceReaderTest {
     @TempDir
     private Path folder;

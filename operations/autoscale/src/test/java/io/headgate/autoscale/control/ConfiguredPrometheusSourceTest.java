@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A pool is as large as a real Prometheus says that it has to be. */
+/** Checks that a pool is sized according to the metrics of a real Prometheus. */
 @Tag("system-scale")
 class ConfiguredPrometheusSourceTest {
     @TempDir

@@ -40,8 +40,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Two sites with a node each, the configuration that they share, and the loops that keep sites and sizes. While a site
- * does not serve its clients they are away, and come back in the moment in which it does.
+ * Tests scaling with two sites of one node each, their shared configuration, and the controllers that manage sites and
+ * sizes. A site has no clients while it is not serving, and they return as soon as it serves again.
  */
 class HeldSiteTest {
     private static final Duration LOOK = Duration.ofSeconds(5);

@@ -26,8 +26,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * One of two nodes has the turn, and dies after as many calls of the store as there are, one more each time: before its
- * next call, when what it did in between is not written down.
+ * Crashes the leader of two nodes after each possible number of store calls, one more in each run. The crash comes just
+ * before the next call, when the work done since the previous call is not yet persisted.
  */
 class ScalingLeaderLossTest {
     private static final ScalingPlan PLAN = ScalingPlans.of("""

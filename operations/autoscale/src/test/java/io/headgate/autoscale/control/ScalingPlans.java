@@ -4,7 +4,7 @@ import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
 import java.util.List;
 
-/** What is scaled in tests. */
+/** Scaling plans for tests. */
 public final class ScalingPlans {
     private ScalingPlans() {}
 

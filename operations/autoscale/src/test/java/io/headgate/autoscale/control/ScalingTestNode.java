@@ -3,7 +3,7 @@ package io.headgate.autoscale.control;
 import java.util.List;
 import java.util.Map;
 
-/** A node whose replicas somebody else runs, who does at once whatever is asked. */
+/** A fake node whose replicas are run by an external actuator that applies every scaling decision immediately. */
 abstract class ScalingTestNode implements ScalingController.Node {
     private final int found;
 

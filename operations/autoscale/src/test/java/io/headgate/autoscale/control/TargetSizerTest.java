@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Targets whose load is told minute by minute, and whose orders are carried out at once. */
+/**
+ * Tests the sizing of targets whose load is reported minute by minute and whose scaling decisions are applied
+ * immediately.
+ */
 class TargetSizerTest {
     private static final long MINUTE = 60_000;
     private static final long START = 30_000_000 * MINUTE;

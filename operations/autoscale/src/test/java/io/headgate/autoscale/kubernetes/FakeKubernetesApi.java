@@ -22,9 +22,10 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The part of a cluster's API that Headgate uses, as Kubernetes documents it: versions and conflicts, lists in parts,
- * the subresources scale and resize, watches with bookmarks and a history that is forgotten. {@code
- * operations/autoscale/real-kubernetes} asks a real one the same, but for resize and metrics.
+ * A fake of the part of the Kubernetes API that Headgate uses, as Kubernetes documents it: resource versions and
+ * conflicts, paginated lists, the scale and resize subresources, and watches with bookmarks and a history that expires.
+ * {@code operations/autoscale/real-kubernetes} runs the same requests against a real cluster, except for resize and
+ * metrics.
  *
  * <p>fabric8's server for tests is none for this: it speaks watches by WebSocket only, and answers for {@code scale}
  * with the workload itself.

@@ -9,7 +9,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** Answers each connection with the same octets, whatever was asked. */
+/** A server that sends the same bytes on every connection, regardless of the request. */
 final class MisbehavingServer implements AutoCloseable {
     private final ServerSocket socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final Answer answer;

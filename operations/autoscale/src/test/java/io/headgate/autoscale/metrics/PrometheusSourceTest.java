@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Asks one that answers what a test wants, for what a real one says only now and then. */
+/** Queries a fake Prometheus with scripted responses, to cover those that a real one returns only occasionally. */
 final class PrometheusSourceTest {
     @SuppressWarnings("NullAway.Init") // before each test
     private HttpServer server;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Asks a real one. */
+/** Tests queries against a real Prometheus. */
 @Tag("system-scale")
 final class PrometheusTest {
     private static final Instant START = Instant.parse("2026-03-02T00:00:00Z");

@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * A real Prometheus that scrapes nothing and knows what a test gives it. It speaks TLS and wants a password, as one
- * that others can reach should.
+ * A real Prometheus that scrapes nothing and holds only the samples that a test supplies. It uses TLS and requires a
+ * password, as a Prometheus that is reachable over the network should.
  */
 final class RunningPrometheus implements AutoCloseable {
     static final Path LOCALHOST = Path.of("src/test/resources/io/headgate/autoscale/localhost.pem");

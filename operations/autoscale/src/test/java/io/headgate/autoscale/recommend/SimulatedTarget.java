@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A target that is resized as soon as that is recommended, and a clock. */
+/** A simulated scaling target that applies each recommended size immediately, and a clock. */
 final class SimulatedTarget {
     /** Any day. */
     private static final long START = 1_800_000_000_000L;

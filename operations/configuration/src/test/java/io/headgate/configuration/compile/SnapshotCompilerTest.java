@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node in west that compiles one configuration after the other. */
+/** Compiles successive configurations as a node at the site west does. */
 class SnapshotCompilerTest {
     private final SnapshotCompiler compiler =
             new SnapshotCompiler("west", PersistenceSecretSource.lasting(new byte[32]));

@@ -26,7 +26,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node that takes files of a folder only, whatever the configuration names that others may change. */
+/**
+ * Checks that a node uses files from an allowed directory only, whichever paths appear in a configuration that others
+ * can change.
+ */
 class AllowedDirectoriesTest {
     private static final String FRONT = """
             listeners: { web: { bind: "127.0.0.1:80" } }

@@ -21,7 +21,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Maps of networks to sites, from files that the configuration names. */
+/** Tests network-to-site maps that are read from files referenced by the configuration. */
 class DnsMapFilesTest {
     private static final List<String> SITES = List.of("east", "north", "west");
 

@@ -6,7 +6,9 @@ import io.headgate.configuration.TestConfigurations;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Ordinary values draw no warning. The warnings themselves are in {@code broken/foreign-*.yaml}. */
+/**
+ * Checks that ordinary values cause no warning. The warnings themselves are covered by {@code broken/foreign-*.yaml}.
+ */
 final class ForeignSyntaxTest {
     @ParameterizedTest
     @ValueSource(

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The keys of a document, wherever they stand, for tests that change one of them. */
+/** The keys of a document at any depth, for tests that change one of them. */
 public final class KeyPositions {
 
     /**

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes small databases in MaxMind's format, version 2: a tree of bits with records of 24 bits, data, metadata. IPv4
- * stands below ::/96.
+ * Writes small databases in the MaxMind DB format, version 2: a binary search tree with 24-bit records, data, and
+ * metadata. IPv4 addresses are stored under ::/96.
  */
 final class TestGeoIpDatabase {
     private static final byte[] METADATA = {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Zones that stand in files of their own. */
+/** Tests DNS zones that are defined in separate files. */
 class ZoneFilesTest {
     private static final String FRONT = """
             sites: { east: { addresses: ["192.0.2.1"] } }

@@ -33,7 +33,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** A node reads and compiles only what has changed, and must not be seen to. */
+/**
+ * Checks that a node reads and compiles only the changed parts of a configuration, with no observable difference in the
+ * result.
+ */
 class IncrementalReloadTest {
     private static final List<String> ROUTES = List.of(
             "{\"routes\":[{\"pool\":\"p0\"}]}",

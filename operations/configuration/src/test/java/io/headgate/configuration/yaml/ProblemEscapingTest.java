@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What somebody has written is shown as text that moves nothing and begins no line. */
+/** Checks that user input is escaped in output, so that it cannot move the cursor or start a new line. */
 class ProblemEscapingTest {
     /** A key, a file's name and a value are what somebody has chosen. */
     @Test

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files as editors and shells save them. */
+/** Tests reading text files in the forms in which editors and shells save them. */
 final class TextFileTest {
     private static final String FRONT = """
             # für Zürich

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the first release with a shared configuration has left in a store: its keys as they were, and what its own
- * {@code headgate get --revision N -o json} said of each revision.
+ * Checks compatibility with data stored by the first release that had a shared configuration. The fixtures are its
+ * unchanged keys and the output of its own {@code headgate get --revision N -o json} for each revision.
  */
 class StoredConfigCompatibilityTest {
     private static final Attribution SIGNATURE = new Attribution("2026-12-20T00:00:00Z", "me@here", "");

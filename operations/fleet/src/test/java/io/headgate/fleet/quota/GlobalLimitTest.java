@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** A limit as one node applies it, at chosen times. */
+/** Tests how a single node enforces a global limit, at times that the test chooses. */
 class GlobalLimitTest {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long CLIENT = -5;

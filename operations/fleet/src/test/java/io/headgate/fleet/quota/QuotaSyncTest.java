@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Nodes at a store, round by round. A round takes a second by the nodes' clock, and no time. */
+/**
+ * Tests nodes that synchronize quotas through a store, round by round. A round takes one second on the nodes' clock and
+ * no real time.
+ */
 class QuotaSyncTest {
     private static final RateShare LIMIT = new RateShare(100, 100);
     private static final long CLIENT = 42;

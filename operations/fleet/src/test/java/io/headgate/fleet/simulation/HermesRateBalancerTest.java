@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The numbers that the published formulas give. */
+/** Checks the results against the values that the published formulas give. */
 class HermesRateBalancerTest {
     private static void assertRates(List<Double> rates, double... expected) {
         assertThat(rates).hasSize(expected.length);

@@ -25,8 +25,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Writes down a run of {@link SimulatedShareFleet} in the terms of the specification {@code LeasedRates}, and asks TLC
- * whether it is a behaviour of that.
+ * Records a run of {@link SimulatedShareFleet} as a trace of the specification {@code LeasedRates}, and checks with TLC
+ * that the trace is a behaviour of that specification.
  *
  * <p>The specification lets holders use a little more than nodes do, and never less: parts are rounded up, leases are
  * not shortened for clock drift, and savings need no bucket to be spent. So a run that it refuses is one in which a

@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Nodes with processes that end and links that are cut do what the specification {@code LeasedRates} allows, by the
- * judgement of TLC, and that judgement notices when they do not.
+ * Checks with TLC that nodes conform to the specification {@code LeasedRates} under process exits and network
+ * partitions, and that TLC detects runs that do not.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("system-limits")

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Leased shares beside an equal split and the published algorithm, under the same load. */
+/** Compares leased shares with an equal split and with the published algorithm, under the same load. */
 class ShareComparisonTest {
     private static final Duration DELAY = Duration.ofMillis(100);
 

@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What happens to a fleet that keeps a limit: loads that come and go, processes that end, links that are cut, clocks
- * that run wrong. A value, so that a test can draw it, make it small, and run it against another build of the same
+ * A fault schedule for a fleet that enforces a global limit: load changes, process exits, network partitions and clock
+ * drift. It is a value, so that a test can generate it, shrink it, and run it against another build of the same
  * classes.
  */
 record ShareFaults(int nodes, double perSecond, double burst, GlobalLimit.Away away, long seed, List<Step> steps) {

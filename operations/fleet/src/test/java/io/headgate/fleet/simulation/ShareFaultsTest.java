@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Whatever fails, no window sees more than the limit; and when all is well again, the limit can be used. */
+/** Checks that no window exceeds the limit under any fault, and that the limit is usable again after recovery. */
 class ShareFaultsTest {
     @HegelTest(testCases = 100, suppressHealthCheck = HealthCheck.TOO_SLOW)
     void neverIsMoreAdmittedThanTheLimit(TestCase tc) {

@@ -14,9 +14,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Whether the simulation would notice if something that keeps the limit was left out of the code. Each mutant is a
- * class of this package with one change in its text, compiled anew, under which some run of {@link ShareFaults} or
- * {@link TokenFaults} has to admit too much.
+ * Checks by mutation testing that the simulation detects the removal of code that enforces the limit. Each mutant is a
+ * class of this package, recompiled with one change in its source, under which some run of {@link ShareFaults} or
+ * {@link TokenFaults} must admit too many requests.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("exhaustive")

@@ -10,7 +10,7 @@ import io.headgate.limit.RateShare;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** How soon shares follow the load, with the classes that real nodes run. */
+/** Checks how quickly shares adapt to the load, using the classes that real nodes run. */
 class SimulatedShareFleetTest {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long DELAY = TimeUnit.MILLISECONDS.toNanos(100);

@@ -20,8 +20,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An Envoy's side of its rate limit service. Messages are written and read by the numbers in Envoy's rls.proto and
- * ratelimit.proto, and by nothing that the server uses.
+ * A client that calls the rate limit service as Envoy does. It encodes and decodes messages by the field numbers in
+ * Envoy's rls.proto and ratelimit.proto, and shares no code with the server.
  */
 final class EnvoyClient implements AutoCloseable {
     private static final MethodDescriptor<byte[], byte[]> METHOD = MethodDescriptor.<byte[], byte[]>newBuilder()

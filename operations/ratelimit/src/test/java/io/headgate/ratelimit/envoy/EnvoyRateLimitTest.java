@@ -33,7 +33,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What Envoys are answered. A limit of a few a day gives nothing back while a test runs. */
+/**
+ * Checks the responses to Envoy's rate limit requests. A limit of a few requests per day refills nothing during a test.
+ */
 class EnvoyRateLimitTest {
     private static final Path CERTIFICATES = Path.of("../configuration/src/test/resources/io/headgate/configuration")
             .toAbsolutePath()

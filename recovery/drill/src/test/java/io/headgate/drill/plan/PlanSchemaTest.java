@@ -22,7 +22,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
-/** The published schema and the reader describe one language. */
+/** Checks that the published schema and the reader describe the same language. */
 final class PlanSchemaTest {
     private static final Set<Kind> FORM = EnumSet.of(Kind.UNKNOWN_KEY, Kind.MISSING_KEY, Kind.TYPE);
     private static final Path EXAMPLE = Path.of("../../docs/examples/drill.yaml");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A front door that is ready, and then one fault after the other, each of which has to be named. */
+/** Starts from a proxy that is ready, injects one fault after another, and checks that each is reported. */
 final class ProxyReadinessTest {
     private static final String FRONT = """
             sites: { east: { addresses: ["192.0.2.1"] }, west: { addresses: ["192.0.2.2"], capacity: 500 } }

@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A shop at each of two sites, of which one was forgotten when a release came out. */
+/** Tests the version check with a shop application at each of two sites, one of which missed a release. */
 class VersionCheckTest {
     private final HttpServer east = shop("2.1");
     private final HttpServer west = shop("2.0");

@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runners die at every boundary of a step, over random plans: a run is done, or put back, or goes forward once the new
- * primary has taken a write; never half, and never with two sites that take writes.
+ * Crashes runners at every step boundary of random plans. Checks that a run completes, rolls back, or rolls forward
+ * once the new primary has accepted a write. It must never stop halfway, and two sites must never both accept writes.
  */
 final class DrillRunSimulationTest {
     @Test

@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Runs with a real store, in which the runner is ended at each call that it makes, and another one goes on. */
+/** Tests runs on a real store: the runner is terminated at each call that it makes, and another runner resumes. */
 final class DrillRunnerTest {
     private static final String PLAN = """
             from: east

@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A data store at two sites, in memory, which keeps to what {@link DataStore} promises and remembers every write that a
- * client was told of. Guarded by itself.
+ * An in-memory data store at two sites that follows the contract of {@link DataStore} and records every acknowledged
+ * write. Synchronized on itself.
  */
 final class PairedStore implements DataStore {
     private final String name;

@@ -16,7 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 
-/** Runbooks as plans may have them: stores that move, clients that are shifted, commands, in any order. */
+/** Generates runbooks that a plan could contain: data store failovers, traffic shifts and commands, in any order. */
 final class RandomRunbook {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

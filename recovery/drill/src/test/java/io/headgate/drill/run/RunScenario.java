@@ -32,8 +32,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run, and machines on which runners for it live and die at any moment, while clients write. The journal, data stores
- * and the share of clients are outside of the machines and outlive them, as they do in production.
+ * Simulates a run whose runners start and crash on their machines at any moment, while clients write. The journal, the
+ * data stores and the traffic split are outside the machines and outlive them, as they do in production.
  */
 final class RunScenario implements Scenario<String, RunScenario.Deed, Boolean> {
     static final String DONE = "a run is done";

@@ -29,7 +29,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One plan in its three kinds of run. */
+/** Tests the runbooks of one plan for its three kinds of run. */
 class RunbookTest {
     private static final String SITES = """
             from: east

@@ -3,7 +3,8 @@ package io.headgate.failover.patroni;
 import java.time.Duration;
 
 /**
- * How the primary moves between sites under Patroni. Each method is idempotent and returns when it has taken effect.
+ * A strategy for moving the primary between sites under Patroni. Each method is idempotent and returns when it has
+ * taken effect.
  */
 sealed interface PatroniTopology permits PatroniSingleCluster, PatroniStandbyClusters {
     /** Covers the expiry of a lost leader's key, by default 30 s, and a few HA loops. */

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** A member as somebody sees it whose network can be cut: questions are not answered then. */
+/** A store member as seen by a client that can be partitioned from it. Requests get no response during a partition. */
 final class PartitionedMember implements Member {
     private final Member member;
     private volatile boolean isCut;

@@ -30,7 +30,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A real server whose guard is cut off from its lease. */
+/** Tests a real PostgreSQL server whose fencing agent is partitioned from the store that holds its lease. */
 @Tag("system-drill")
 class PostgresFencingAgentTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -13,7 +13,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a guard sees of a real server whose control file still says that it is a primary. */
+/** Checks the state that a fencing agent observes for a real server whose control file still marks it as a primary. */
 @Tag("system-drill")
 class PostgresControlTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A copy of a real standby is written to, and nobody else notices. */
+/** Checks that writes to a copy of a real standby affect nothing outside the copy. */
 @Tag("system-drill")
 class PostgresCopyTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

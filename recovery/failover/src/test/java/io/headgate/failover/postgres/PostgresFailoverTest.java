@@ -24,7 +24,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Real servers change places, again and again. */
+/** Fails over repeatedly between real PostgreSQL servers. */
 @Tag("system-drill")
 class PostgresFailoverTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -27,11 +27,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two real PostgreSQL servers for tests: a primary, {@code east}, and its streaming standby, {@code west}, with
- * Debian's programs, on loopback at ports that were free. Both ask for the password {@link #PASSWORD} of the superuser
- * {@link #USER}, keep what {@code pg_rewind} needs, and archive into {@link #archive}. East has its configuration in
- * its data folder; west is as Debian sets servers up, with a folder of its own for that, and commands that start and
- * stop it.
+ * Two real PostgreSQL servers for tests: a primary, {@code east}, and its streaming standby, {@code west}, run from
+ * Debian's binaries on free loopback ports. Both require the password {@link #PASSWORD} of the superuser {@link #USER},
+ * retain the data that {@code pg_rewind} needs, and archive into {@link #archive}. East keeps its configuration in its
+ * data directory; west uses Debian's layout, with a separate configuration directory and commands that start and stop
+ * it.
  *
  * {@snippet lang=java :
  * try (PostgresPair pair = PostgresPair.start()) {

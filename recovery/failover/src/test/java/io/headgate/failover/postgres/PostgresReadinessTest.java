@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each finding is planted, and found. */
+/** Injects the cause of each readiness finding and checks that the finding is reported. */
 @Tag("system-drill")
 class PostgresReadinessTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

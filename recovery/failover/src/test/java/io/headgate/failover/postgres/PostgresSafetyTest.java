@@ -35,7 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The safety rules on real servers. */
+/** Checks the safety rules on real PostgreSQL servers. */
 @Tag("system-drill")
 class PostgresSafetyTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real commands keep a file at each site. */
+/** Tests a data store driven by real commands that maintain a file at each site. */
 class CommandDataStoreTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

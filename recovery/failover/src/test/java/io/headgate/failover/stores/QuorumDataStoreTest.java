@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Copies and promotions of a store with etcd's API. */
+/** Tests copying and promoting a store that implements the etcd API. */
 @Tag("system-drill")
 class QuorumDataStoreTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -10,8 +10,9 @@ import java.io.IOException;
 import java.util.concurrent.Callable;
 
 /**
- * A machine on which bubbles are opened, and another that it reaches: {@code site} and {@code outside}. Neither has a
- * way to the machine that the test runs on, so that nobody hears anything of a bubble that leaks, but the test.
+ * Two hosts in network namespaces: {@code site}, on which sandboxes are opened, and {@code outside}, which it can
+ * reach. Neither has a route to the machine that runs the test, so only the test sees traffic that leaks from a
+ * sandbox.
  */
 public record IsolatedTestNetwork(Namespaces network) implements AutoCloseable {
     private static final String COUNTER =

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Calls by curl and Python inside a sandbox, which has no route out: the egress stub accepts all of them. */
+/** Checks that the egress stub accepts all calls by curl and Python inside a sandbox, which has no route out. */
 @Tag("system-drill")
 class CallDestinationTest {
     @TempDir

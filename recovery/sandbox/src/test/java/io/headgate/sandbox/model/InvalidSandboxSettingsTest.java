@@ -14,7 +14,10 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whatever cannot be is refused with its place, its value and what is expected, and before anything is started. */
+/**
+ * Checks that an invalid setting is rejected before anything starts, with its location, its value and the expected
+ * value.
+ */
 class InvalidSandboxSettingsTest {
     private static SandboxSettings settings(Path folder, String address) {
         return new SandboxSettings(

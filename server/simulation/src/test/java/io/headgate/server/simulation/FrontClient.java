@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator who changes the configuration by one node or another, and goes to the shop as DNS says. Operations return
- * the revision that fulfils them; a visit 0.
+ * A simulated operator who changes the configuration through any node, and visits the shop at the address that DNS
+ * returns. An operation returns the revision that fulfils it; a visit returns 0.
  */
 final class FrontClient implements Client<ClusterMessage, FrontClient.Errand> {
     private static final long ORDER_NANOS = Duration.ofSeconds(20).toNanos();

@@ -26,9 +26,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the endpoints of a simulated node stand, as its checks find, and who goes by that: a worker's balancer and the
- * kernel's rules here, DNS in {@link FrontNode}. They hear of it by the {@link HealthFeed} of a real node, each on a
- * thread that takes its time, while configurations come and go.
+ * The health status of a simulated node's endpoints, as found by its health checks, and its subscribers: a worker's
+ * balancer and the kernel's rules here, and DNS in {@link FrontNode}. The {@link HealthFeed} of a real node sends them
+ * updates, each on a thread with delays, while the configuration changes.
  */
 final class FrontHealth {
     private static final long LONGEST_PROBE_NANOS = Duration.ofMillis(50).toNanos();

@@ -3,7 +3,7 @@ package io.headgate.server.simulation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What clients and simulated nodes say to one another. */
+/** A message between clients and simulated nodes. */
 sealed interface FrontMessage {
     /** Of an operator: change the configuration. */
     record Order(long id, Change change) implements FrontMessage {}

@@ -61,9 +61,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of the simulator that keeps the store and serves: what {@code headgate run} does without sockets. It follows
- * the store by {@link ConfigSync}, puts configurations in force by {@link ConfigReloader}, and answers for DNS by
- * {@link SiteHealthTracker} and for the proxy by {@link Balancer}. A witness only keeps the store.
+ * A simulated node that is a store member and serves traffic: {@code headgate run} without sockets. It follows the
+ * store with {@link ConfigSync}, activates configurations with {@link ConfigReloader}, and responds to DNS queries with
+ * {@link SiteHealthTracker} and to proxy requests with {@link Balancer}. A witness is only a store member.
  */
 final class FrontNode implements Node<ClusterMessage> {
     private static final String HOST = "shop.example.com";

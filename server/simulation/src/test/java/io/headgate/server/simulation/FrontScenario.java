@@ -34,8 +34,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A whole front door: members of the store, nodes at two sites, a witness, operators and clients, under every fault of
- * the kit. Minutes long, since it takes 20 seconds until a site counts as lost and a minute until it is back.
+ * Simulates a whole Headgate deployment under every fault of the simulation kit: store members, nodes at two sites, a
+ * witness, operators and clients. A run spans minutes, since a site takes 20 seconds to count as lost and a minute to
+ * count as recovered.
  */
 public class FrontScenario implements Scenario<ClusterMessage, Errand, Long> {
     /** Slower than in a data centre, so that minutes are cheap. */

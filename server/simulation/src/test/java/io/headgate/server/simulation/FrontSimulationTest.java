@@ -6,7 +6,7 @@ import io.headgate.property.TestCase;
 import io.headgate.simulation.Simulation;
 import org.junit.jupiter.api.Tag;
 
-/** Nodes, members of the store, sites and clients together. */
+/** Simulates nodes, store members, sites and clients together. */
 @Tag("system-fleet")
 final class FrontSimulationTest {
     private static final int CASES = 20;

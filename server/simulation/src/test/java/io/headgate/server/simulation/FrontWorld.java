@@ -8,8 +8,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What outlives the processes of a simulated cluster, and what its configuration is made of. Confined to the run's
- * thread.
+ * The state that outlives the processes of a simulated cluster, and the parts of its configuration. Confined to the
+ * run's thread.
  */
 final class FrontWorld {
     static final String LOST = "a site is lost";

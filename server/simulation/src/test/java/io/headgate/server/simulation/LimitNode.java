@@ -16,7 +16,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 
-/** A node of the simulator that keeps the store, and a limit together with the others. */
+/** A simulated node that is a store member and enforces a global limit together with the other nodes. */
 final class LimitNode implements Node<ClusterMessage> {
     private static final String LIMIT = "shop";
     private static final long KEY = 1;

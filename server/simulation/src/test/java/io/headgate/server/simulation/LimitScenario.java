@@ -24,8 +24,9 @@ import java.util.EnumSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One limit that all nodes keep together, by the store that they keep too, under every fault of the kit. Clients come
- * to some nodes and leave others; whoever is protected counts.
+ * Simulates one global limit under every fault of the simulation kit. All nodes enforce it through the store, of which
+ * they are also the members. Clients arrive at some nodes and leave others; the protected service counts the admitted
+ * requests.
  */
 public class LimitScenario implements Scenario<ClusterMessage, Crowd, Long> {
     private static final int MOST_NODES = 4;

@@ -6,7 +6,7 @@ import io.headgate.property.TestCase;
 import io.headgate.simulation.Simulation;
 import org.junit.jupiter.api.Tag;
 
-/** Nodes that keep one limit together, with the store that they keep. */
+/** Simulates nodes that enforce one global limit through the store of which they are members. */
 @Tag("system-limits")
 final class LimitSimulationTest {
     private static final int CASES = 15;

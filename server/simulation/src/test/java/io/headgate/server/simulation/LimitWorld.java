@@ -8,7 +8,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.Set;
 
-/** What a limit protects, and the clients that it is protected from. Confined to one run. */
+/** The simulated service that a limit protects, and the clients that load it. Confined to one run. */
 final class LimitWorld {
     static final RateShare LIMIT = new RateShare(20, 40);
 

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** How a node of the simulator asks the member of the store that it keeps itself. Confined to the node. */
+/** A simulated node's client for its own embedded store member. Confined to the node. */
 final class OwnStore {
     private static final long PATIENCE_NANOS = Duration.ofSeconds(5).toNanos();
 

@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A node of the simulator that keeps the store, and has capacity follow demand together with the others. */
+/** A simulated node that is a store member and runs autoscaling together with the other nodes. */
 final class ScalingNode implements Node<ClusterMessage> {
     private static final long ROUND_NANOS = Duration.ofSeconds(2).toNanos();
     private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();

@@ -27,9 +27,9 @@ import java.util.EnumSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Capacity that follows demand at two sites, and what people want of it, decided by one node of several, by the store
- * that they keep. Whichever node has the turn may end in the middle of whatever it does, or go on after its turn is
- * over.
+ * Simulates autoscaling with manual overrides at two sites. One of several nodes decides, coordinated through the store
+ * of which they are members. The leader may crash in the middle of any action, or continue after its leader lease has
+ * expired.
  */
 public class ScalingScenario implements Scenario<ClusterMessage, Operation, Long> {
     private static final int MOST_NODES = 4;

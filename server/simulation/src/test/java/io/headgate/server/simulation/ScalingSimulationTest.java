@@ -6,7 +6,7 @@ import io.headgate.property.TestCase;
 import io.headgate.simulation.Simulation;
 import org.junit.jupiter.api.Tag;
 
-/** Nodes that scale a pool together, with the store that they keep. */
+/** Simulates nodes that scale a pool together through the store of which they are members. */
 @Tag("system-scale")
 final class ScalingSimulationTest {
     private static final int CASES = 10;

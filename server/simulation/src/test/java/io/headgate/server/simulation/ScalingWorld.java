@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Whoever starts machines for a pool at two sites, and the clients that want them. Confined to one run. */
+/**
+ * The simulated provisioner that starts machines for a pool at two sites, and the clients that load them. Confined to
+ * one run.
+ */
 final class ScalingWorld {
     static final int LEAST = 2;
     static final int MOST = 9;

@@ -9,7 +9,7 @@ import io.headgate.simulation.Timer;
 import java.time.Duration;
 import java.util.List;
 
-/** A client that has transactions run by SQL, at the same node until that one does not do what it is asked. */
+/** A simulated client that runs SQL transactions, and stays with one node until that node fails a request. */
 final class SimulatedSqlClient implements Client<ClusterMessage, SqlErrand> {
     /** Longer than a node goes on asking what came of a commit. */
     private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();

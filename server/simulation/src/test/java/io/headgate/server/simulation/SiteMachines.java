@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The machines of one site, and what a person wants of them. Confined to one run. */
+/** The simulated machines of one site, and the operator's manual override for them. Confined to one run. */
 final class SiteMachines {
     /** What it takes to start or stop machines. */
     private static final long WORK_NANOS = Duration.ofSeconds(7).toNanos();

@@ -26,8 +26,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's session at a node, in which the engine itself runs, by a {@link Strand}: its store, its clock and its
- * chance are the simulator's.
+ * A client's session on a simulated node. It runs the real SQL engine on a {@link Strand}, with the simulator's store,
+ * clock and randomness.
  */
 final class SqlConnection {
     static final int LISTS = 4;

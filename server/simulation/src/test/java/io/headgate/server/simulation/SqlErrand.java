@@ -4,7 +4,7 @@ import io.headgate.history.Access;
 import java.util.List;
 import java.util.Set;
 
-/** What a client wants of a node by SQL, each in one transaction. */
+/** A SQL operation that a client requests from a node. Each runs in one transaction. */
 sealed interface SqlErrand {
     /**
      * Reads some lists, and appends to some.

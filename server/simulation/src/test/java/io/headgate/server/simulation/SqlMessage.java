@@ -3,7 +3,7 @@ package io.headgate.server.simulation;
 import io.headgate.history.Access;
 import java.util.List;
 
-/** What clients and simulated nodes say to one another about SQL. */
+/** A SQL-related message between clients and simulated nodes. */
 sealed interface SqlMessage {
     /** Of a client: carry this out. Each has a greater id than those before, and a value that no other one writes. */
     record Run(long id, SqlErrand errand, long value) implements SqlMessage {}

@@ -8,7 +8,7 @@ import io.headgate.simulation.NodeEnvironment;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A node of the simulator that keeps the store and is asked by SQL. Its clients' sessions end with its process. */
+/** A simulated node that is a store member and serves SQL. Its clients' sessions end when its process exits. */
 final class SqlNode implements Node<ClusterMessage> {
     private final NodeEnvironment<ClusterMessage> environment;
     private final Machines machines;

@@ -31,9 +31,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions of several statements over tables with unique indexes and foreign keys, by the SQL engine of whichever
- * node a client has, under every fault of the kit. What they read and append is what their level promises, and
- * constraints hold at every level.
+ * Simulates multi-statement transactions on tables with unique indexes and foreign keys, under every fault of the
+ * simulation kit. Each runs in the SQL engine of the node that its client uses. Checks that reads and appends satisfy
+ * their isolation level, and that constraints hold at every level.
  */
 public abstract class SqlScenario implements Scenario<ClusterMessage, SqlErrand, List<Access>> {
     /** So few that transactions meet. */

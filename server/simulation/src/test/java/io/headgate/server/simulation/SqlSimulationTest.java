@@ -6,7 +6,7 @@ import io.headgate.property.TestCase;
 import io.headgate.simulation.Simulation;
 import org.junit.jupiter.api.Tag;
 
-/** Clients of SQL at nodes that keep the store, under every fault of the kit. */
+/** Simulates SQL clients of nodes that are store members, under every fault of the simulation kit. */
 @Tag("system-sql")
 final class SqlSimulationTest {
     private static final int CASES = 3;

@@ -5,9 +5,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Code that blocks, in a simulated world where nothing may. It runs on a thread of its own, but only while the
- * simulator's thread waits for it: so all that happens has one order, and the same one in each run. What a crash ends
- * is never heard of again; the thread goes with the garbage.
+ * Runs blocking code in the simulator, where nothing may block. The code has its own thread, but runs only while the
+ * simulator's thread waits for it, so all events have one order, which is the same in every run. Code stopped by a
+ * crash never resumes; its thread is garbage collected.
  */
 final class Strand {
     private final Semaphore turn = new Semaphore(0);

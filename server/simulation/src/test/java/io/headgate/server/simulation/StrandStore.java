@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The store as a node has it, by the member on the same simulated machine. For one {@link Strand}. */
+/** A node's view of the store, through the member on the same simulated machine. For use by one {@link Strand}. */
 final class StrandStore implements Store {
     private static final int RENEWALS = 3;
 

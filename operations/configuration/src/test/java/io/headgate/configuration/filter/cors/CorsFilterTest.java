@@ -34,7 +34,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** CORS from the configuration to the wire. The endpoint is a second listener, and has CORS headers of its own. */
+/**
+ * Tests CORS from the configuration to the wire. The endpoint is a second listener that sets CORS headers of its own.
+ */
 @ParameterizedClass
 @EnumSource(Version.class)
 final class CorsFilterTest {
