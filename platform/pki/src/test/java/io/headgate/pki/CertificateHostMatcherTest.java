@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Certificates as OpenSSL makes them. */
+/** Checks host name and address matching against certificates that OpenSSL generates. */
 final class CertificateHostMatcherTest {
     @TempDir
     private Path folder = Path.of("");

@@ -22,7 +22,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Java's own judge, and OpenSSL's strictest. */
+/** Checks issued certificates with Java's PKIX validator and with OpenSSL's strict verification. */
 class CertificateIssuerTest {
     private static final Instant NOW = Instant.parse("2031-05-06T07:08:09Z");
 

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is made of two files that have to fit together, looked at by the test instead of the thread. */
+/** Checks the reloading of a value built from two files that must match. The test polls in place of the thread. */
 class FileReloaderTest {
     @TempDir
     private Path folder = Path.of("");

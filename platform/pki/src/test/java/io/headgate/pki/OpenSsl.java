@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The program by which people make keys and certificates, in a folder. */
+/** Runs the {@code openssl} command in a directory to generate keys and certificates. */
 record OpenSsl(Path folder) {
     private static final long PATIENCE_SECONDS = 60;
 

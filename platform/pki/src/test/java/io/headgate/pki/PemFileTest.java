@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files as people bring them: OpenSSL makes them, and says what is in them. */
+/** Checks the parsing of PEM files as users supply them. OpenSSL generates the files and reports their contents. */
 class PemFileTest {
     @TempDir
     private static Path folder;

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where the authorities of a machine are found. */
+/** Checks the lookup of a machine's trusted CAs. */
 class TrustedCasTest {
     @TempDir
     private Path folder = Path.of("");

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A relation of its own kind of object, so that nothing here depends on what a node shows. */
+/** Tests a relation over an object type defined for the test, so that nothing depends on what a node exposes. */
 final class RelationTest {
     private record Ship(String name, String kind, long crew, List<Hold> holds) {}
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Both texts as their specifications have them. */
+/** Checks the Prometheus and OpenMetrics text formats against their specifications. */
 final class ScrapeWriterTest {
     private static final MetricDescriptor BUILD = new MetricDescriptor(
             "headgate_build_info",

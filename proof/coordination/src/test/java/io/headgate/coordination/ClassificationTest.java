@@ -14,7 +14,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What needs coordination and what does not, and by what mechanism the rest does without more of it. */
+/**
+ * Checks which specifications need coordination and which do not, and which mechanism is sufficient for those that do.
+ */
 class ClassificationTest {
     private static final SearchBounds BOUNDS = new SearchBounds(4, 3);
 

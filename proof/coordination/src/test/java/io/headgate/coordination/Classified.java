@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What is said of a specification, and what a search has to find.
+ * The claimed classification of a specification, and the result that a search must find.
  *
  * @param name as people speak of it
  * @param operations in the smallest witness; 0 if it needs no coordination

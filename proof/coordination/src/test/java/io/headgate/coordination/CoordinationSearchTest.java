@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The search beside a loop over all histories and all that each of them can have been before. */
+/** Compares the search with a loop over all histories and all possible prefixes of each. */
 class CoordinationSearchTest {
     private static final SearchBounds BOUNDS = new SearchBounds(3, 2);
 

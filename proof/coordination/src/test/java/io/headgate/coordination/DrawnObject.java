@@ -7,7 +7,7 @@ import io.headgate.property.TestCase;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An object with three states, and three operations that do in each of them whatever was drawn. */
+/** An object with three states and three operations whose effect in each state is randomly generated. */
 record DrawnObject(List<Integer> next, List<Boolean> rightness) implements SequentialObject<Integer, Integer> {
     private static final int COUNT = 3;
 

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A specification as it is drawn: outcomes are sets of numbers below 3, by what has happened, and one number keeps to
- * another as a drawn chain says.
+ * A randomly generated specification. Each history maps to a set of outcomes, which are numbers below 3, and a
+ * generated chain defines which outcome is compatible with which.
  */
 final class DrawnSpecification implements Specification<String, Integer> {
     private final TestCase tc;

@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A specification without coordination, as it can always be built: each node tells the others what it has heard of, and
- * answers at once, in any way that is right by that. In the end no two answers may contradict one another.
+ * The generic coordination-free implementation of a specification: each node gossips what it knows to the others and
+ * responds immediately, with any response that is valid for that knowledge. At the end, no two responses may contradict
+ * each other.
  */
 final class GossipScenario<O, A> implements Scenario<GossipScenario.Message, Integer, Integer> {
     sealed interface Message {

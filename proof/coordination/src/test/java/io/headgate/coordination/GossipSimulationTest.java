@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What the search calls free is built without coordination, and holds while the network does its worst. */
+/**
+ * Checks that a specification that the search classifies as coordination-free holds under network faults when it is
+ * implemented without coordination.
+ */
 class GossipSimulationTest {
     private static final Settings SETTINGS =
             new Settings().seed(1).database("disabled").phases(Phase.GENERATE, Phase.SHRINK);

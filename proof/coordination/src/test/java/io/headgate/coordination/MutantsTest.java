@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Whether the tests would notice if the search was wrong. Each mutant is a class of this package with one change in its
- * text, compiled anew; with it {@link SearchChecks} has to find a mistake.
+ * Mutation tests of the search. Each mutant is a class of this package, recompiled with one change to its source;
+ * {@link SearchChecks} must find an error with it.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("exhaustive")

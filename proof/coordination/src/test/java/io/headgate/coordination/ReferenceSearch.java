@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The search as it is described, and as slow as that: every way to write down every history, and all that each of them
- * can have been before.
+ * A slow reference implementation that follows the description of the search literally: it enumerates every
+ * representation of every history, and all possible prefixes of each.
  */
 final class ReferenceSearch<O, A> {
     private final Specification<O, A> specification;

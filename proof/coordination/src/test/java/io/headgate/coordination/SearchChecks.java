@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Everything that can be asked of the search at once, for a search that may be wrong. */
+/** Runs all checks of the search in one call, for a search that may be faulty. */
 final class SearchChecks {
     private SearchChecks() {}
 

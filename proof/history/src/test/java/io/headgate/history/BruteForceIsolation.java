@@ -11,8 +11,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The slow, obvious answer to what {@link TransactionHistory} infers: tries every choice of what committed, and every
- * order of whole transactions, or of beginnings and commits, on a store that is a map. For a handful of transactions.
+ * A slow, simple oracle for the results that {@link TransactionHistory} infers. Tries every set of committed
+ * transactions, and every order of whole transactions or of begins and commits, on a map as the store. Suitable for a
+ * handful of transactions.
  */
 final class BruteForceIsolation {
     private final OrderingScope scope;

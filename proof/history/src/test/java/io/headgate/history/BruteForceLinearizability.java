@@ -3,7 +3,9 @@ package io.headgate.history;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Tries every order of every choice of operations, knowing nothing of candidates or configurations. */
+/**
+ * A linearizability oracle that tries every order of every choice of operations, without candidates or configurations.
+ */
 final class BruteForceLinearizability<S, I, R> {
     private final SequentialSpecification<S, I, R> specification;
 

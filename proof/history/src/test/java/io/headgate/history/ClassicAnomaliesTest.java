@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The anomalies of the literature, each with the whole text that a person gets to read. */
+/** Checks the anomalies from the literature, each with the full text of the report that the user sees. */
 class ClassicAnomaliesTest {
     private static String witness(Level level, Transaction... transactions) {
         return TransactionHistory.of(List.of(transactions)).check(level).toString();

@@ -11,8 +11,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * All histories of three concurrent transactions, each of which reads one of two lists and appends to one of them, with
- * all orders of the appends and everything that the reads could have found, against {@link BruteForceIsolation}.
+ * Compares the checker with {@link BruteForceIsolation} on all histories of three concurrent transactions, each of
+ * which reads one of two lists and appends to one of them. Covers all orders of the appends and all possible read
+ * results.
  */
 class EverySmallHistoryTest {
     private static final int TRANSACTIONS = 3;

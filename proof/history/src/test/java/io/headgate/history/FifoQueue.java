@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A queue as users would specify one: put values at the end, take them from the front. */
+/** A user-style specification of a queue: values are added at the tail and taken from the head. */
 record FifoQueue() implements SequentialSpecification<List<Integer>, FifoQueue.Request, Optional<Integer>> {
     sealed interface Request {}
 

@@ -9,7 +9,7 @@ import io.headgate.property.TestCase;
 import java.util.Arrays;
 import java.util.List;
 
-/** The verdicts against those of {@link BruteForceIsolation}. */
+/** Compares the isolation checker's results with those of {@link BruteForceIsolation}. */
 class IsolationAgainstBruteForceTest {
     private static final List<Level> ALL_BUT_READ_COMMITTED = Arrays.stream(Level.values())
             .filter(level -> level != READ_COMMITTED)

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Test;
 
-/** Histories that are much longer than a word of bits, a stack of calls, or a search from every place. */
+/**
+ * Checks histories that are far too long for a one-word bit set, for recursion, or for a search from every position.
+ */
 class LargeHistoriesTest {
     private static final int TRANSACTIONS = 50_000;
 

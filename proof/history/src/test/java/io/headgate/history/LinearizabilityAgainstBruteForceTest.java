@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The verdicts against those of {@link BruteForceLinearizability}; answers are drawn, so that about half are wrong. */
+/**
+ * Compares the linearizability checker's results with those of {@link BruteForceLinearizability}. Responses are
+ * generated so that about half are wrong.
+ */
 class LinearizabilityAgainstBruteForceTest {
     private static final int THOROUGH = 1_000;
 

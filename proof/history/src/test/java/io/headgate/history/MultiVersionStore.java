@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A store of lists with one version per commit: a transaction reads at its start and is checked when it commits. Made
- * to be broken on purpose. Confined to one thread; concurrency is the order in which transactions are stepped.
+ * A store of lists with one version per commit: a transaction reads as of its start and is validated when it commits.
+ * Supports deliberately injected bugs. Confined to one thread; the order in which transactions are stepped models
+ * concurrency.
  */
 final class MultiVersionStore {
     /** What is compared with the commits since the start. */

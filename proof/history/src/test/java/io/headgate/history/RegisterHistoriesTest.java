@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Histories of a register that is right, and of the same register with one thing wrong. */
+/** Checks histories of a correct register, and of the same register with one injected bug. */
 class RegisterHistoriesTest {
     private static final Settings RUNS = new Settings().testCases(200);
 

@@ -17,8 +17,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients of a register that takes each request in steps, one step of one client at a time, and the history that they
- * record. Made to be broken on purpose.
+ * Runs clients against a register that processes each request in steps, one step of one client at a time, and records
+ * their history. Supports deliberately injected bugs.
  */
 final class RegisterRun {
     /** What the register does wrong. */

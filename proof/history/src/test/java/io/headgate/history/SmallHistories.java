@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Draws histories of a few transactions on two keys that often, but not always, make sense: first what is written and
- * in which order, then reads that mostly show a beginning of that order.
+ * Generates histories of a few transactions on two keys that are often, but not always, valid: first the writes and
+ * their order, then reads that mostly return a prefix of that order.
  */
 final class SmallHistories {
     private static final List<String> KEYS = List.of("x", "y");

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Histories of a store that is right, and of the same store with one thing wrong. */
+/** Checks histories of a correct store, and of the same store with one injected bug. */
 class StoreHistoriesTest {
     private static final Settings RUNS = new Settings().testCases(200);
 

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Clients of a {@link MultiVersionStore}, one step of one of them at a time, and the history that they record. */
+/** Runs clients against a {@link MultiVersionStore}, one step of one client at a time, and records their history. */
 final class StoreRun {
     private static final int CLIENTS = 3;
     private static final int STEPS = 60;

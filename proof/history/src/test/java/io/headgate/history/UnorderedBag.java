@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Gives back any of the values put into it, or nothing at any time: a specification that leaves choices. */
+/** A nondeterministic specification: a bag that returns any of the values put into it, or nothing at any time. */
 record UnorderedBag() implements SequentialSpecification<List<Integer>, FifoQueue.Request, Optional<Integer>> {
     @Override
     public List<Integer> initial() {

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The order of choices, and what bounds promise. */
+/** Checks the ordering of choices and the guarantees of bounds. */
 class ChoiceTest {
     private static final Settings SETTINGS = new Settings().seed(1).testCases(500);
 

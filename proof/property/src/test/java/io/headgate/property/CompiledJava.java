@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Compiles expressions, as one pasted into a test would be, and says what they make. */
+/** Compiles Java expressions as if they were pasted into a test, and returns their values. */
 final class CompiledJava {
     private CompiledJava() {}
 

@@ -39,7 +39,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** What programs stumble over is met often enough, without asking for it. */
+/** Checks that generators produce common edge cases often enough by default. */
 class DistributionTest {
     private static final int DRAWS = 5_000;
 

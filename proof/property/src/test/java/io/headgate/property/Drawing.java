@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value drawn from a generator outside of a property, and the test case it was drawn in.
+ * A value generated outside a property, and the test case in which it was generated.
  *
  * @param value what was drawn; null if the test case was over before
  */

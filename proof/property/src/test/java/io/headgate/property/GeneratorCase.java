@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A generator and what it promises.
+ * A generator and the guarantee that its values must satisfy.
  *
  * @param name the expression that makes it
  * @param promise holds for each of its values, however its choices were come by

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What holds for every generator, whichever choices its values are made of. */
+/** Checks the invariants that hold for every generator, for any sequence of choices. */
 class GeneratorPromiseTest {
     private static final int DRAWS = 100;
     private static final int MUTATIONS_PER_DRAW = 10;

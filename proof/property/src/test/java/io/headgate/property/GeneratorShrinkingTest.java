@@ -54,7 +54,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Typical failures end at the value that a person would have chosen to show them. */
+/** Checks that typical failures shrink to the counterexample that a person would have chosen. */
 class GeneratorShrinkingTest {
     private static final int SEEDS = 10;
 

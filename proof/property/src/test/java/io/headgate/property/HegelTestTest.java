@@ -28,7 +28,7 @@ import org.junit.platform.testkit.engine.EngineTestKit;
 import org.opentest4j.AssertionFailedError;
 import org.opentest4j.MultipleFailuresError;
 
-/** How JUnit sees properties: each fixture below runs in an engine of its own. */
+/** Checks the JUnit integration of properties. Each fixture below runs in its own engine. */
 class HegelTestTest {
 
     static class Holds {

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** What a run promises, whatever the property. */
+/** Checks the guarantees of a run that hold for every property. */
 class PropertyRunnerTest {
     private static final Settings SETTINGS = new Settings().seed(1);
 

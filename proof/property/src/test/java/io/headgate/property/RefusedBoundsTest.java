@@ -33,7 +33,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Bounds that cannot hold are refused when they are given, not when a value is drawn. */
+/** Checks that unsatisfiable bounds are rejected when they are set, not when a value is generated. */
 class RefusedBoundsTest {
 
     enum None {}

@@ -11,7 +11,7 @@ import static io.headgate.property.Generators.oneOf;
 
 import java.util.List;
 
-/** What a generator looks like, as data: the engine's own properties are about generators that are drawn. */
+/** The structure of a generator as data, so that the engine's own properties can use randomly generated generators. */
 sealed interface Shape {
     record Whole(long min, long max) implements Shape {}
 

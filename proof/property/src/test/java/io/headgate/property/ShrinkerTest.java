@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** What shrinking promises, for generators and defects that are drawn. */
+/** Checks the guarantees of shrinking on randomly generated generators and defects. */
 class ShrinkerTest {
     private static final int BUDGET = 400;
 

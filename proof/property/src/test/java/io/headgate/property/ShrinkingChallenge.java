@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The problems of the public shrinking challenge (github.com/jlink/shrinking-challenge). Each is a property that does
- * not hold, with the values that it should be refuted by.
+ * The problems of the public shrinking challenge (github.com/jlink/shrinking-challenge). Each is a failing property
+ * with its expected counterexamples.
  *
  * @param name the challenge's name of it
  * @param value draws what the property is about

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** What a run prints, by its verbosity. */
+/** Checks the output of a run at each verbosity level. */
 @Isolated("Takes the place of standard output.")
 class VerboseOutputTest {
 

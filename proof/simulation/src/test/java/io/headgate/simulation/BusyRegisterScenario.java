@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
-/** The register under much load and nothing else: to measure the simulator. Nobody judges the history. */
+/** The register under heavy load and without faults, for benchmarking the simulator. The history is not checked. */
 public final class BusyRegisterScenario extends RegisterScenario {
     @Override
     public Terms terms() {

@@ -3,7 +3,7 @@ package io.headgate.simulation;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** The register whose nodes answer before they have synced, with slow disks and the power failing now and then. */
+/** A register whose nodes respond before they have synced, with slow disks and occasional power failures. */
 public final class ForgetfulRegisterScenario extends RegisterScenario {
     /** One that a campaign can make. */
     public ForgetfulRegisterScenario() {

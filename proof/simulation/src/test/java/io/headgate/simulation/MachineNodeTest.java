@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A node made of a machine without I/O. */
+/** Tests a node that wraps a state machine without I/O. */
 final class MachineNodeTest {
 
     /** Counts what it gets and answers every second message. */

@@ -3,7 +3,7 @@ package io.headgate.simulation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Plans written by hand: two nodes and a client for 100 ms, and nothing goes wrong but what is added. */
+/** Builds hand-written plans: two nodes and a client for 100 ms, with no faults except those that a test adds. */
 final class Plans {
     static final long MILLI = SimulatedTime.NANOS_PER_MILLI;
 

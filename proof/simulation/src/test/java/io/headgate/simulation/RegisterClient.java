@@ -4,8 +4,8 @@ import java.util.BitSet;
 
 /**
  * Reads and writes a register that a majority of nodes holds (Attiya, Bar-Noy and Dolev, "Sharing Memory Robustly in
- * Message-Passing Systems", JACM 1995; with several writers after Lynch and Shvartsman, 1997): asks a majority for the
- * newest version, then has a majority store that version, or a newer one when writing.
+ * Message-Passing Systems", JACM 1995; with several writers after Lynch and Shvartsman, 1997): queries a majority for
+ * the newest version, then stores that version, or a newer one when writing, on a majority.
  */
 final class RegisterClient implements Client<RegisterMessage, RegisterOperation> {
     private static final long RETRY_NANOS = 100_000_000;

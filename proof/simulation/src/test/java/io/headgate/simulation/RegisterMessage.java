@@ -1,6 +1,6 @@
 package io.headgate.simulation;
 
-/** What the clients and nodes of a {@link RegisterScenario} say to each other. */
+/** A message between the clients and nodes of a {@link RegisterScenario}. */
 sealed interface RegisterMessage {
     /** Which of the client's operations it belongs to. */
     long operation();

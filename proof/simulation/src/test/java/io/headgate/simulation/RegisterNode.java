@@ -6,8 +6,7 @@ import io.headgate.disk.SyncOutcome;
 import java.nio.ByteBuffer;
 
 /**
- * Holds the newest version it was given, on its disk: sixteen bytes, which are in one sector and so are written as a
- * whole or not at all.
+ * Stores the newest version it has received on its disk. The sixteen bytes fit in one sector, so the write is atomic.
  */
 final class RegisterNode implements Node<RegisterMessage> {
     private static final String NAME = "register";

@@ -1,6 +1,6 @@
 package io.headgate.simulation;
 
-/** What clients of a {@link RegisterScenario} do. */
+/** A client operation in a {@link RegisterScenario}. */
 sealed interface RegisterOperation {
 
     record Read() implements RegisterOperation {

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/** The simulator on a replicated register: correct, and broken on purpose in two ways. */
+/** Runs the simulator on a replicated register: a correct one, and two deliberately broken variants. */
 final class RegisterSimulationTest {
     private static final Settings SETTINGS =
             new Settings().seed(1).database("disabled").phases(Phase.GENERATE, Phase.SHRINK);

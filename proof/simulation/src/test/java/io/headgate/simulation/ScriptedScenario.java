@@ -8,8 +8,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * A scenario put together from functions, whose messages, operations and results are texts. Clients do what they are
- * told at once.
+ * A scenario assembled from functions, whose messages, operations and results are strings. Clients execute their
+ * operations immediately.
  */
 final class ScriptedScenario implements Scenario<String, String, String> {
     Terms terms = Terms.nodes(2, 2).liveness(java.time.Duration.ZERO);

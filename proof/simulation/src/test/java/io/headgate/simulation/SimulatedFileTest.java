@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A file compared with a model that keeps the whole content after every change. */
+/** Compares a simulated file with a model that keeps the full contents after every change. */
 final class SimulatedFileTest {
     private static final Settings SETTINGS = new Settings().testCases(500).database("disabled");
     private static final int SECTOR = SimulatedFile.SECTOR;

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** What happens to nodes and clients under plans written by hand. */
+/** Checks the behaviour of nodes and clients under hand-written plans. */
 final class SimulationRunTest {
     private static final long MILLI = Plans.MILLI;
 

@@ -3,7 +3,7 @@ package io.headgate.simulation;
 import java.nio.ByteBuffer;
 
 /**
- * A value and its place in the order of all values ever written: by number, then by who wrote it.
+ * A value and its position in the order of all written values: by number, then by writer.
  *
  * @param number 0 for the initial value
  * @param writer a client; 0 for the initial value

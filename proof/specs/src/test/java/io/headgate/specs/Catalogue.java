@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The specifications and models in a folder.
+ * The specifications and models in a directory.
  *
  * @param root the folder that holds {@code spec} and {@code models}
  */

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What every specification has to come with. */
+/** Checks that every specification comes with its required parts. */
 class CatalogueTest {
     private static final Catalogue CATALOGUE = Catalogue.here();
 

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The command {@code proof/specs/check}: every model on all cores, and a table of what TLC found. */
+/** The command {@code proof/specs/check}: checks every model on all cores and prints a table of TLC's results. */
 final class Check {
     private static final Duration TIME_LIMIT = Duration.ofMinutes(30);
 

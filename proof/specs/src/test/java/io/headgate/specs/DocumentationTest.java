@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What {@code docs/specs.md} says about the models. */
+/** Checks the description of the models in {@code docs/specs.md}. */
 class DocumentationTest {
     private static final Catalogue CATALOGUE = Catalogue.here();
 

@@ -4,7 +4,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** Finds the conditions that a specification gives a name to, so that a model can leave them out. */
+/** Finds the named conditions of a specification, which a model can disable. */
 final class Guards {
     private static final Pattern NAMED = Pattern.compile("\\b(?:Guard|Effect)\\(\\s*\"([^\"]+)\"");
 

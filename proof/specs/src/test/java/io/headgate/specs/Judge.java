@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.util.Optional;
 
 /**
- * Compares what TLC found with what is kept beside the model, or keeps what it found.
+ * Compares TLC's result with the expected result stored next to the model, or updates the stored result.
  *
  * @param update whether to keep instead of to compare. What kind of outcome a model has to have is not up for change: a
  *     broken model that holds is wrong in any case.

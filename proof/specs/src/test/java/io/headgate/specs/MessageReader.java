@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Takes TLC's output in its tool mode apart into messages. Confined to the thread that reads. */
+/** Splits TLC's tool-mode output into messages. Confined to the reading thread. */
 final class MessageReader {
     /**
      * {@code @!@!@STARTMSG 2193:0 @!@!@}: a code and a severity: 0 none, 1 error, 2 mistake in TLC, 3 warning, 4 state.

@@ -1,6 +1,6 @@
 package io.headgate.specs;
 
-/** What TLC found out about a model. */
+/** The outcome of checking a model with TLC. */
 public sealed interface Outcome {
     /** Every property holds in every state. */
     record Holds() implements Outcome {}

@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import tlc2.output.EC;
 
 /**
- * How far TLC is.
+ * The progress of a TLC run.
  *
  * @param queuedStates states whose successors it has still to look at
  */

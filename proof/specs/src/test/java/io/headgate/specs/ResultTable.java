@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The results of many runs as a table in Markdown, which is as easy to read as text. */
+/** The results of many runs as a Markdown table that is also readable as plain text. */
 record ResultTable(List<Row> rows) {
     private static final List<String> HEADER =
             List.of("spec", "model", "distinct", "generated", "depth", "seconds", "outcome");

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The file {@code states.txt} beside the models of a specification: per line the name of a model that holds, a blank,
- * and its number of distinct states. Lines with {@code #} in front are for people.
+ * The file {@code states.txt} next to the models of a specification. Each line has the name of a model that holds, a
+ * space, and its number of distinct states. Lines that start with {@code #} are comments.
  */
 record StateCounts(Path file) {
     private static final String HEAD =

@@ -6,9 +6,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Says on standard error what runs and how far it is. On a terminal, which the command tells by {@code
- * -Dspecs.terminal=true}, that is one line, rewritten every second; elsewhere one line at the start, and one whenever
- * TLC tells its progress: after some seconds, then once in a minute.
+ * Reports the current run and its progress on standard error. On a terminal, which the command signals with {@code
+ * -Dspecs.terminal=true}, it rewrites one line every second. Otherwise it prints one line at the start and one whenever
+ * TLC reports progress: after a few seconds, then once a minute.
  */
 final class Ticker implements AutoCloseable {
     private final String what;

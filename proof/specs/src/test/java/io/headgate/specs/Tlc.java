@@ -21,8 +21,8 @@ import tlc2.TLC;
 import tlc2.output.EC;
 
 /**
- * Starts TLC on a model, in a process of its own: its state is static, so that one process can check one model. The
- * process ends with this one, and writes nothing into the folder of the specifications.
+ * Runs TLC on a model in a separate process, because TLC's state is static and one process can check only one model.
+ * The process exits with this one and writes nothing to the specifications' directory.
  *
  * @param specFolder where the modules are that others build on
  * @param workers threads that search; with one of them the order of the search, and so the trace, is always the same

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The process around TLC, on a module that counts for ever. */
+/** Tests the handling of the TLC process, on a module that counts forever. */
 class TlcTest {
     private static final String COUNTER = """
             ---- MODULE Counter ----

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tlc2.output.EC;
 
-/** Makes a result of the messages of one run. Confined to one thread. */
+/** Builds a result from the messages of one run. Confined to one thread. */
 final class Verdict {
     /** {@code <Vote line 46, col 5 to line 47, col 42 of module Voting>}: only the name outlives the next edit. */
     private static final Pattern ACTION = Pattern.compile("^(\\d+): <(?:Initial predicate|(\\w+)[^>]*)>");

@@ -8,7 +8,7 @@ import java.io.StringReader;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** What is read out of the output of TLC 2.18, parts of which are kept here. */
+/** Checks the parsing of TLC 2.18 output, using excerpts stored here. */
 class VerdictTest {
     private static final String COUNTS = """
             @!@!@STARTMSG 2200:0 @!@!@

@@ -4,7 +4,7 @@ import io.headgate.simulation.Client;
 import io.headgate.simulation.ClientEnvironment;
 import io.headgate.simulation.Timer;
 
-/** Asks one node after the other until it has an answer, or gives up. */
+/** A client that tries one node after another until it gets a response or gives up. */
 final class ClusterClient implements Client<Wire, ClusterOperation> {
     private static final long PATIENCE_NANOS = 150_000_000;
     private static final long PAUSE_NANOS = 10_000_000;

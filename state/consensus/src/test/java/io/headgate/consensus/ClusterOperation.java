@@ -1,6 +1,6 @@
 package io.headgate.consensus;
 
-/** What clients do with a simulated cluster: use the register that it replicates, and change the cluster. */
+/** A client operation on a simulated cluster: an access to the replicated register, or a membership change. */
 sealed interface ClusterOperation {
     record Read() implements ClusterOperation {}
 

@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/** What a simulated cluster is made of: members, quorums, settings. */
+/** The configuration of a simulated cluster: members, quorums and settings. */
 record ClusterPlan(int founders, Function<Set<Long>, QuorumSystem> quorums, PaxosSettings settings) {
     static final Function<Set<Long>, QuorumSystem> MAJORITY = _ -> QuorumSystem.majority();
 

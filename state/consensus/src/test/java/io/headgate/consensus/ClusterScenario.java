@@ -24,7 +24,7 @@ import io.headgate.simulation.Terms;
 import java.time.Duration;
 import java.util.List;
 
-/** A register replicated by members that agree on its log, under every fault there is. */
+/** A register replicated by members that agree on its log, under every kind of fault. */
 abstract class ClusterScenario implements Scenario<Wire, ClusterOperation, Integer> {
     private static final int HIGHEST_VALUE = 1_000;
 

@@ -1,6 +1,6 @@
 package io.headgate.consensus;
 
-/** A cluster of five members, majorities, and limits so tight that all are met. */
+/** A cluster of five members with majority quorums and limits so tight that all of them are reached. */
 public class FiveScenario extends ClusterScenario {
     public FiveScenario() {
         super(

@@ -2,7 +2,7 @@ package io.headgate.consensus;
 
 import io.headgate.simulation.Terms;
 
-/** A cluster of five members, of which four elect and two decide. */
+/** A cluster of five members with flexible quorums: four to elect a leader and two to decide. */
 public class FlexibleScenario extends ClusterScenario {
     public FlexibleScenario() {
         super(new ClusterPlan(5, ClusterPlan.FLEXIBLE, SETTINGS), 5);

@@ -16,9 +16,10 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The simplest storage that a member can be proved with: a file for everything that is persisted at once, written
- * aside, synced, renamed, and the folder synced. A name therefore says that its content was durable, and holds the
- * identity of each vote in it, so that whatever cannot be read any more is known to be faulty, and which vote it was.
+ * The simplest storage with which a member can be verified. Each batch of persisted state is one file, which is written
+ * under a temporary name, synced and renamed; then the directory is synced. A file name therefore proves that the
+ * contents were durable. It also identifies each vote in the file, so unreadable data is known to be faulty and the
+ * affected vote is known.
  *
  * <p>Names are {@code member-number-kind-state-checkpoint-votes}: the member the file belongs to; a rising number;
  * {@code s} for a file that stands alone, with all that is held, and {@code a} for one that adds to those before; the

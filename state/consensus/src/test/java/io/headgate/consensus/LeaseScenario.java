@@ -2,9 +2,7 @@ package io.headgate.consensus;
 
 import io.headgate.simulation.Terms;
 
-/**
- * A cluster of three members that read by leases, with clocks of which one runs up to 1.22 times as fast as another.
- */
+/** A cluster of three members with lease reads, where one clock runs up to 1.22 times as fast as another. */
 public class LeaseScenario extends ClusterScenario {
     public LeaseScenario() {
         super(

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Sees all members of a simulated cluster, over all their lives, and says what none of them may do. */
+/** Observes all members of a simulated cluster, across all restarts, and checks their safety invariants. */
 final class PaxosSafetyChecker {
     private record Decision(EntryKind kind, Payload payload) {}
 

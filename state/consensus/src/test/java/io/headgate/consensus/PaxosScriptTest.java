@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Plays scripts: commands above a line of dashes, what happened below it, up to an empty line. {@code
- * -Dscripts.update=true} writes down what happens now; review it as a diff. {@link ScriptedCluster} has the commands.
+ * Runs scripts: commands above a line of dashes, and the expected output below it, up to an empty line. {@code
+ * -Dscripts.update=true} records the current output; review it as a diff. {@link ScriptedCluster} lists the commands.
  */
 final class PaxosScriptTest {
     private static final Path FOLDER = Path.of("src/test/resources/scripts");

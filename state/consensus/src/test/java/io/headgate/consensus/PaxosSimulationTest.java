@@ -10,9 +10,9 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /**
- * Clusters under every fault there is: nothing that {@link PaxosSafetyChecker} forbids happens, what clients see is
- * linearizable, and a healed cluster gets on. For a longer search give these scenarios to a campaign, see
- * docs/simulation.md.
+ * Simulates clusters under every kind of fault and checks that {@link PaxosSafetyChecker} finds no violation, that
+ * client histories are linearizable, and that a healed cluster makes progress. For a longer search, run these scenarios
+ * in a campaign; see docs/simulation.md.
  */
 final class PaxosSimulationTest {
     @Test

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The state machine of a simulated cluster: a register, and per client its last write, so that one that is proposed
- * twice is applied once. As a checkpoint it is some hundred bytes, which take several parts.
+ * The state machine of a simulated cluster: a register, and each client's last write, so that a write that is proposed
+ * twice is applied once. Its checkpoint is a few hundred bytes, which span several parts.
  */
 final class RegisterState {
     private static final int PADDING = 160;

@@ -9,7 +9,7 @@ import io.headgate.simulation.Terms;
 import java.time.Duration;
 import java.util.EnumSet;
 
-/** A cluster of three members so impatient, on a network so slow, that one leader follows the other. */
+/** A cluster of three members with timeouts so short, on a network so slow, that the leader changes constantly. */
 public class RestlessScenario extends ClusterScenario {
     public RestlessScenario() {
         super(

@@ -4,7 +4,7 @@ import io.headgate.simulation.FaultKind;
 import io.headgate.simulation.Terms;
 import java.util.EnumSet;
 
-/** A cluster of three members that stop and start on disks of which one decays. */
+/** A cluster of three members that stop and restart, with data corruption on one of the disks. */
 public class RottenScenario extends ClusterScenario {
     public RottenScenario() {
         super(new ClusterPlan(3, ClusterPlan.MAJORITY, SETTINGS), 3);

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members that do what a script says, step by step, and tell what happens. Elections of member n come n ms after the
- * election time of 100 ms, at the start as later; heartbeats come every 20 ms. Commands:
+ * A cluster whose members execute a script step by step and report the resulting events. Member n starts an election n
+ * ms after the election timeout of 100 ms, both at startup and later; heartbeats are sent every 20 ms. Commands:
  *
  * <pre>
  * leases                members that start from now on read by leases

@@ -1,6 +1,6 @@
 package io.headgate.consensus;
 
-/** What passes between the participants of a simulated cluster. */
+/** A message between the participants of a simulated cluster. */
 sealed interface Wire {
     /** Between members, by their ids. */
     record Between(long from, long to, PaxosMessage message) implements Wire {

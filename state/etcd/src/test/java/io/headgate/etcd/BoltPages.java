@@ -9,8 +9,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A file of bbolt with any content, as small as can be: all of its buckets stand in one page. For content that an etcd
- * has at rare moments or in versions that are not here; how bbolt itself writes files is tested where they are read.
+ * Builds a minimal bbolt file with arbitrary contents; all of its buckets are in one page. Used for data that etcd
+ * holds only in rare states or in versions that are not available here. Files written by bbolt itself are tested with
+ * the bbolt reader.
  */
 final class BoltPages {
     private static final int PAGE_BYTES = 4096;

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A certificate for loopback that is its own authority and serves both sides.
+ * A loopback certificate that is its own CA and is used by both client and server.
  *
  * @param certificate in PEM
  * @param key its private key, in PKCS #8 and PEM

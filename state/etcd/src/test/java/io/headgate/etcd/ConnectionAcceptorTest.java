@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
-/** What is between a socket and gRPC: HTTP/1.1 for operators, and the bound of connections. */
+/** Tests the layer between the socket and gRPC: HTTP/1.1 for operators, and the connection limit. */
 class ConnectionAcceptorTest {
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 

@@ -34,9 +34,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The same requests go to a real etcd and to our server, and the answers are the same, field by field. Both stores live
- * through all test cases; each begins with no keys and no leases, at equal revisions, of which all before are
- * compacted.
+ * Sends the same requests to a real etcd and to Headgate's server, and checks that the responses are equal field by
+ * field. Both stores are shared by all test cases. Each case starts with no keys and no leases, at equal revisions,
+ * with all earlier revisions compacted.
  */
 @Tag("system-store")
 class DifferentialTest {

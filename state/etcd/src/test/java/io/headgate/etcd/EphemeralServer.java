@@ -8,7 +8,8 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * A server over a member in memory, for tests, for trying clients by hand, and for measuring what the API alone costs.
+ * A server backed by an in-memory member, for tests, for trying clients manually, and for measuring the cost of the API
+ * alone.
  */
 final class EphemeralServer implements AutoCloseable {
     private final EphemeralMember member;

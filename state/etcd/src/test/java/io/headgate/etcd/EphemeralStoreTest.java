@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
-/** The contract holds for a member in memory. */
+/** Runs the store contract tests against an in-memory member. */
 class EphemeralStoreTest extends StoreContract {
     private static EphemeralMember member;
     private static MemberStore store;

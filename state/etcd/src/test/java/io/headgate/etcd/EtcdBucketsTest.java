@@ -20,7 +20,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What etcd writes at rare moments, and versions that are not here, after their sources. */
+/**
+ * Checks data that etcd writes only in rare states, and data of etcd versions that are not available here, modelled on
+ * their source code.
+ */
 class EtcdBucketsTest {
     @TempDir
     private Path folder;

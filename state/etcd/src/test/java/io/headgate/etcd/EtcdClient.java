@@ -11,7 +11,7 @@ import io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 
-/** The bare protocol from a client's side: whatever can be said can be asked, and answers are as they came. */
+/** A raw protocol client that can send any request the protocol can express and returns responses unchanged. */
 final class EtcdClient implements AutoCloseable {
     /** A method and how it is called. */
     record Method<Q extends Message, R extends Message>(MethodDescriptor<Q, R> descriptor, CallOptions options) {

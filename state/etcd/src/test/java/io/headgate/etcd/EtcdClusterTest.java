@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@link EtcdStore} over three members, TLS, and a certificate to show. */
+/** Tests {@link EtcdStore} against three members, with TLS and a client certificate. */
 @Tag("system-store")
 class EtcdClusterTest {
     private static final KeyRange RECEIPTS = KeyRange.prefix(Bytes.of("receipt/"));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** JSON by curl, over both versions of HTTP. */
+/** Tests the JSON API with curl, over HTTP/1.1 and HTTP/2. */
 class EtcdHttpRouterTest {
     private static final String HTTP_1 = "--http1.1";
     private static final String HTTP_2 = "--http2-prior-knowledge";

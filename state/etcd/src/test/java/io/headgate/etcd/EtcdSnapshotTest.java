@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Snapshots that etcdctl saved of a real etcd. {@link EtcdBucketsTest} has what such a small one does not show. */
+/**
+ * Reads snapshots that etcdctl saved from a real etcd. {@link EtcdBucketsTest} covers the cases that such a small
+ * snapshot does not contain.
+ */
 @Tag("system-store")
 class EtcdSnapshotTest {
     private static final ByteString LEAST = ByteString.copyFrom(new byte[1]);

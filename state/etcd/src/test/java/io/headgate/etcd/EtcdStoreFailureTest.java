@@ -13,7 +13,7 @@ import java.util.Arrays;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** A program that cannot reach its store is told where it asked, and what was in the way. */
+/** Checks that the error for an unreachable store reports the address that was tried and the cause. */
 class EtcdStoreFailureTest {
     private static final Duration PATIENCE = Duration.ofSeconds(1);
     private static final Bytes KEY = Bytes.of("k");

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contract holds over a real etcd; and what is peculiar to it. */
+/** Runs the store contract tests against a real etcd, and tests behaviour specific to that backend. */
 @Tag("system-store")
 class EtcdStoreTest extends StoreContract {
     private static final InjectedFaults MISHAPS = new InjectedFaults();

@@ -25,7 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a subscription does when the member that it asks is ill. */
+/** Checks the behaviour of a subscription when the member that it uses is unhealthy. */
 class EtcdSubscriptionTest {
     private static final String BROKEN = "a stream breaks";
     private static final String PAUSED = "a pause";

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Debian's etcdctl against the server. */
+/** Runs Debian's etcdctl against the server. */
 @Tag("system-store")
 class EtcdctlTest {
     @TempDir

@@ -16,7 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 
-/** What happens to a client's next transactions on their way. Set up between calls, which take turns. */
+/**
+ * Injects faults into a client's next transactions in transit. Configure it between calls, which must be sequential.
+ */
 final class InjectedFaults implements ClientInterceptor {
     /** One of them. */
     enum Mishap {

@@ -22,7 +22,7 @@ import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** jetcd's KV client. */
+/** Tests the server with jetcd's KV client. */
 class JetcdKvTest extends OverJetcd {
     @Test
     void aPutTellsWhatWasThereAndAttachesToALease() throws Exception {

@@ -13,7 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** jetcd's leases. */
+/** Tests the server with jetcd's lease client. */
 class JetcdLeaseTest extends OverJetcd {
     private Lease leases() {
         return client().getLeaseClient();

@@ -24,7 +24,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** jetcd's Cluster and Maintenance clients, and what it is told of services that are not there. */
+/** Tests the server with jetcd's Cluster and Maintenance clients, including the errors for unimplemented services. */
 class JetcdMaintenanceTest extends OverJetcd {
     private Maintenance maintenance() {
         return client().getMaintenanceClient();

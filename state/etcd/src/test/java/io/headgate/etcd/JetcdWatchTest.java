@@ -21,7 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** jetcd's watches, each of which is a stream of its own. */
+/** Tests the server with jetcd's watches, each of which uses its own stream. */
 class JetcdWatchTest extends OverJetcd {
     /** The last event of a test, which shows that no other came before it. */
     private static final String END = "a-end";

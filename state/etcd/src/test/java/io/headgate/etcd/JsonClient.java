@@ -21,7 +21,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** The protocol in JSON from a client's side. Requests are written by protobuf's own library. */
+/** A client for the JSON form of the protocol. The protobuf library serializes the requests. */
 final class JsonClient implements AutoCloseable {
     /** Methods of one answer. */
     private static final Map<String, String> PATHS = Map.of(

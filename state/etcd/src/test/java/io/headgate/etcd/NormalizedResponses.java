@@ -6,7 +6,8 @@ import io.headgate.etcd.EtcdProto.LeaseTimeToLiveResponse;
 import io.headgate.etcd.EtcdProto.ResponseHeader;
 
 /**
- * Answers without what two clusters cannot have in common: ids, terms, the order of a hash table, seconds that pass.
+ * Strips from responses the parts that differ between any two clusters: ids, terms, hash table order and elapsed
+ * seconds.
  */
 final class NormalizedResponses {
     private NormalizedResponses() {}

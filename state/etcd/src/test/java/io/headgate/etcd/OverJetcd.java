@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** Tests of a fresh server by jetcd's client. */
+/** Base class for tests that run jetcd's client against a fresh server. */
 abstract class OverJetcd {
     private EphemeralServer server;
     private Client client;

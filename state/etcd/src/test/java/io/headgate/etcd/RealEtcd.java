@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A real etcd with one member, on loopback, with its data in a folder of the test's. */
+/** A real single-member etcd on loopback, with its data in a directory of the test. */
 final class RealEtcd implements AutoCloseable {
     private static final int LOG_LINES = 40;
 

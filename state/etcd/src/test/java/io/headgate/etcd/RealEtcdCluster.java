@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** A real etcd with three members on loopback, which clients reach over TLS and with a certificate only. */
+/** A real three-member etcd on loopback that requires TLS and a client certificate. */
 final class RealEtcdCluster implements AutoCloseable {
     private static final int MEMBERS = 3;
 

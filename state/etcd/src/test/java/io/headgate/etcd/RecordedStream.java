@@ -19,7 +19,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A watch stream and what came on it. Guarded by itself. */
+/** A watch stream and the responses received on it. Guarded by its own monitor. */
 final class RecordedStream implements AutoCloseable {
     private final List<WatchResponse> answers = new ArrayList<>();
     private final Set<Long> startRevisions = new HashSet<>();

@@ -27,7 +27,8 @@ import io.headgate.property.TestCase;
 import java.util.stream.Stream;
 
 /**
- * Requests as a client may send them, wrong ones included. So few keys, values and leases that they meet all the time.
+ * Generators of client requests, including invalid ones. They use so few keys, values and leases that requests collide
+ * constantly.
  *
  * @param base the revision around which revisions are drawn
  */

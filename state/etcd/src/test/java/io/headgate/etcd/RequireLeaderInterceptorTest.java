@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Clients that say that they want a leader, at a member that loses it. */
+/** Tests clients that require a leader, on a member that loses its leader. */
 final class RequireLeaderInterceptorTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("a");
 

@@ -20,7 +20,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Clients that ask for everything and do not read it, at a server that has room for one such answer. */
+/**
+ * Tests clients that request everything and do not read the response, on a server with memory for one such response.
+ */
 final class ResponseMemoryInterceptorTest {
     private static final int KEYS = 8;
     private static final ByteString VALUE = ByteString.copyFrom(new byte[1 << 20]);

@@ -29,8 +29,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three transactions at a time and the changes of others, interleaved as drawn, beside a model: a whole map for every
- * commit, and reads as the keys of {@link #KEYS} they cover.
+ * Runs three concurrent transactions and other clients' writes in a generated interleaving, and compares them with a
+ * model. The model keeps a full map for every commit and represents reads as the keys of {@link #KEYS} that they cover.
  */
 final class Schedule {
     /** All keys that are ever written. One is another's prefix, one its direct successor. */

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a store does, whichever backend it has. The store lives through all tests; each begins without keys. */
+/** The contract tests that every store backend must pass. All tests share one store; each starts without keys. */
 abstract class StoreContract {
     static final Bytes X = Bytes.of("x");
     static final Bytes Y = Bytes.of("y");

@@ -18,8 +18,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A member that was cut off for so long that the others have no log for it any more takes over a whole state at once.
- * Whoever went on reading the old one would tell clients for ever that what was written since is absent.
+ * Tests a member that was partitioned for so long that the others no longer have the log it needs, so it installs a
+ * full state snapshot. A reader that kept using the old state would report all later writes to clients as absent
+ * forever.
  */
 class TakenOverStateTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("key");

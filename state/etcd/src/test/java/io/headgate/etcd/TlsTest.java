@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** TLS, and certificates of clients. */
+/** Tests TLS and client certificates. */
 class TlsTest {
     @TempDir
     private static Path folder;

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Behaviour that etcd cannot be made to show on demand: progress, fragments, clients that do not read.
+ * Tests behaviour that cannot be triggered on demand in etcd: progress notifications, fragments, and clients that do
+ * not read.
  */
 class WatchStreamTest {
     private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(20);

@@ -26,7 +26,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Handlers of gRPC, and what a client in memory gets of them. */
+/** Checks the responses that an in-memory client receives from gRPC handlers. */
 class GrpcJsonMethodTest {
     /** Messages that are never written as protobuf. */
     private enum Options implements MethodDescriptor.PrototypeMarshaller<UninterpretedOption> {

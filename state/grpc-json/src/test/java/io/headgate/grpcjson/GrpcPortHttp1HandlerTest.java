@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Connections in memory, whose time stands still. */
+/** Tests the HTTP/1 handler on in-memory connections with a frozen clock. */
 class GrpcPortHttp1HandlerTest {
     private static final int MAX_BODY_BYTES = 10;
 

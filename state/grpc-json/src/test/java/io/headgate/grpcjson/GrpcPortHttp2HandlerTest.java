@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A client and a server in memory, and a listener in gRPC's place that answers nothing. */
+/** Tests the HTTP/2 handler with an in-memory client and server. A listener that never responds replaces gRPC. */
 class GrpcPortHttp2HandlerTest {
     private final List<String> heardByGrpc = new ArrayList<>();
     private final List<String> heardByClient = new ArrayList<>();

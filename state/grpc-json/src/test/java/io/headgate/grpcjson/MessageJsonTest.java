@@ -25,7 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Messages and their JSON, with messages of protobuf's own that have fields of most kinds. */
+/** Checks the JSON mapping of messages, using protobuf's built-in messages, which have fields of most types. */
 class MessageJsonTest {
     @HegelTest(testCases = 100)
     void whatIsWrittenIsReadAsItWas(TestCase tc) {

@@ -6,7 +6,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a member's log has acknowledged, over all its lives; what it says after each start is compared with it. */
+/**
+ * The writes that a member's log has acknowledged across all restarts. The log is compared with them after each start.
+ */
 final class AcknowledgedWrites {
     private final boolean mayBeCorrupt;
     private final TreeMap<Long, ByteBuffer> written = new TreeMap<>();

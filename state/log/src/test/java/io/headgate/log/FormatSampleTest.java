@@ -16,8 +16,8 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /**
- * Files of each format version that ever was, in {@code src/test/resources}: they are read as long as there are such
- * files somewhere. The sample of the current version is also what is written today. When a new version comes, run
+ * Checks sample files of every format version, in {@code src/test/resources}; they must stay readable as long as such
+ * files exist anywhere. The sample of the current version must also match what is written today. For a new version, run
  * {@link #main} and keep the old samples.
  */
 final class FormatSampleTest {

@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** What the disk broke is told as such: never given back as data, never taken for what a crash tore. */
+/**
+ * Checks that disk corruption is reported as corruption: never returned as data, and never mistaken for a torn write
+ * after a crash.
+ */
 final class LogCorruptionTest {
     private static final String FIRST = LogSegment.name(1);
     private static final String SECOND = LogSegment.name(2);

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** What a log holds, in maps: too simple to be wrong. Immutable; every change gives another one. */
+/** A trivially correct model of a log's contents, in maps. Immutable; every change returns a new model. */
 record LogModel(Map<Long, Entry> entries, Map<Integer, ByteBuffer> hardStates, long truncatedThrough) {
     static final LogModel EMPTY = new LogModel(Map.of(), Map.of(), 0);
 

@@ -12,7 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member's log and checkpoint, used as a member does: appends, syncs, answers, checkpoints, truncates, maintains.
+ * A node that uses one log and checkpoint as a member does: it appends, syncs, responds, checkpoints, truncates and
+ * runs maintenance.
  */
 final class LogNode implements Node<LogNodeMessage> {
     private static final long CLUSTER = OpenLog.IDENTITY.clusterId();

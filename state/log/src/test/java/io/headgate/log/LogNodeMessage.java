@@ -1,6 +1,6 @@
 package io.headgate.log;
 
-/** What the client and the node of {@link LogScenario} say. */
+/** A message between the client and the node of {@link LogScenario}. */
 sealed interface LogNodeMessage {
     /** Write an entry of a length, and answer when it is durable. */
     record Put(long operation, int payloadBytes) implements LogNodeMessage {}

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A log and a checkpoint on the simulated disk, whose power fails, which is full, slow, fails to sync, and, where the
- * scenario says so, rots. An operation is the length of an entry, or below 0 to make a checkpoint.
+ * A log and a checkpoint on a simulated disk that loses power, fills up, is slow, fails to sync and, if the scenario
+ * enables it, corrupts data. An operation is the length of an entry, or a negative number to write a checkpoint.
  */
 public class LogScenario implements Scenario<LogNodeMessage, Integer, Boolean> {
     private static final long PATIENCE_NANOS = 200_000_000;

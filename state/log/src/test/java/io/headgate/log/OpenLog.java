@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A log that was opened on a disk in a test's hand. */
+/** A log opened on a disk that the test controls. */
 record OpenLog(DurableLog log, LogRecovery recovery) {
     static final LogIdentity IDENTITY = new LogIdentity(0xC1, 0x3);
     static final LogSettings SMALL = new LogSettings(LogSettings.LEAST_SEGMENT_BYTES);

@@ -6,7 +6,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What users write down stays as they wrote it, whatever it speaks of. */
+/**
+ * Checks that the rewriter leaves quoted text, comments and statements that modify rows unchanged, whatever they
+ * mention.
+ */
 final class CatalogQueryRewriterTest {
     @ParameterizedTest
     @ValueSource(

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 import org.postgresql.util.PSQLException;
 
-/** What people connect with, and what it sends that no person types. */
+/** Tests real clients, including the messages that they send without a user typing them. */
 final class ClientsTest {
     private static final int SEATS = 10;
 

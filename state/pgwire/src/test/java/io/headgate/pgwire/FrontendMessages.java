@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a client says, as bytes: written apart from what is tested, by PostgreSQL's documentation. */
+/** Encodes client messages as bytes. Written from PostgreSQL's documentation, independently of the code under test. */
 final class FrontendMessages {
     private FrontendMessages() {}
 

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** A program of this machine that has ended, and what it printed. */
+/** The exit code and output of a local program that has exited. */
 record ProgramResult(int exit, String out, String err) {
     private static final long PATIENCE_SECONDS = 60;
 

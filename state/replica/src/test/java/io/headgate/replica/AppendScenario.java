@@ -31,8 +31,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions that read lists, key by key or by one range with all its gaps, and append to some of them. The whole
- * history is what the level promises; meanwhile old revisions are compacted.
+ * Transactions that read lists, key by key or as one range including its gaps, and append to some of them. The whole
+ * history must satisfy the isolation level while old revisions are compacted.
  */
 abstract class AppendScenario extends ClusterScenario<AppendScenario.Step, List<Access>> {
     private static final List<String> KEYS = List.of("k0", "k1", "k2", "k3", "k4");

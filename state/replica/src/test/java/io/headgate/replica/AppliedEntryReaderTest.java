@@ -15,7 +15,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Member 3 has missed a put that the others have applied, and keep on their disks only. Member 1 leads. */
+/**
+ * Tests a cluster in which member 3 has missed a put that the others have applied and keep only on disk. Member 1 is
+ * the leader.
+ */
 final class AppliedEntryReaderTest {
     private static final int ELECTION_MILLIS = 400;
     private static final String MISSED = "what member 3 has missed";

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * Transfers between accounts, each of which begins with 100. Whoever reads all accounts at one revision, at any level,
- * sees the same sum, and no account is overdrawn.
+ * Transfers between accounts, each of which starts with 100. A read of all accounts at one revision, at any isolation
+ * level, must return the same sum, and no account may be overdrawn.
  */
 public final class BankScenario extends ClusterScenario<BankScenario.Step, List<Long>> {
     private static final int ACCOUNTS = 4;

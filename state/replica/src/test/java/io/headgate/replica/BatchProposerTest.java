@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** How much of what clients want is on its way into the log at once. */
+/** Checks the limit on how much client data is in flight to the log at once. */
 final class BatchProposerTest {
     private static final int SELF = 1;
     private static final int BYTES = 100;

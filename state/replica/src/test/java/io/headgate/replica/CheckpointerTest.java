@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A member that writes a checkpoint of many chunks. */
+/** Tests a member that writes a checkpoint of many chunks. */
 final class CheckpointerTest {
     private static final String UNFINISHED = "checkpoint-unfinished";
     private static final int VALUES = 60;

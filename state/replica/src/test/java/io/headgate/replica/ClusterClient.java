@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * A client of a simulated cluster. A workload says what an operation asks, step by step; each step goes to another
- * member, and to one more if it says for sure that it was not done.
+ * A client of a simulated cluster. A workload defines the requests of an operation, step by step. Each step goes to a
+ * different member, and is retried on another if the member reports that it was definitely not applied.
  */
 abstract class ClusterClient<O, R> implements Client<ClusterMessage, O> {
     /** Longer than a member waits, so that the member's word comes first if it can. */

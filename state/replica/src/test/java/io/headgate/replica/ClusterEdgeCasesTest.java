@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Stories of three members, each about one rule that holds a cluster together: what happens without it is so rare that
- * the simulation hardly meets it. Member 1 leads in the beginning.
+ * Scripted tests with three members, each for one rule that a cluster depends on and whose violation is so rare that
+ * the simulation hardly reaches it. Member 1 is the initial leader.
  */
 final class ClusterEdgeCasesTest {
     /** Longer than anybody is loyal to a leader or waits for one. */

@@ -9,7 +9,7 @@ import io.headgate.store.Operation;
 import io.headgate.store.Response;
 import java.util.List;
 
-/** What goes through the simulated network: between members, and between clients and members. */
+/** A message on the simulated network: between members, or between a client and a member. */
 public sealed interface ClusterMessage {
     /** Between members: a connection knows what the one who speaks on it has greeted with. */
     record Peer(long from, long disk, long to, int format, PeerMessage message) implements ClusterMessage {}

@@ -17,8 +17,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members of a store under all faults of the kit, and what must hold whatever their clients do: members are in the same
- * state after the same slot, whoever watches is told everything once and in order, and a healed core gets on.
+ * Members of a store under all simulator faults, and the invariants for every workload: members have the same state
+ * after the same slot, watchers receive every event once and in order, and a healed core makes progress.
  */
 abstract class ClusterScenario<O, R> implements Scenario<ClusterMessage, O, R> {
     /** Small and quick, so that a run of seconds meets elections, checkpoints and full batches. */

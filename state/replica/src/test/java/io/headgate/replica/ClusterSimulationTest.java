@@ -5,7 +5,7 @@ import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import io.headgate.simulation.Simulation;
 
-/** Whole members, log, consensus and store, under every fault of the kit. */
+/** Simulates complete members (log, consensus and store) under all simulator faults. */
 final class ClusterSimulationTest {
     private static final int CASES = 30;
 

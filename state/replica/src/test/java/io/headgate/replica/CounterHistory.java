@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Function;
 
-/** What must hold of a counter that only grows: no acknowledged addition is lost, and none is counted twice. */
+/** Checks the invariants of a counter that only grows: no acknowledged addition is lost, and none is counted twice. */
 final class CounterHistory {
     private CounterHistory() {}
 

@@ -27,9 +27,9 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * A counter that grows: by additions, which are transactions sent under one id until the outcome is known, and by
- * compare-and-put. No acknowledged addition is lost, none is done twice: what is read lies between what was
- * acknowledged before and what was asked for until then.
+ * A counter that grows by additions, which are transactions retried under one id until the outcome is known, and by
+ * compare-and-put. No acknowledged addition may be lost or applied twice: each value read lies between the sum
+ * acknowledged before the read and the sum requested by its end.
  */
 public final class CounterScenario extends ClusterScenario<CounterScenario.Step, Long> {
     private static final String KEY = "counter";

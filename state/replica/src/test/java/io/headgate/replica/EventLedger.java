@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * What each revision changed, by whoever was told first: all others must be told the same, in the same order, and
- * nothing twice. Events are compared as text. Confined to the run's thread.
+ * Records the changes of each revision as the first watcher received them. All other watchers must receive the same
+ * events, in the same order and without duplicates. Events are compared as text. Confined to the run's thread.
  */
 public final class EventLedger {
     private final TreeMap<Long, List<String>> revisions = new TreeMap<>();

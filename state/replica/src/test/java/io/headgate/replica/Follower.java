@@ -8,7 +8,7 @@ import io.headgate.store.WatchRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Follows a range of a member's keyspace as the APIs in front of it do: polls, and waits to be told. */
+/** Watches a range of a member's keyspace as the APIs in front of it do: polls, then waits for a notification. */
 final class Follower {
     /** Few, so that a revision does not always fit into one poll. */
     private static final int MOST_EVENTS = 2;

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Clients of members that do not lead wait for messages and disks, and for no timer: in these tests no time passes once
- * member 1 leads.
+ * Checks that clients of followers wait only for messages and disks, never for a timer. In these tests no time passes
+ * once member 1 is the leader.
  */
 final class FollowersClientsTest {
     /** In which somebody is asked, and says so to others. */

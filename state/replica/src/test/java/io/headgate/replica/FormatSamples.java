@@ -40,9 +40,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * One of each thing that members tell one another and put into their logs and checkpoints in format 0, with values that
- * differ from field to field. Uses nothing that the first release does not have, since that has to run {@link #main} to
- * say what the bytes are.
+ * One sample of each item that members send to each other or write to their logs and checkpoints in format 0, with a
+ * different value in each field. Uses only code that exists in the first release, because that release must run {@link
+ * #main} to produce the expected bytes.
  */
 final class FormatSamples {
     private static final Ballot BALLOT = new Ballot(7, 2);

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Until a cluster has raised its format, today's members write and send what the first release did, byte for byte:
- * {@code format-0.txt} is what that said.
+ * Checks that, until a cluster has raised its format, current members write and send the same bytes as the first
+ * release. {@code format-0.txt} holds that release's output.
  */
 final class FormatSamplesTest {
     /** Contents that came after format 0: one of each. */

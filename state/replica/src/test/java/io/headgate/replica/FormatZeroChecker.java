@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a release that knows format 0 only can read. {@link FormatSamplesTest} compares the bytes of each thing with
- * those that such a release wrote. Stateless.
+ * Checks that data is readable by a release that supports only format 0. {@link FormatSamplesTest} compares the bytes
+ * of each item with those that such a release wrote. Stateless.
  */
 final class FormatZeroChecker {
     private static final BatchId NAME = new BatchId(1, 1, 1);

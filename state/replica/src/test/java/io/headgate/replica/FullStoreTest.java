@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Three members, of which the third has a small heap and is asked nothing. */
+/** Tests a cluster of three members, the third of which has a small heap and receives no client requests. */
 final class FullStoreTest {
     private static final HeapUsage SMALL = new HeapUsage(8 << 20, 0);
 

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** How a client's call, which was a transaction and returned its accesses, stands in the history that is checked. */
+/** Converts a client call that ran a transaction and returned its accesses into an entry of the checked history. */
 public final class HistoryTransaction {
     private static final long OPERATIONS_PER_CLIENT = 100_000;
 

@@ -28,8 +28,8 @@ import io.headgate.store.Operation.Txn;
 import java.util.List;
 
 /**
- * The etcd API's operations, transactions among them, through any member: all answers together, revisions and versions
- * included, are those of one store that is asked one thing after another.
+ * The etcd API's operations, including transactions, sent through any member. All responses, including revisions and
+ * versions, must be those of a single store that executes requests sequentially.
  */
 public final class KvScenario extends ClusterScenario<Operation, ReferenceStore.Answer> {
     private static final KeyRange ALL = KeyRange.prefix(Bytes.of("k"));

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member whose cluster has gone on without it, to a format that its release does not know. */
+/** Tests a member whose cluster has moved without it to a format that its release does not support. */
 final class LaterGreetingTest {
     private static final long CLUSTER = 7;
 

@@ -25,9 +25,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A client holds a lease with a key attached and renews it. By its own clock and within its bound the key does not
- * vanish before the time to live after the last renewal that was answered; once the lease was revoked it is gone; what
- * nobody renews ends some day. Fencing tokens rise.
+ * A client holds a lease with an attached key and renews it. Measured by the client's clock and within its bound, the
+ * key must not vanish until the TTL has passed since the last acknowledged renewal. The key is gone once the lease is
+ * revoked, a lease that is not renewed eventually expires, and fencing tokens increase.
  */
 public final class LeaseScenario extends ClusterScenario<LeaseScenario.Hold, Long> {
     private static final String BY_NEW_LEADER = "a lease is ended by another leader than it was made under";

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A member on a real event loop, which looks at its sockets once in each round. Work that asks for the loop again and
- * again within a round would keep clients and peers waiting.
+ * Tests a member on a real event loop, which polls its sockets once per iteration. Work that repeatedly reschedules
+ * itself within one iteration would keep clients and peers waiting.
  */
 final class LongWorkTest {
     private final NettyTransport sockets = NettyTransport.best();

@@ -9,10 +9,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which node is meant to run which member, as whoever provisions machines has it written down. Member {@code n+1} is
- * node {@code n} in the beginning; a node that is no founder waits to be made a member. And which release of the
- * program each runs, by the newest format that it knows: today's unless it is told otherwise. Confined to the run's
- * thread.
+ * The provisioning record of which node should run which member. Initially member {@code n+1} is node {@code n}; a node
+ * that is not a founding member waits to be added. Also records the release that each node runs, as the newest format
+ * that it supports (default: the current release). Confined to the run's thread.
  */
 public final class Machines {
     private static final String SCHEME = "sim://";

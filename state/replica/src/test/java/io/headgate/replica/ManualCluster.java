@@ -17,8 +17,9 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whole members in the hand of a test: they run, write and talk when it says so. Member n stands about n ms after the
- * election time. For stories that a simulation meets too rarely.
+ * Complete members under the control of a test: they run, write and exchange messages only when the test steps them.
+ * Member n starts an election about n ms after the election timeout. Used for cases that a simulation reaches too
+ * rarely.
  */
 final class ManualCluster {
     static final ReplicaSettings SETTINGS = ClusterScenario.SETTINGS;

@@ -6,7 +6,9 @@ import io.headgate.disk.SyncOutcome;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The files of one member on its machine's disk: a machine that is made another member begins with an empty folder. */
+/**
+ * The files of one member on its machine's disk. A machine that becomes another member starts with an empty directory.
+ */
 final class MemberFolder implements Disk {
     private final Disk disk;
     private final String prefix;

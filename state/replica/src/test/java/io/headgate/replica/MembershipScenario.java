@@ -45,9 +45,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A counter whose cluster changes all the time: members are added as learners or to vote, promoted, removed, and come
- * back on the same machine with an empty disk under a new id; leadership is handed over. What holds of a counter holds
- * throughout.
+ * A counter whose cluster changes constantly: members are added as learners or voters, promoted, removed, and re-added
+ * on the same machine with an empty disk and a new id, and leadership is transferred. The counter's invariants must
+ * hold throughout.
  *
  * <p>A cluster that has shrunk to one member does not survive that one's disk, so that disks keep here what they are
  * given; and any two members may be all there are, so that all machines are healed in the end. {@link OnFailingDisks}

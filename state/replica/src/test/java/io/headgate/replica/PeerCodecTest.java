@@ -14,7 +14,7 @@ import io.netty.buffer.Unpooled;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What members send, as bytes and back. */
+/** Checks the encoding and decoding of messages between members. */
 final class PeerCodecTest {
     private static final List<PeerMessage> SAMPLES = FormatSamples.MESSAGES;
 

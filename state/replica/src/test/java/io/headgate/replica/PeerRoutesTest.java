@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Which way messages go. */
+/** Checks whether messages to a peer are sent directly or relayed, and through which member. */
 final class PeerRoutesTest {
     private final PeerRoutes routes = new PeerRoutes(/* self= */ 1, /* silenceNanos= */ 100);
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What a member's clients have under way. */
+/** Checks the tracking of the in-flight requests of a member's clients. */
 final class PendingBatchesTest {
     private static final Content CONTENT = new Content.ForStore(new Command.Compact(1));
     private static final List<Reply> REPLIES = List.of(new Reply(1, 1, new Response.Compacted()));

@@ -16,9 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * What one store answers that is asked one thing after another: the few operations that {@link KvScenario} asks for.
- */
+/** A sequential reference model of the store, limited to the few operations that {@link KvScenario} uses. */
 final class ReferenceStore implements SequentialSpecification<ReferenceStore.State, Operation, ReferenceStore.Answer> {
     /** Keys at a revision. */
     record State(long revision, Map<Bytes, KeyValue> keys) {}

@@ -2,7 +2,7 @@ package io.headgate.replica;
 
 import org.jspecify.annotations.Nullable;
 
-/** What clients do to keys that are registers. */
+/** A client operation on a key that is used as a register. */
 sealed interface RegisterOperation {
     String key();
 

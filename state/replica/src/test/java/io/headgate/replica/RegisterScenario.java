@@ -34,7 +34,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 
-/** Every key is a linearizable register, through any member. */
+/** Checks that every key is a linearizable register, through any member. */
 public class RegisterScenario extends ClusterScenario<RegisterOperation, Register.Answer<Integer>> {
     private static final List<String> KEYS = List.of("a", "b");
 

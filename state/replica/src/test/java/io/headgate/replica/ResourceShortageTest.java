@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a full disk says is understood in the language of whoever started the process. */
+/** Checks that a disk-full error is recognized in the locale that the process was started with. */
 @Tag("system-store")
 final class ResourceShortageTest {
     @TempDir

@@ -19,7 +19,10 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How three members are upgraded, of which the third is of a release that knows format 0 only. Member 1 leads. */
+/**
+ * Tests the rolling upgrade of three members, the third of which runs a release that supports only format 0. Member 1
+ * is the leader.
+ */
 final class RollingUpgradeTest {
     /** From one look at what members know to the next. */
     private static final int LOOK_MILLIS = 1_000;

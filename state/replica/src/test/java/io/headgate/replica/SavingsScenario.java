@@ -23,9 +23,9 @@ import java.util.List;
 
 /**
  * The read-only anomaly (Fekete, O'Neil and O'Neil, "A Read-Only Transaction Anomaly Under Snapshot Isolation", SIGMOD
- * Record 2004): one deposits to savings, one withdraws from checking with a penalty if both together do not cover it,
- * one looks at both. At SNAPSHOT what was looked at makes a history impossible that could be serialized without; at
- * SERIALIZABLE never.
+ * Record 2004): one transaction deposits to savings, one withdraws from checking with a penalty if both accounts
+ * together do not cover the amount, and one reads both. At SNAPSHOT the read can make an otherwise serializable history
+ * non-serializable; at SERIALIZABLE it never does.
  *
  * <p>Only who read what matters, so that values are names of who wrote them.
  */

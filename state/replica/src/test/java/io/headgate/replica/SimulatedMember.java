@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionException;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** A member as a node of the simulator. Every message goes through its bytes. */
+/** A member as a node of the simulator. Every message is encoded to bytes and decoded again. */
 public final class SimulatedMember implements Node<ClusterMessage> {
     static final String REFUSED_FOR_ROOM = "a write is refused because nobody has room";
 

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that runs interactive transactions: begins at a member and reads there, thinks, and commits at the members
- * that follow, under one id until one of them knows the outcome.
+ * A client that runs interactive transactions: it begins and reads at one member, pauses, and sends the commit to the
+ * following members, under one id, until one of them reports the outcome.
  */
 abstract class TransactionClient<O, R> extends ClusterClient<O, R> {
     static final String CONFLICT = "a transaction is in conflict";

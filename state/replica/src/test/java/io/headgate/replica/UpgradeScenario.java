@@ -31,10 +31,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * A counter whose members are of two releases: every other one begins with one that knows format 0 only. They are
- * upgraded one by one, and go back as long as an operator holds the format. What holds of a counter holds throughout,
- * an older member is never told or left anything that it does not understand, and when all have been upgraded the
- * format rises.
+ * A counter whose members run two releases: every second member starts with a release that supports only format 0.
+ * Members are upgraded one by one, and rolled back while an operator holds the format. The counter's invariants must
+ * hold throughout, an older member must never receive or be left with data that it cannot read, and the format must
+ * rise once all members are upgraded.
  */
 public final class UpgradeScenario extends ClusterScenario<UpgradeScenario.Step, Long> {
     private static final String MIXED = "members of two releases have applied the same slot";

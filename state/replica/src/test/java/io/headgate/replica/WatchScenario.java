@@ -30,9 +30,9 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Clients that watch go from member to member and follow on from where they are. Each revision is told to all of them
- * alike, whole, in order and once, or its loss is; and what was acknowledged is told at the revision that was
- * acknowledged.
+ * Watching clients move from member to member and resume from their last revision. All of them must receive each
+ * revision identically, complete, in order and once, or be notified that it was lost. An acknowledged write must be
+ * delivered at the acknowledged revision.
  */
 public final class WatchScenario extends ClusterScenario<WatchScenario.Step, WatchScenario.Seen> {
     private static final KeyRange WATCHED = KeyRange.prefix(Bytes.of("w"));

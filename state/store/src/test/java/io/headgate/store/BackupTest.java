@@ -17,7 +17,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
-/** A backup gives back the state it was made of, or says where it is broken. */
+/** Checks that reading a backup either restores the original state or reports where the backup is corrupt. */
 class BackupTest {
     private static final long CLUSTER = 0xc0ffee;
 

@@ -7,9 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Any bytes: they are a command in its one form, or a state, or a {@link CodecException}. Runs the inputs under
- * {@code src/test/resources/io/headgate/store/CodecFuzzTestInputs}; for a search of five minutes:
- * {@code JAZZER_FUZZ=1 ./mvnw -pl state/store test -Dtest=CodecFuzzTest}.
+ * Checks that arbitrary bytes decode to a command in its canonical form, decode to a state, or cause a {@link
+ * CodecException}. Runs the inputs under {@code src/test/resources/io/headgate/store/CodecFuzzTestInputs}. To fuzz for
+ * five minutes: {@code JAZZER_FUZZ=1 ./mvnw -pl state/store test -Dtest=CodecFuzzTest}.
  */
 class CodecFuzzTest {
     @FuzzTest(maxDuration = "5m")

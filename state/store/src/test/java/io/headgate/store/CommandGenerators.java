@@ -16,7 +16,7 @@ import io.headgate.property.Generator;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Commands over so few keys, leases and revisions that they meet. */
+/** Generators of commands over so few keys, leases and revisions that the commands collide. */
 final class CommandGenerators {
     /** All keys that are ever written. One is another's prefix, one its direct successor. */
     static final List<Bytes> KEYS =

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What is remembered of commits, and what happens to one whose outcome was forgotten. */
+/** Checks which commit outcomes are retained, and the handling of a commit whose outcome has been discarded. */
 class CommitOutcomeTableTest {
     private static final Bytes KEY = Bytes.of("a");
     private static final long LIFE_MILLIS = Limits.OUTCOME_LIFE.toMillis();

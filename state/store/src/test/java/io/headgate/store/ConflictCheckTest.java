@@ -15,7 +15,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Both ways to find a conflict, walking what ranges hold and walking what was changed, give the one right answer. */
+/**
+ * Checks that both conflict detection strategies, scanning the keys in the ranges and scanning the changes, return the
+ * same correct result.
+ */
 class ConflictCheckTest {
     private static final IsolationLevel LEVEL = IsolationLevel.SERIALIZABLE;
 

@@ -12,9 +12,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every schedule of three transactions that read and write any of two keys: 816 triples of programs, in each of the 90
- * orders of their begins and commits. What the store lets commit is held against a search for a serial order and
- * against the checker of histories.
+ * Runs every schedule of three transactions that read and write any of two keys: 816 triples of programs, in each of
+ * the 90 orders of their begins and commits. The transactions that the store commits are verified by a search for a
+ * serial order and by the history checker.
  */
 class EverySmallScheduleTest {
     private static final List<Bytes> KEYS = List.of(Bytes.of("x"), Bytes.of("y"));

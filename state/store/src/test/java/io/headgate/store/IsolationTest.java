@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What each level admits and what it does not, one classic schedule at a time. */
+/** Checks what each isolation level allows and prevents, one classic schedule at a time. */
 class IsolationTest {
     private static final Bytes X = Bytes.of("x");
     private static final Bytes Y = Bytes.of("y");

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /**
- * Readers and watchers while one thread applies, compacts and tidies. Each transaction writes one number to all of some
- * keys, so that a reader who sees two numbers has seen half a revision.
+ * Runs readers and watchers while one thread applies, compacts and cleans up. Each transaction writes the same number
+ * to every key of a set, so a reader that sees two numbers has seen a partial revision.
  */
 class KeyspaceConcurrencyTest {
     private static final int KEYS = 80;

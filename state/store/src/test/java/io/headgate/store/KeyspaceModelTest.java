@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The store beside {@link StoreModel}, under any commands. */
+/** Compares the store with {@link StoreModel} under arbitrary commands. */
 class KeyspaceModelTest {
     private static final int STEPS = 25;
 

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** Ranges over more keys than a leaf of the tree has; few keys are in {@link KeyspaceModelTest}. */
+/** Tests ranges over more keys than one tree leaf holds. {@link KeyspaceModelTest} covers ranges over few keys. */
 class RangeReaderTest {
     private static final long NEWEST = 30;
 

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** What a state's bytes are; that a rebuilt store goes on as before is in {@link KeyspaceModelTest}. */
+/**
+ * Checks the binary format of a state. {@link KeyspaceModelTest} checks that a restored store behaves like the
+ * original.
+ */
 class StateCodecTest {
     @Test
     void aStateOfVersion1CanStillBeRead() throws IOException {

@@ -3,7 +3,7 @@ package io.headgate.store;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Writing states out and reading them in. */
+/** Helpers that serialize and deserialize states. */
 final class States {
     private States() {}
 

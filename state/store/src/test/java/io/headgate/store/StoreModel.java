@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store does, slow and obvious: a whole map for every revision, every event that ever was, and ranges as the
- * keys of {@link CommandGenerators#KEYS} that are in them.
+ * A slow, simple reference model of the store. It keeps a full map for every revision and every past event, and
+ * represents ranges as the keys of {@link CommandGenerators#KEYS} that they contain.
  */
 final class StoreModel {
     private final List<Map<Bytes, KeyValue>> states = new ArrayList<>(List.of(new TreeMap<>(), new TreeMap<>()));

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /**
- * One thread writes a key the moment the other has seen the write before, while that one looks for more and goes to
- * sleep: in nearly every round the write falls beside the arming of the watch.
+ * Races writes against the arming of a watch. One thread writes a key as soon as the other has seen the previous write,
+ * while that thread polls for more and goes to sleep, so the two coincide in nearly every round.
  */
 class WatchConcurrencyTest {
     private static final Bytes KEY = Bytes.of("key");

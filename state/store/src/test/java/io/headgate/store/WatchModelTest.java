@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Watches beside every event that ever was. */
+/** Compares watches with a model that keeps every past event. */
 class WatchModelTest {
 
     /** A watch, what it still has to give, and how often it was told to look. */

@@ -21,7 +21,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What the properties of this module draw: small, so that things collide, and with the ends of every range. */
+/**
+ * Generators for this module's property tests. Values are small, so that they collide, and include the bounds of every
+ * range.
+ */
 final class BalanceGenerators {
 
     private BalanceGenerators() {}

@@ -30,7 +30,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** Any sequence of operations on a {@link Balancer} has the results that {@link ModelPool} says. */
+/** Checks that any sequence of operations on a {@link Balancer} has the same results as on {@link ModelPool}. */
 class BalancerModelTest {
     private static final int MAX_ENDPOINTS = 6;
     private static final int STEPS = 100;

@@ -8,7 +8,7 @@ import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** What is wrong is refused with the value and what was expected. */
+/** Checks that invalid settings are rejected with the actual and the expected value. */
 class BalancerSettingsTest {
 
     @Test

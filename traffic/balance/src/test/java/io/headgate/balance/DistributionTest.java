@@ -19,7 +19,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every policy shares an idle pool by weight. */
+/** Checks that every policy distributes requests over an idle pool by weight. */
 class DistributionTest {
     private static final long SEED = 0x5EED_0001;
     private static final int PICKS = 100_000;

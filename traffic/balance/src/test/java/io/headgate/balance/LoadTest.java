@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Policies that look at load and latency. */
+/** Tests the policies that take load and latency into account. */
 class LoadTest {
     private static final long SEED = 0x5EED_0002;
 

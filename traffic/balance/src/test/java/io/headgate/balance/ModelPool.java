@@ -10,7 +10,9 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link Balancer} promises, said slowly: no arrays, nothing kept that can be derived. Times start at 0. */
+/**
+ * A slow reference model of {@link Balancer}, with no arrays and no stored state that can be derived. Times start at 0.
+ */
 final class ModelPool {
     static final class Endpoint {
         EndpointSpec spec;

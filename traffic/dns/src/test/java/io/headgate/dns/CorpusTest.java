@@ -33,7 +33,9 @@ import org.xbill.DNS.Message;
 import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Section;
 
-/** Messages, well-formed and not, with what must become of them; {@code messages.txt} tells the form. */
+/**
+ * Checks well-formed and malformed messages against their expected outcomes. {@code messages.txt} documents the format.
+ */
 @Tag("system-dns")
 class CorpusTest {
     private static final List<Vector> VECTORS = read();

@@ -22,9 +22,10 @@ import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
 
 /**
- * Any octets: {@link DnsResponder} never throws, writes nothing beside, and answers with what another implementation
- * reads to its end. Runs the inputs under {@code src/test/resources/io/headgate/dns/ResponderFuzzTestInputs}; for a
- * search of five minutes: {@code JAZZER_FUZZ=1 ./mvnw -pl traffic/dns test -Dtest=DnsResponderFuzzTest}.
+ * Checks that, for arbitrary octets, {@link DnsResponder} never throws, never writes out of bounds, and sends only
+ * responses that another implementation parses completely. Runs the inputs under {@code
+ * src/test/resources/io/headgate/dns/DnsResponderFuzzTestInputs}. To fuzz for five minutes: {@code JAZZER_FUZZ=1 ./mvnw
+ * -pl traffic/dns test -Dtest=DnsResponderFuzzTest}.
  */
 class DnsResponderFuzzTest {
     private static final Zone ZONE = Zone.of(

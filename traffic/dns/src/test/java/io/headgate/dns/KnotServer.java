@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Type;
 
-/** Another authoritative server, which serves zones on loopback. */
+/** A Knot authoritative DNS server that serves zones on loopback. */
 final class KnotServer implements AutoCloseable {
     /** Long enough for a slow machine; nothing waits that long when all is well. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);

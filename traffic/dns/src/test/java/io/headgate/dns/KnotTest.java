@@ -33,7 +33,8 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * Zone files that are drawn are served by Knot and by us; every question of interest gets the same answer from both.
+ * Serves generated zone files from both Knot and Headgate, and checks that every relevant query gets the same response
+ * from both.
  */
 @Tag("system-dns")
 public class KnotTest {

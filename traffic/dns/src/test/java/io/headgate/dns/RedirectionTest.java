@@ -21,7 +21,7 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** DNAME records and zone cuts, where {@link KnotTest} has nothing to compare with. */
+/** Tests DNAME records and zone cuts in the cases that {@link KnotTest} cannot compare with Knot. */
 class RedirectionTest {
     private static Zone withHost(String host, String... lines) {
         var site = new SteeredHost(

@@ -24,7 +24,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.TextParseException;
 
-/** A responder under test, asked and read by another implementation of the protocol. */
+/** A responder under test. dnsjava encodes its queries and decodes its responses. */
 public final class ResponderFixture {
     static final OctetString SECRET = OctetString.of(new byte[16]);
 

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Nodes of different versions talk to one another while they are upgraded one by one. */
+/** Checks that nodes of different versions can exchange messages during a rolling upgrade. */
 class GossipCodecTest {
     private static final long STARTED = 1_766_000_000_000L;
 

@@ -32,8 +32,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Nodes that gossip under every fault of a network, and that start anew, while somebody plays again what they have
- * sent.
+ * Simulates gossiping nodes under every kind of network fault, with restarts and with replays of their earlier
+ * messages.
  */
 class GossipSimulationTest {
     private static final int SUBJECTS = 4;

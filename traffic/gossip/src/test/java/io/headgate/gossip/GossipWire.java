@@ -1,6 +1,6 @@
 package io.headgate.gossip;
 
-/** What passes in a simulated cluster. */
+/** A message in a simulated cluster. */
 sealed interface GossipWire {
     /** Between nodes. */
     record Gossiped(Message message) implements GossipWire {}

@@ -7,9 +7,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Any octets, cut anywhere: {@link ChunkedScanner} never throws, gives one result, and always moves on. Runs the inputs
- * under {@code src/test/resources/io/headgate/http/ChunkedScannerFuzzTestInputs}; for a search of five minutes: {@code
- * JAZZER_FUZZ=1 ./mvnw -pl traffic/http test -Dtest=ChunkedScannerFuzzTest}.
+ * Checks that, for arbitrary bytes split at any point, {@link ChunkedScanner} never throws, returns the same result,
+ * and always makes progress. Runs the inputs under {@code
+ * src/test/resources/io/headgate/http/ChunkedScannerFuzzTestInputs}. To fuzz for five minutes: {@code JAZZER_FUZZ=1
+ * ./mvnw -pl traffic/http test -Dtest=ChunkedScannerFuzzTest}.
  */
 class ChunkedScannerFuzzTest {
     @FuzzTest(maxDuration = "5m")

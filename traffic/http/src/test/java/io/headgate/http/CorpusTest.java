@@ -10,7 +10,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Heads and chunks with what must become of them, however they are cut. */
+/** Checks message heads and chunks against their expected outcomes, however the input is split. */
 class CorpusTest {
     private static final List<Vectors.Vector> REQUESTS =
             Vectors.read("requests.txt", "GET / HTTP/1.1\\r\\nHost: a\\r\\n", "\\r\\n\\r\\n");

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
 
-/** Says in words what the parsers made of octets that arrived in pieces; two equal texts mean two equal results. */
+/** Describes as text the parsers' results for bytes that arrived in pieces. Equal texts mean equal results. */
 final class Descriptions {
     private Descriptions() {}
 

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Any octets, as two blocks of one connection: {@link HpackDecoder} never throws, its table adds up, it keeps its
- * offsets in bounds, and it accepts nothing that Netty's decoder would refuse or read otherwise.
+ * Decodes arbitrary bytes as two header blocks of one connection, and checks that {@link HpackDecoder} never throws,
+ * keeps its table size consistent and its offsets in bounds, and accepts nothing that Netty's decoder would reject or
+ * decode differently.
  */
 class HpackDecoderFuzzTest {
     @FuzzTest(maxDuration = "5m")

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Blocks as RFC 7541 shows them, as Netty's encoder writes them, and as nobody may write them. */
+/** Decodes the example blocks of RFC 7541, blocks from Netty's encoder, and malformed blocks. */
 class HpackDecoderTest {
     private final HpackDecoder decoder = new HpackDecoder(HpackDecoder.DEFAULT_TABLE_BYTES);
 

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
-/** What {@link HpackEncoder} writes, Netty's decoder reads. */
+/** Checks that Netty's decoder reads the output of {@link HpackEncoder}. */
 class HpackEncoderTest {
     private final byte[] out = new byte[1 << 16];
     private int at;

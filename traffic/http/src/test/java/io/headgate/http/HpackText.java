@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Header lists as text, {@code name: value} a line, for our codec and for Netty's, which judges it. */
+/**
+ * Header lists as text, one {@code name: value} per line, for Headgate's codec and for Netty's, which is the oracle.
+ */
 final class HpackText {
     private HpackText() {}
 

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What an HTTP/1 reader must find in a request that {@link Http2HeadTranslator} calls good: the fields given, and none
- * beside.
+ * A model of the headers that an HTTP/1 parser must find in a request that {@link Http2HeadTranslator} accepts: exactly
+ * those given.
  */
 final class Http2HeadModel {
     private Http2HeadModel() {}

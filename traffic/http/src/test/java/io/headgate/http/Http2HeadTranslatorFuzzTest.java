@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Any fields at all, as a request, a response and a trailer section: {@link Http2HeadTranslator} never throws, and what
- * it calls good is read as the same fields by HTTP/1's reader, or refused by it. Fields are separated by 0x1e, name and
- * value by the first colon with a blank behind.
+ * Passes arbitrary headers as a request, a response and a trailer section, and checks that {@link Http2HeadTranslator}
+ * never throws and that the HTTP/1 parser either reads its accepted output as the same headers or rejects it. Headers
+ * are separated by 0x1e, and name and value by the first colon that is followed by a space.
  */
 class Http2HeadTranslatorFuzzTest {
     @FuzzTest(maxDuration = "5m")

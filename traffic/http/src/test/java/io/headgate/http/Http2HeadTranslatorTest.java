@@ -16,7 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Fields are written here as {@code name: value}, several separated by {@code |}; control octets by their Java escapes.
+ * Tests the translation of HTTP/2 headers. Headers are written here as {@code name: value} and separated by {@code |};
+ * control bytes are written as Java escapes.
  */
 class Http2HeadTranslatorTest {
     private static final String GET = ":method: GET|:scheme: https|:path: /|:authority: a.example";

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the properties of this module draw. Alphabets are so small that names, paths and values meet, and hold what
- * parsers stumble over. A character of a drawn text is one octet.
+ * Generators for this module's property tests. The alphabets are so small that names, paths and values collide, and
+ * they include characters that are edge cases for parsers. Each character of a generated string is one byte.
  */
 final class HttpGenerators {
     private static final String TOKEN = "azAZ09!#$%&'*+-.^_`|~";

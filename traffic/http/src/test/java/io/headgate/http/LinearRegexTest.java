@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The judge is {@link Pattern}, whose patterns these are. */
+/** Compares matching with {@link Pattern}, which defines the pattern syntax and serves as the oracle. */
 final class LinearRegexTest {
     private static final String[] ATOMS = {
         "a",

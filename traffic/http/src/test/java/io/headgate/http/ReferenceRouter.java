@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link RouteTable} promises, said as plainly as possible: all routes that match, sorted by precedence. */
+/** A minimal reference implementation of {@link RouteTable}: all matching routes, sorted by precedence. */
 final class ReferenceRouter {
     private static final Pattern ESCAPE = Pattern.compile("%([0-9a-fA-F]{2})");
 

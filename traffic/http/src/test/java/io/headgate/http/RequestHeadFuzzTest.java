@@ -6,9 +6,10 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.util.Arrays;
 
 /**
- * Any octets, cut anywhere: {@link RequestHead} never throws, gives one result, and keeps its offsets in bounds. Runs
- * the inputs under {@code src/test/resources/io/headgate/http/RequestHeadFuzzTestInputs}; for a search of five minutes:
- * {@code JAZZER_FUZZ=1 ./mvnw -pl traffic/http test -Dtest=RequestHeadFuzzTest}.
+ * Checks that, for arbitrary bytes split at any point, {@link RequestHead} never throws, returns the same result, and
+ * keeps its offsets in bounds. Runs the inputs under {@code
+ * src/test/resources/io/headgate/http/RequestHeadFuzzTestInputs}. To fuzz for five minutes: {@code JAZZER_FUZZ=1 ./mvnw
+ * -pl traffic/http test -Dtest=RequestHeadFuzzTest}.
  */
 class RequestHeadFuzzTest {
     @FuzzTest(maxDuration = "5m")

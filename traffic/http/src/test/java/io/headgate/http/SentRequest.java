@@ -2,7 +2,7 @@ package io.headgate.http;
 
 import java.util.List;
 
-/** A request as a client means it, and the one way it writes it. */
+/** A request as a client intends it, and its single serialized form. */
 record SentRequest(String method, String target, List<Field> fields) {
     /** A field line: the value has {@code before} and {@code after} around it, which mean nothing. */
     record Field(String name, String before, String value, String after) {

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.DynamicTest;
 
 /**
- * The vectors of one file under {@code src/test/resources/io/headgate/http}. A line is "expected | octets"; the escapes
- * are told at the top of requests.txt.
+ * The test vectors of one file under {@code src/test/resources/io/headgate/http}. Each line is "expected | bytes"; the
+ * escapes are documented at the top of requests.txt.
  */
 final class Vectors {
     private static final Pattern REPEAT = Pattern.compile("\\{((?:[^{}*\\\\]|\\\\.)+)\\*([0-9]+)}");

@@ -18,10 +18,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one decision costs, on one thread, hashing of the key included: {@code bench/limit}. The key stands in a buffer,
- * 16 octets long, as a request's does. Our time comes with the request, too, once for many of them, as an event loop
- * has it. Bucket4j is the library that most Java services take; Redis is asked over loopback, one request after the
- * other, as services that share a limit do.
+ * Measures the cost of one rate limit decision on one thread, including hashing the key: {@code bench/limit}. The key
+ * is 16 bytes in a buffer, as it is for a request. Headgate's limiter also gets the time with the request, read once
+ * for many requests, as on an event loop. The baselines are Bucket4j, the library that most Java services use, and
+ * Redis, queried sequentially over loopback, as services that share a limit do.
  *
  * <p>Nobody is refused, so that each decision changes a bucket. The subjects take turns of some milliseconds, and the
  * best turn of each counts: others on the machine can only make a turn longer. Processor time is counted where the

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 import org.junit.jupiter.api.Test;
 
-/** What pools serve that get more requests than they can take. */
+/** Checks which requests an overloaded pool serves. */
 class OverloadSimulationTest {
     private static final long MILLI = 1_000_000L;
     private static final PriorityPolicy ALL = new PriorityPolicy(0b1111, 0.05);

@@ -9,7 +9,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 
-/** A limit that a Redis on loopback keeps by a script: the generic cell rate algorithm, on its clock. */
+/** A rate limit that a Redis on loopback enforces with a script: the generic cell rate algorithm, on Redis's clock. */
 final class RedisLimit implements AutoCloseable {
     /** A microsecond for each request, and 1000 seconds' worth at once. */
     private static final String SCRIPT = """

@@ -9,10 +9,10 @@ import java.util.Queue;
 import java.util.SplittableRandom;
 
 /**
- * A pool behind a {@link ConcurrencyLimit}, and the clients of both, second by second. The pool works on so many
- * requests at a time and has the others wait in the order in which they came. Clients come by chance, give up after a
- * second, and do not come back; the pool works on what they have asked for all the same, which is why an overloaded
- * pool without a limit serves nobody.
+ * Simulates a pool behind a {@link ConcurrencyLimit}, and its clients, second by second. The pool processes a set
+ * number of requests concurrently and queues the rest in FIFO order. Clients arrive at random, time out after one
+ * second and do not retry. The pool still processes their requests, which is why an overloaded pool without a limit
+ * serves no client in time.
  */
 final class SimulatedPool {
     private static final long SECOND_NANOS = 1_000_000_000L;

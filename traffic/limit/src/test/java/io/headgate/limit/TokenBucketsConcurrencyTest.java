@@ -11,7 +11,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Threads that use the same keys of a table that is too small for them. */
+/** Tests threads that use the same keys in a table that is too small for them. */
 class TokenBucketsConcurrencyTest {
     private static final int THREADS = 4;
     private static final int KEYS = 200;

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Real packets through a real kernel: a client, a balancer and three endpoints, each in a network namespace. Needs
- * root: who may not make namespaces skips the tests.
+ * Sends real packets through a real kernel: a client, a balancer and three endpoints, each in a network namespace.
+ * Needs root; the tests are skipped if the process may not create namespaces.
  */
 @Tag("system-kernel")
 final class KernelTrafficTest {

@@ -15,7 +15,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/** Listeners as tests want them. */
+/** Builds listeners for tests. */
 final class Listeners {
     private static final ClientKey BY_ADDRESS = new ClientKey.Network(32, 128);
 

@@ -12,8 +12,8 @@ import java.net.ServerSocket;
 import java.net.Socket;
 
 /**
- * An endpoint that answers each line, and each datagram, with its own name and the client's address, a space between
- * them; a number is answered with so many octets first.
+ * An endpoint that responds to each line and each datagram with its own name and the client's address, separated by a
+ * space. If the request is a number, it first sends that many bytes.
  */
 final class NamedServer implements AutoCloseable {
     private final String name;

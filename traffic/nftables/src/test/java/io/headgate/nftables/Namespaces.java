@@ -18,7 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Machines for tests: network namespaces on one link, apart from the machine that the test runs on.
+ * Test machines: network namespaces on one link, isolated from the host that runs the test.
  *
  * <pre>
  *   hgk123-client    hgk123-balancer    hgk123-east-1  ...

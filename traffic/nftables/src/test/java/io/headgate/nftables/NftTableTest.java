@@ -23,7 +23,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Changes from one table to another, carried out by a model that minds references as the kernel does. */
+/** Checks changes from one table to another by applying them to a model that enforces references as the kernel does. */
 final class NftTableTest {
     private static final String WHERE = "inet t";
 

@@ -25,9 +25,9 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * What living connections of direct listeners go through when balancers and endpoints change at the same time. The
- * slots are the real ones; the router, the balancers' tables of flows and the connections are simulated. Everything is
- * drawn from one seed.
+ * Simulates the effect on established connections of direct listeners when balancers and endpoints change at the same
+ * time. The slots are the real implementation; the router, the balancers' flow tables and the connections are
+ * simulated. Everything is generated from one seed.
  *
  * <p>A router spreads connections over balancers by a hash. Each balancer sends a packet where its flow table says, if
  * it has one and the endpoint there is alive, and otherwise where the slots say. A connection is misrouted if its next

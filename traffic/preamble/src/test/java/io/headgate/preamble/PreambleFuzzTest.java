@@ -6,9 +6,9 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.util.Arrays;
 
 /**
- * Any octets, cut anywhere: both readers answer, ask for no more than their limits, and what they said of the whole
- * they do not take back when more comes. Runs the inputs under {@code src/test/resources}; for a search of five
- * minutes: {@code JAZZER_FUZZ=1 ./mvnw -pl traffic/preamble test -Dtest=PreambleFuzzTest}.
+ * Checks that, for arbitrary bytes split at any point, both readers return a result, request no more bytes than their
+ * limits, and do not change a final result when more bytes arrive. Runs the inputs under {@code src/test/resources}. To
+ * fuzz for five minutes: {@code JAZZER_FUZZ=1 ./mvnw -pl traffic/preamble test -Dtest=PreambleFuzzTest}.
  */
 class PreambleFuzzTest {
     @FuzzTest(maxDuration = "5m")

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Not one idempotent request fails while endpoints come and go. */
+/** Checks that no idempotent request fails while endpoints are killed, restarted, added and removed. */
 @Tag("system-proxy")
 class FailoverUnderLoadTest {
     private static final int CLIENTS = 64;

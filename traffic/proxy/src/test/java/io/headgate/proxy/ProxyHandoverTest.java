@@ -36,7 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A proxy goes on where another one has been. Both are in this process; sockets pass as from one process to another.
+ * Checks that a proxy takes over from another one. Both run in this process; sockets are passed as they are between
+ * processes.
  */
 class ProxyHandoverTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);

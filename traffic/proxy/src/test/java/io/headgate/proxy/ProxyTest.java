@@ -48,7 +48,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The data plane with real sockets: clients and endpoints are the JDK's. */
+/** Tests the data plane over real sockets, with the JDK's clients and servers. */
 class ProxyTest {
     private static final BalancerConfig BALANCER = new BalancerConfig(
             new BalancingPolicy.RoundRobin(),

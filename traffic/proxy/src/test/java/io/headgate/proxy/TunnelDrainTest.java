@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tunnels have a drain of their own, at whose end WebSockets get a Close frame. */
+/** Checks that tunnels have their own drain period, at the end of which WebSockets receive a Close frame. */
 class TunnelDrainTest {
     private static final Duration LONG = Duration.ofSeconds(20);
     private static final String GOING_AWAY = "\u0088\u0002\u0003\u00e9";

@@ -12,8 +12,8 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /**
- * A day of clients all over the world, one of whose six sites is lost at its busiest hour, and several ways to send
- * them somewhere. {@code traffic/dns/day} prints the table.
+ * Simulates a day of clients around the world under several steering strategies, with one of six sites lost at its
+ * busiest hour. {@code traffic/dns/day} prints the table.
  *
  * <p>Networks are busy in their own evening. The way to a site is as long as the distance, plus the last mile, plus
  * what the client's provider adds: every seventh has a detour of 40 to 160 ms to a site. Maps are made every ten

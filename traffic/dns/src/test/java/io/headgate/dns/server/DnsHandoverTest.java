@@ -19,7 +19,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server goes on where another one has been. Sockets pass as from one process to another. */
+/** Checks that a server takes over from another one. Sockets are passed as they are between processes. */
 class DnsHandoverTest {
     private static final int A = 1;
 

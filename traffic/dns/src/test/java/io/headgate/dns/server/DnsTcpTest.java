@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** DNS over TCP (RFC 7766) with clients as they should be, and with others. */
+/** Tests DNS over TCP (RFC 7766) with well-behaved and misbehaving clients. */
 class DnsTcpTest {
     private static final Duration SHORT = Duration.ofMillis(200);
     private static final Duration LONG = Duration.ofMinutes(10);

@@ -25,7 +25,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Message;
 
-/** A server on 127.0.0.1 and a port that was free, and sockets to ask it with. */
+/** A server on a free port of 127.0.0.1, and sockets for querying it. */
 final class RunningDnsServer implements AutoCloseable {
     /** Long enough for a slow machine; nothing waits that long when all is well. */
     static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -7,7 +7,7 @@ import static io.headgate.property.Generators.sampledFrom;
 import io.headgate.property.TestCase;
 import java.util.List;
 
-/** Records as people write them into zone files: in many ways that mean the same. Confined to one test case. */
+/** Writes records in the many equivalent notations that hand-written zone files use. Confined to one test case. */
 public final class ZoneFileVariants {
     private static final List<String> ORIGINS =
             List.of(TestZones.APEX, "a." + TestZones.APEX, "C.a." + TestZones.APEX, "test.", ".");

@@ -19,8 +19,8 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /**
- * Answers as RFC 1034, section 4.3.2 and RFC 4592 say, slowly: it looks through all records for everything. It reads
- * its records with another implementation than ours.
+ * A slow reference implementation of RFC 1034, section 4.3.2 and RFC 4592 that scans all records for every lookup. It
+ * parses its records with dnsjava instead of Headgate's parser.
  */
 final class ReferenceResponder {
     private final Name apex = Name.fromConstantString(TestZones.APEX);

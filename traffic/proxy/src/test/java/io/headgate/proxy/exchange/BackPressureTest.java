@@ -16,7 +16,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Whoever is slow slows the other side down: what is on its way in the proxy is bounded, however large the body. */
+/**
+ * Checks backpressure: a slow peer slows down the other side, so the data buffered in the proxy is bounded for any body
+ * size.
+ */
 class BackPressureTest {
     /** {@code -Dheadgate.test.upload-mebibytes=4096} for a long run. */
     private static final int UPLOAD_MEBIBYTES = Integer.getInteger("headgate.test.upload-mebibytes", 256);

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** How long an endpoint may take. */
+/** Tests the timeouts that apply to endpoints. */
 class EndpointTimeoutTest {
     /** Tests wait for it to expire, but a connection and a response head have to fit into it on a busy machine. */
     private static final Duration SHORT = Duration.ofSeconds(2);

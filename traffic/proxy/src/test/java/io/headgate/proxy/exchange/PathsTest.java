@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What endpoints are asked for. */
+/** Checks the request paths that endpoints receive. */
 class PathsTest {
     @AutoClose
     private final RunningProxy proxy = new RunningProxy(1);

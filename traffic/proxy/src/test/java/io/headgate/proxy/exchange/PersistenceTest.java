@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The cookie that keeps a client with its endpoint. */
+/** Tests cookie-based session persistence (sticky sessions), which keeps a client on its endpoint. */
 class PersistenceTest {
     private static final byte[] SECRET = "a secret of at least 32 bytes, as it has to be".getBytes(US_ASCII);
     private static final List<CookieSecret> SECRETS = List.of(CookieSecret.lasting(SECRET));

@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One exchange after the other, with endpoints that take their time and fail as drawn. No clock runs. */
+/** Runs consecutive exchanges against endpoints with generated delays and failures. No real clock is used. */
 class RetryStateTest {
     private static final long MILLI = 1_000_000;
     private static final int MOST_BUDGET = 1_000;

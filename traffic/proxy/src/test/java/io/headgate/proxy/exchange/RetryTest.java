@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is tried again, and what never is. */
+/** Checks which requests are retried and which never are. */
 class RetryTest {
     private static final ScriptedEndpoint.Script RESETS_BEFORE_A_HEAD = (self, wire) -> {
         self.receive(wire);

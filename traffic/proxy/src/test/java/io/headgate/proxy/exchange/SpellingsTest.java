@@ -33,7 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whatever a route refuses, removes or sets: no spelling gets it past to a real endpoint. */
+/**
+ * Checks that no alternative spelling of a path or header that a route rejects, removes or sets bypasses the route and
+ * reaches a real endpoint.
+ */
 @Tag("system-proxy")
 class SpellingsTest {
     private static final String OURS = "ours";

@@ -19,7 +19,7 @@ import javax.net.ServerSocketFactory;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Requests take endpoints out of use, and a check that passes later brings them back. */
+/** Checks that failed requests eject endpoints, and that a later passing health check restores them. */
 class EjectionTest {
     /** Longer than any test. */
     private static final EjectionPolicy FOR_AN_HOUR = new EjectionPolicy(2, Duration.ofHours(1), 50);

@@ -17,7 +17,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 
-/** Against the messages as protobuf's own library writes and reads them. */
+/** Compares the codec with the messages as the protobuf library encodes and decodes them. */
 class GrpcHealthCodecTest {
     @HegelTest
     void anAnswerIsUnderstoodWhateverElseItSays(TestCase tc) {

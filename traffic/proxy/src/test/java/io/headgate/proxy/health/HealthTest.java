@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Active checks take endpoints out of use and back. */
+/** Checks that active health checks remove endpoints from service and restore them. */
 class HealthTest {
     private static final HealthPolicy QUICK =
             new HealthPolicy(Duration.ofMillis(100), Duration.ofMillis(1000), 2, 2, /* jitterPercent= */ 0);

@@ -21,7 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Clients of layer 4 are not turned away either, only because a check fails. */
+/** Checks that layer 4 clients, like HTTP clients, are not rejected merely because a health check fails. */
 class Layer4HealthTest {
     private static final HealthPolicy QUICK =
             new HealthPolicy(Duration.ofMillis(100), Duration.ofSeconds(1), 1, 1, /* jitterPercent= */ 0);

@@ -8,7 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import org.junit.jupiter.api.Test;
 
-/** What a health check without a host of its own says in Host and {@code :authority}. */
+/** Checks the Host and {@code :authority} values of a health check that has no configured host. */
 class ProbeAuthorityTest {
     private static String authority(InetAddress address) {
         return ConnectionProbe.authority(new InetSocketAddress(address, 9000));

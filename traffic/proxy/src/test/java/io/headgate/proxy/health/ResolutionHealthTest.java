@@ -48,7 +48,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An endpoint with a name is one endpoint wherever the name leads. */
+/** Checks that an endpoint with a host name remains one endpoint, whichever addresses the name resolves to. */
 class ResolutionHealthTest {
     private static final String API = "api.test";
 

@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** How much and how long a stranger may ask. */
+/** Tests the size limits, connection limits and timeouts that apply to untrusted clients. */
 class ClientLimitsTest {
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
     private static final Duration LONG = Duration.ofMinutes(1);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Uploads that are answered before they are complete, by clients that read only when they have written everything. */
+/** Tests responses that are sent before the upload is complete, to clients that read only after writing everything. */
 class EarlyResponseTest {
     private static final TestCertificate LOCAL = TestCertificate.of("localhost", "127.0.0.1");
     private static final Duration LONG = Duration.ofMinutes(1);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Where messages begin and end, on both sides of the proxy. */
+/** Tests message framing on both sides of the proxy. */
 class FramingTest {
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
 

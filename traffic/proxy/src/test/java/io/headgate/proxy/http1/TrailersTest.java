@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Fields behind a body, over HTTP/1.1. */
+/** Tests trailers over HTTP/1.1. */
 class TrailersTest {
     private static final String CHUNKED = "transfer-encoding: chunked\r\n\r\n";
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A client can tell a response of unknown length that was cut from one that ended. */
+/** Checks that a client can distinguish a truncated response of unknown length from a complete one. */
 class TruncatedResponseTest {
     private static final TestCertificate LOCAL = TestCertificate.of("localhost", "127.0.0.1");
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What follows a 101: bytes both ways, each direction with its own end. */
+/** Tests the tunnel after a 101 response: bytes flow both ways, and each direction closes independently. */
 class TunnelTest {
     private static final String UPGRADE = "GET /chat HTTP/1.1\r\nHost: a\r\n"
             + "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: k\r\n\r\n";

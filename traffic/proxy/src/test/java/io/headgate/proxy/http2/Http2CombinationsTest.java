@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** HTTP/1.1 and HTTP/2 on either side: the same endpoints' answers, whatever is spoken. */
+/** Checks that the same endpoint responses arrive with every combination of HTTP/1.1 and HTTP/2 on the two sides. */
 class Http2CombinationsTest {
     private final Http2Endpoint http2 = Http2Endpoint.clearText();
     private final NettyHttp1Endpoint http1 = new NettyHttp1Endpoint();

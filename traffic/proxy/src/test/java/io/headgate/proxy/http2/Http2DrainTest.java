@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** How a client's connection ends: asked to, idle, or too slow. */
+/** Checks how a client connection is closed when it is drained, idle or too slow. */
 class Http2DrainTest {
     /** Tests wait for it to expire, but a first exchange has to fit into it on a busy machine. */
     private static final Duration SHORT = Duration.ofMillis(1_500);

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What endpoints that speak HTTP/2 may do to us, and what their clients see of it. */
+/** Tests the possible behaviours of HTTP/2 endpoints towards the proxy, and their effect on clients. */
 class Http2EndpointTest {
     private final Http2ProxyFixture gate = new Http2ProxyFixture();
     private final List<Http2ScriptedEndpoint> endpoints = new ArrayList<>();

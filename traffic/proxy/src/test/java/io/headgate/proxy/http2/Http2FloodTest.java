@@ -15,7 +15,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Work for nothing (RFC 9113, section 10.5): who asks for it is sent away, and who uses the connection is not. */
+/**
+ * Tests flood protection (RFC 9113, section 10.5): a client that causes useless work is disconnected, and a client that
+ * uses the connection normally is not.
+ */
 class Http2FloodTest {
     private static final int FLOOD_FRAMES = 20_000;
 

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Windows: nobody gets more than it has room for, and who is slow holds up nobody else (RFC 9113, section 5.2). */
+/**
+ * Tests flow control (RFC 9113, section 5.2): no receiver gets more than its window allows, and a slow receiver does
+ * not block others.
+ */
 class Http2FlowControlTest {
     private static final int MEBIBYTE = 1 << 20;
 

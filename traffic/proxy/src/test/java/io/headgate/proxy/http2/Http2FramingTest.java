@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a client may do with frames and what it may not (RFC 9113), frame by frame. */
+/** Checks, frame by frame, the handling of valid and invalid client frames (RFC 9113). */
 class Http2FramingTest {
     private final Http2Endpoint endpoint = Http2Endpoint.clearText();
     private final Http2ProxyFixture gate = new Http2ProxyFixture();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The JDK's client over TLS, which agrees on HTTP/2 by ALPN, in front of either kind of endpoint. */
+/** Tests the JDK's client, which negotiates HTTP/2 over TLS by ALPN, with HTTP/1.1 and HTTP/2 endpoints. */
 class Http2JdkClientTest {
     private final Http2Endpoint http2 = Http2Endpoint.clearText();
     private final NettyHttp1Endpoint http1 = new NettyHttp1Endpoint();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Connections to endpoints that have gone silent: dropped on the way, or busy. */
+/** Tests endpoint connections that have gone silent, because the network dropped them or the endpoint is busy. */
 @Tag("system-proxy")
 class Http2LostConnectionTest {
     /** Longer than it takes to give a connection up, and shorter than a response may take. */

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The real curl, which takes even RST_STREAM(NO_ERROR) for a failure if it comes while it sends. */
+/**
+ * Tests a rejected upload with the real curl, which treats even RST_STREAM(NO_ERROR) as a failure if it arrives while
+ * curl is sending.
+ */
 @Tag("system-proxy")
 class Http2RefusedUploadTest {
     private static final int UPLOAD_BYTES = 16 << 20;

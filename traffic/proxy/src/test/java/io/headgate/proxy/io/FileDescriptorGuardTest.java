@@ -31,7 +31,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** This process really runs out of descriptors. */
+/** Tests file descriptor exhaustion by really exhausting the descriptors of this process. */
 class FileDescriptorGuardTest {
     /** Of the process, until it is closed. */
     private static final class Limit implements AutoCloseable {

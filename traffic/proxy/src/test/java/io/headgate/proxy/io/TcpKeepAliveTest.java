@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The kernel asks a silent endpoint within seconds, not after two hours. /proc/net/tcp says when it will. */
+/**
+ * Checks that the kernel sends a TCP keepalive probe to a silent endpoint within seconds, not after two hours. Reads
+ * the timer from /proc/net/tcp.
+ */
 class TcpKeepAliveTest {
     /** In the column of timers: one that asks whether the other side is there. */
     private static final String KEEP_ALIVE = "02:";

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** What the calls give, and which packets they cause, as the kernel counts them. */
+/** Checks the results of the system calls and the packets that they cause, as counted by the kernel. */
 @EnabledOnOs(OS.LINUX)
 class TcpSyscallsTest {
     // linux/tcp.h

@@ -36,7 +36,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What one client says arrives whole at one endpoint, and the other way round, however the two begin and end. */
+/**
+ * Checks that one client's bytes arrive intact at one endpoint, and vice versa, however the two sides open and close.
+ */
 class TcpRelayTest {
     @AutoClose
     private final RunningProxy proxy = new RunningProxy(1);

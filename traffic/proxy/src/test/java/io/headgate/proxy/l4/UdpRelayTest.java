@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The datagrams of one client go to one endpoint, and what it answers comes back from where the client had asked. */
+/**
+ * Checks that one client's datagrams go to one endpoint, and that replies come from the address that the client sent
+ * to.
+ */
 class UdpRelayTest {
     /** Tests wait for it to expire, but a first exchange has to fit into it on a busy machine. */
     private static final Duration SHORT = Duration.ofMillis(1_500);

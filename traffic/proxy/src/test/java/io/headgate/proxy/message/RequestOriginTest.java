@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Whom a request is taken to be from. */
+/** Checks how the originating client of a request is determined. */
 class RequestOriginTest {
     private static final String PEER = "10.0.0.1";
 

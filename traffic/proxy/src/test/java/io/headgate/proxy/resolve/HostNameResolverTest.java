@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Names as a real server gives them, by files as a system has them. */
+/** Resolves names against a real DNS server, configured by files in the system's format. */
 class HostNameResolverTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 

@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A name's addresses change only by answers, and it is looked up neither too often nor too rarely. */
+/**
+ * Checks that only DNS responses change a name's addresses, and that the name is resolved neither too often nor too
+ * rarely.
+ */
 class ResolvedAddressesTest {
     private static final Generator<Optional<Set<Integer>>> ANSWER =
             optional(sets(integers(1, 4)).maxSize(3));

@@ -9,7 +9,7 @@ import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 
-/** What the JDK's TLS client says first. */
+/** Captures the ClientHello messages of the JDK's TLS client. */
 public final class ClientHellos {
     private ClientHellos() {}
 

@@ -23,7 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A gRPC server with methods of text, and the health service. */
+/** A gRPC server with methods that exchange strings, and the health service. */
 public final class GrpcEndpoint {
     public static final Metadata.Key<String> DETAIL = Metadata.Key.of("x-detail", Metadata.ASCII_STRING_MARSHALLER);
     public static final Metadata.Key<byte[]> DETAIL_BIN =

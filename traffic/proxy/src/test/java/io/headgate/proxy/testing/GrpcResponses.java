@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** What comes back on one call. Filled by gRPC's threads, read by the test's. */
+/** The responses to one call. Written by gRPC's threads and read by the test's thread. */
 public final class GrpcResponses implements ClientResponseObserver<String, String> {
     private static final int PATIENCE_SECONDS = 20;
 

@@ -42,7 +42,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP/2 endpoint of Netty's, whose paths say what it does:
+ * A Netty HTTP/2 endpoint whose behaviour is selected by the request path:
  *
  * <ul>
  *   <li>{@code /echo}: the request's body and trailers come back as they arrive

@@ -25,8 +25,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A configuration with one tcp or udp listener {@code web} and pools for it, of which a test changes what it is about.
- * Not thread-safe; may be changed and built again.
+ * Builds a configuration with one tcp or udp listener {@code web} and its pools; a test overrides the settings that it
+ * needs. Not thread-safe; may be changed and built again.
  */
 public final class Layer4Snapshot {
     private record Member(InetSocketAddress address, boolean draining) {}

@@ -25,7 +25,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/** A name server on loopback, over UDP and TCP, whose answers are to be forgotten at once. Thread-safe. */
+/** A DNS server on loopback, over UDP and TCP, whose responses must not be cached. Thread-safe. */
 public final class LoopbackDnsServer implements AutoCloseable {
     /** What it does with all questions. */
     public enum Mood {

@@ -28,7 +28,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 
-/** An HTTP/1.1 endpoint of Netty's, with those paths of {@link Http2Endpoint} that both sides need. */
+/** A Netty HTTP/1.1 endpoint that serves the paths of {@link Http2Endpoint} that tests need for both protocols. */
 public final class NettyHttp1Endpoint implements AutoCloseable {
     private final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final Channel server = new ServerBootstrap()

@@ -13,8 +13,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * One end of a connection, as a test holds it: blocking, byte for byte, with just enough HTTP/1 to know where a message
- * ends. Bytes are Latin-1 text. Confined to one thread, except {@link #close}.
+ * The test's end of a connection: blocking and byte-exact, with just enough HTTP/1 parsing to find the end of a
+ * message. Bytes are Latin-1 text. Confined to one thread, except {@link #close}.
  */
 public final class RawHttp1Connection implements AutoCloseable {
     /** Far beyond anything a test waits for on purpose. */

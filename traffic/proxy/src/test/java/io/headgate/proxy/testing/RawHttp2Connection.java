@@ -21,8 +21,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One end of an HTTP/2 connection, frame by frame over a blocking socket: it sends what it is told, right or wrong,
- * answers nothing by itself, and keeps what it gets. Confined to one thread, but for {@link #send} beside one reader.
+ * One end of an HTTP/2 connection, frame by frame over a blocking socket. It sends any frame that the test specifies,
+ * valid or not, never responds automatically, and records the frames that it receives. Confined to one thread, except
+ * that {@link #send} may run concurrently with one reader.
  */
 public final class RawHttp2Connection implements AutoCloseable {
     private static final int PATIENCE_MILLIS = 10_000;

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.apache.tomcat.util.buf.EncodedSolidusHandling;
 
 /**
- * What people put behind a proxy. Each gives out the same files, as it reads paths, and at {@link #FIELDS} the fields
- * that it sees, as it reads names.
+ * Real servers that commonly run behind a proxy. Each serves the same files, using its own path parsing, and returns at
+ * {@link #FIELDS} the headers that it sees, using its own header name parsing.
  */
 public enum RealEndpoint {
     NGINX {

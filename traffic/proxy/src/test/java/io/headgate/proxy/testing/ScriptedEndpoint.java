@@ -19,8 +19,8 @@ import java.util.function.Function;
 import javax.net.ServerSocketFactory;
 
 /**
- * An endpoint that says on its sockets what a test tells it, and remembers what it was asked. Each connection has a
- * virtual thread of its own, which runs the script once; the connection is closed when the script returns.
+ * An endpoint that writes scripted bytes to its sockets and records the requests that it receives. Each connection has
+ * its own virtual thread, which runs the script once; the connection is closed when the script returns.
  */
 public final class ScriptedEndpoint implements AutoCloseable {
     /** What the endpoint does with one connection. An {@link IOException} or interrupt ends it like a return. */

@@ -20,7 +20,7 @@ import org.apache.catalina.connector.Connector;
 import org.apache.catalina.startup.Tomcat;
 import org.apache.tomcat.util.buf.EncodedSolidusHandling;
 
-/** Tomcat, with a servlet for each pattern that is kept back and one for all else. */
+/** An embedded Tomcat with one servlet for each restricted path pattern and one for all other paths. */
 final class ServletContainer implements RealEndpoint.Started {
     /** Held, since a logger that nobody holds forgets its level. */
     private static final Logger LOGGER = Logger.getLogger("org.apache");

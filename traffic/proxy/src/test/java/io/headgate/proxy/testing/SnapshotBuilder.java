@@ -35,8 +35,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A configuration with one listener {@code web}, one route for everything and one pool {@code pool}, of which a test
- * changes what it is about. Not thread-safe; may be changed and built again.
+ * Builds a configuration with one listener {@code web}, one catch-all route and one pool {@code pool}; a test overrides
+ * the settings that it needs. Not thread-safe; may be changed and built again.
  */
 public final class SnapshotBuilder {
     public static final String LISTENER = "web";

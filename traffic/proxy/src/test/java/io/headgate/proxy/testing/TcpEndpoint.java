@@ -9,7 +9,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A plain TCP server whose accepted connections a test takes and plays itself. */
+/** A plain TCP server that hands its accepted connections to the test, which drives them directly. */
 public final class TcpEndpoint implements AutoCloseable {
     private final ServerSocket server;
     private final BlockingQueue<Socket> accepted = new LinkedBlockingQueue<>();

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Locale;
 
-/** A client with one request under way at a time, whichever version of HTTP it speaks. Confined to one thread. */
+/** A client for either HTTP version, with at most one request in flight. Confined to one thread. */
 public interface TestClient extends AutoCloseable {
     enum Version {
         HTTP1,

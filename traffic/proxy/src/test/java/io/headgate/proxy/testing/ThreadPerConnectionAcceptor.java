@@ -5,7 +5,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.function.Consumer;
 
-/** Accepts every client of a server on a thread of its own, and nobody once it is closed. */
+/** Accepts all connections to a server socket on one dedicated thread, and accepts none once it is closed. */
 final class ThreadPerConnectionAcceptor implements AutoCloseable {
     private final ServerSocket server;
     private final Thread accepting;

@@ -8,7 +8,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/** Answers every datagram with its name and what it got; and how a test asks it. */
+/** A UDP server that replies to every datagram with its name and the received payload, and client helpers for tests. */
 public final class UdpEcho implements AutoCloseable {
     private final DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
 

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What a listener keeps when it is configured anew. */
+/** Checks which TLS state a listener keeps when it is reconfigured. */
 class ServerTlsTest {
     private static CertifiedKey shop;
     private static CertifiedKey blog;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** TLS on both sides. */
+/** Tests TLS on both sides of the proxy. */
 class TlsTest {
     private static final TestCertificate SHOP = TestCertificate.of("shop.example.com", "*.shop.example.com");
     private static final TestCertificate BLOG = TestCertificate.of("blog.example.com");

@@ -19,7 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Where TLS with an endpoint does not come about, people are told of the endpoint and the reason, without any health
+ * Checks that a failed TLS handshake with an endpoint is reported with the endpoint and the reason, without any health
  * check.
  */
 class TlsFailuresTest {

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Requests that no client has sent: a pool's connections serve whoever is an {@link UpstreamCallback}. */
+/** Tests requests that do not come from a client: a pool's connections serve any {@link UpstreamCallback}. */
 class UpstreamCallbackTest {
     private final Http2Endpoint http2 = Http2Endpoint.clearText();
     private final NettyHttp1Endpoint http1 = new NettyHttp1Endpoint();

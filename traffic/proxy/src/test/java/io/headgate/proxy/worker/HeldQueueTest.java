@@ -13,7 +13,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Guests come, bring content, leave and are let in as drawn. A list that is read from its start says who is due. */
+/**
+ * Runs generated sequences in which held requests arrive, buffer body bytes, leave and are admitted. The model is a
+ * list that is scanned from its start to find the next request due.
+ */
 class HeldQueueTest {
     private static final int STEPS = 60;
 
