@@ -21,13 +21,13 @@ public final class Http2ScriptedEndpoint implements AutoCloseable {
     }
 
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    private final ThreadPerConnectionAcceptor acceptor;
+    private final LoopbackAcceptor acceptor;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final BlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
 
     /** @param settings what it says of itself: pairs of identifier and value */
     public Http2ScriptedEndpoint(Script script, int... settings) throws IOException {
-        acceptor = new ThreadPerConnectionAcceptor(server, socket -> {
+        acceptor = new LoopbackAcceptor(server, socket -> {
             int connection = sockets.size();
             sockets.add(socket);
             Thread.ofVirtual().start(() -> serve(script, connection, socket, settings));

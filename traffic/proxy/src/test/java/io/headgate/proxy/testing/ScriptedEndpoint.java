@@ -30,7 +30,7 @@ public final class ScriptedEndpoint implements AutoCloseable {
     }
 
     private final ServerSocket server;
-    private final ThreadPerConnectionAcceptor acceptor;
+    private final LoopbackAcceptor acceptor;
     private final Script script;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final AtomicInteger accepted = new AtomicInteger();
@@ -48,7 +48,7 @@ public final class ScriptedEndpoint implements AutoCloseable {
     public ScriptedEndpoint(ServerSocketFactory sockets, int port, Script script) throws IOException {
         this.script = script;
         server = sockets.createServerSocket(port, 1024, InetAddress.getLoopbackAddress());
-        acceptor = new ThreadPerConnectionAcceptor(server, this::accept);
+        acceptor = new LoopbackAcceptor(server, this::accept);
     }
 
     /** Answers every request on kept-alive connections with 200 and that text. */

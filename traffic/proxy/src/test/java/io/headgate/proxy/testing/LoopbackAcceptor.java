@@ -6,12 +6,12 @@ import java.net.Socket;
 import java.util.function.Consumer;
 
 /** Accepts all connections to a server socket on one dedicated thread, and accepts none once it is closed. */
-final class ThreadPerConnectionAcceptor implements AutoCloseable {
+final class LoopbackAcceptor implements AutoCloseable {
     private final ServerSocket server;
     private final Thread accepting;
 
     /** @param client told of each connection, in order */
-    ThreadPerConnectionAcceptor(ServerSocket server, Consumer<Socket> client) {
+    LoopbackAcceptor(ServerSocket server, Consumer<Socket> client) {
         this.server = server;
         accepting = Thread.ofVirtual().name("acceptor").start(() -> {
             try {
