@@ -103,6 +103,7 @@ public final class NodeOutputTest {
     /** What is another one at each run, as JSON has it, and what stands there instead. */
     private static final List<UnaryOperator<String>> JSON_MASKS = List.of(
             mask("(\"(started|applied)\" : )\"[^\"]*\"", "$1\"2030-01-01T08:00:00Z\""),
+            mask("(?m)^(  \"version\" : )\"[^\"]*\"", "$1\"0.1.0\""),
             mask("(\"java\" : )\"[^\"]*\"", "$1\"25\""),
             mask("(\"uptimeSeconds\" : )\\d+", "$160"),
             mask("(\"\\w+Millis\" : )(?!0\\.0\\b)[0-9.E-]+", "$11.5"),
@@ -113,7 +114,7 @@ public final class NodeOutputTest {
     /** The same for metrics. How this machine collects garbage is its own affair. */
     private static final List<UnaryOperator<String>> METRIC_MASKS = List.of(
             mask("(?m)^jvm_gc_collection_seconds_.*\n", ""),
-            mask("java=\"[^\"]*\"", "java=\"25\""),
+            mask("java=\"[^\"]*\",version=\"[^\"]*\"", "java=\"25\",version=\"0.1.0\""),
             mask("(?m)^((jvm|process|headgate_store)_.*) \\S+$", "$1 #"),
             mask("(?m)^(headgate_config_applied_timestamp_seconds) .*$", "$1 #"),
             mask("(?m)^(headgate_endpoint_latency_seconds.*) (?!0\\.0$)\\S+$", "$1 #"),
