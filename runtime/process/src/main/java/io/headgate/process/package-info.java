@@ -7,8 +7,8 @@
  * periodic tasks. {@code GracefulShutdown} and {@code ShutdownWatchdog} end the process by its deadline even if that
  * work hangs.
  *
- * <p>For an upgrade without downtime, {@code HandoverRequestListener} accepts the request and {@code HandoverCoordinator} starts
- * the successor and executes the protocol of {@code io.headgate.handover}.
+ * <p>For an upgrade without downtime, {@code HandoverRequestListener} accepts the request and {@code
+ * HandoverCoordinator} starts the successor and executes the protocol of {@code io.headgate.handover}.
  *
  * <p>{@code EventWriter} prints the event log, and {@code LibraryLog} receives what libraries log through SLF4J.
  */
