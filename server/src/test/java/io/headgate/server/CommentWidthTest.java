@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Checks that comments fit in 120 columns, because the formatter enforces that width only for code. */
@@ -32,11 +31,9 @@ final class CommentWidthTest {
     }
 
     private static List<Path> sources() throws IOException {
-        try (Stream<Path> files = Files.walk(Path.of(".."))) {
-            return files.filter(file ->
-                            file.toString().contains("/src/") && file.toString().endsWith(".java"))
-                    .toList();
-        }
+        List<Path> sources = new ArrayList<>(Modules.sources("src/main/java"));
+        sources.addAll(Modules.sources("src/test/java"));
+        return sources;
     }
 
     /** Rows of tables, and examples with comments of their own, are wider. */
