@@ -71,11 +71,15 @@ class SteeringPolicyTest {
         return sites(asked.ask(HOST, Type.A));
     }
 
+    private static Message ask(ResponderFixture asked, ClientSubnetOption subnet) throws Exception {
+        return ResponderFixture.read(
+                asked.udp(ResponderFixture.question(HOST, Type.A, 1232, subnet).toWire()));
+    }
+
     private static List<String> sitesFor(ResponderFixture asked, String network, int prefix, int expectedScope)
             throws Exception {
         var option = new ClientSubnetOption(prefix, InetAddress.getByName(network));
-        Message answer = ResponderFixture.read(
-                asked.udp(ResponderFixture.question(HOST, Type.A, 1232, option).toWire()));
+        Message answer = ask(asked, option);
         var told = (ClientSubnetOption) answer.getOPT().getOptions(8).getFirst();
         assertThat(told.getAddress()).isEqualTo(option.getAddress());
         assertThat(told.getSourcePrefixLength()).isEqualTo(prefix);
@@ -160,7 +164,9 @@ class SteeringPolicyTest {
         for (long step = 0; step < 16; step++) {
             asked.random = step << 28;
             if (choice.shares().isEmpty()) {
-                assertThat(sites(asked)).isEmpty();
+                // During a gradual drain the answer depends on the subnet, so the resolver's own may still get a site.
+                assertThat(sites(ask(asked, new ClientSubnetOption(24, InetAddress.getByName(client)))))
+                        .isEmpty();
             } else {
                 answered.addAll(sitesFor(asked, client, 24, choice.network().length()));
             }
