@@ -36,8 +36,8 @@ final class PagesTest {
     }
 
     private static List<String> pages() throws IOException {
-        try (Stream<Path> found = Files.list(MadePackages.ROOT.resolve("docs"))) {
-            return found.map(page -> "docs/" + page.getFileName())
+        try (Stream<Path> found = Files.walk(MadePackages.ROOT.resolve("docs"))) {
+            return found.map(page -> MadePackages.ROOT.relativize(page).toString())
                     .filter(page -> page.endsWith(".md"))
                     .sorted()
                     .toList();
@@ -50,7 +50,7 @@ final class PagesTest {
         Counterparts.require("ip", "openssl", "dig", "curl");
         assumeTrue(Shell.run("unshare", "--mount", "--net", "true").exitCode() == 0, "no machine of its own");
         Path clone = MadePackages.get().clone;
-        List<String> pages = List.of("docs/configuration.md", "docs/dns.md");
+        List<String> pages = List.of("docs/reference/configuration/README.md", "docs/guides/dns.md");
         List<String> command = new ArrayList<>(List.of("docs/try"));
         command.addAll(pages);
 

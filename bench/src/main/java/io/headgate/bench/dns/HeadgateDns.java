@@ -67,7 +67,7 @@ record HeadgateDns(HeadgateBuild headgate) implements DnsSubject {
 
     /** The first release, which also has no rate limits, takes records only from its configuration file. */
     private boolean readsZoneFiles() {
-        return headgate.documents("limits.md");
+        return headgate.documents("examples/limits.yaml");
     }
 
     /** The host with its policy, and a pool that has an endpoint at each site. */

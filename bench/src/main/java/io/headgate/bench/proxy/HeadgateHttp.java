@@ -67,7 +67,7 @@ public record HeadgateHttp(HeadgateBuild headgate) implements ProxySubject {
 
     /** Another checkout may be an older one that rejects rate limits. */
     private boolean knowsLimits() {
-        return headgate.documents("limits.md");
+        return headgate.documents("examples/limits.yaml");
     }
 
     @Override

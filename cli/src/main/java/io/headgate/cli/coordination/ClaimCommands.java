@@ -33,7 +33,7 @@ abstract class ClaimCommands implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "FILE",
-            description = "Claims about a design; docs/coordination.md has the keys.")
+            description = "Claims about a design; docs/internals/coordination.md has the keys.")
     private Path file = Path.of("");
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "CLAIM", description = "Look at this one only.")

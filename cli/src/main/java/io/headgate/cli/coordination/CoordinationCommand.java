@@ -21,7 +21,7 @@ public final class CoordinationCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    /** The table; docs/nodes.md has it too, and a test compares them. */
+    /** The table; docs/guides/shared-configuration.md has it too, and a test compares them. */
     public static String table() {
         var table =
                 new TextTable(Column.text("OPERATION"), Column.text("NEEDS"), Column.text("BY"), Column.text("ALONE"));

@@ -163,7 +163,7 @@ class AcceptedCompilesTest {
 
     private static List<String> documentation() {
         try {
-            return Files.readAllLines(Path.of("../../docs/configuration.md"));
+            return Files.readAllLines(Path.of("../../docs/reference/configuration/README.md"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

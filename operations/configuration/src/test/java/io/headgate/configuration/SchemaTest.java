@@ -151,7 +151,7 @@ final class SchemaTest {
 
     @Test
     void theFullExampleOfTheDocumentationIsTheOneThatIsTested() throws IOException {
-        assertThat(Files.readString(Path.of("../../docs/configuration.md")))
+        assertThat(Files.readString(Path.of("../../docs/reference/configuration/README.md")))
                 .contains("```yaml\n" + TestConfigurations.full() + "```");
     }
 
@@ -314,7 +314,7 @@ final class SchemaTest {
         Pattern row = Pattern.compile("\\| `([^`]+)` \\| .* \\| (|`[^|]*`) \\| [^|]* \\|");
         Map<String, Map<String, String>> documented = new TreeMap<>();
         Map<String, String> current = new TreeMap<>();
-        for (String line : Files.readAllLines(Path.of("../../docs/configuration.md"))) {
+        for (String line : Files.readAllLines(Path.of("../../docs/reference/configuration/README.md"))) {
             if (line.startsWith("### ")) {
                 current = new TreeMap<>();
                 documented.put(line.substring(4), current);

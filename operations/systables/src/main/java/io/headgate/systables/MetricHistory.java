@@ -18,7 +18,7 @@ final class MetricHistory {
 
     /**
      * A node with more has ten thousand endpoints or routes; the numbers of the first ones in the order of
-     * docs/metrics.md are kept then.
+     * docs/reference/metrics.md are kept then.
      */
     static final int MOST_SERIES = 100_000;
 

@@ -108,7 +108,7 @@ public final class MetricHistoryRecorder implements AutoCloseable {
         List<SystemColumn> columns = new ArrayList<>(List.of(
                 new SystemColumn(
                         TIME, SqlType.TIMESTAMPTZ, "When it was so: whole ten seconds, the same on all nodes."),
-                new SystemColumn(METRIC, SqlType.TEXT, "The name, as docs/metrics.md lists them."),
+                new SystemColumn(METRIC, SqlType.TEXT, "The name, as docs/reference/metrics.md lists them."),
                 new SystemColumn(
                         "value", SqlType.DOUBLE, "Counters count from the start of the process, as in a scrape.")));
         List<String> sought = new ArrayList<>(List.of(TIME, METRIC));

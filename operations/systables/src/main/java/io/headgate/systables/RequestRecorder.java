@@ -92,7 +92,7 @@ public final class RequestRecorder {
                         new SystemColumn(
                                 "reason",
                                 SqlType.TEXT,
-                                "Why, as docs/access-log.md lists the reasons; status-503 and its like: an endpoint"
+                                "Why, as docs/reference/access-log.md lists the reasons; status-503 and its like: an endpoint"
                                         + " answered so."),
                         new SystemColumn("requests", SqlType.BIGINT, "How many.")),
                 _ -> refusedRows());

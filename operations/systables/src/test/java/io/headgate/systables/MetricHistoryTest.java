@@ -117,7 +117,7 @@ class MetricHistoryTest {
         assertThat(read(history).get(0L)).containsOnlyKeys(series(0), series(1));
     }
 
-    /** What docs/sql-tables.md says of memory: a node with fifty endpoints that all have something to do. */
+    /** What docs/reference/system-tables.md says of memory: a node with fifty endpoints that all have something to do. */
     @Test
     void aBusyNodesSixHoursFit() {
         var history = new MetricHistory();

@@ -49,7 +49,7 @@ public record MetricDescriptor(String name, Type type, String help, List<String>
         return name.substring(0, name.length() - type.suffix.length());
     }
 
-    /** The metric's row in the table of docs/metrics.md: name, type, labels, meaning. */
+    /** The metric's row in the table of docs/reference/metrics.md: name, type, labels, meaning. */
     public String documentRow() {
         return "| `" + name + "` | " + type.word() + " | "
                 + labels.stream().map(label -> "`" + label + "`").collect(Collectors.joining(", ")) + " | " + help

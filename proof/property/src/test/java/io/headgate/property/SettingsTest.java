@@ -140,7 +140,7 @@ class SettingsTest {
 
     @Test
     void theManualHasARowForEachAttributeOfTheAnnotation() throws IOException {
-        List<String> manual = Files.readAllLines(Path.of("../../docs/property.md"));
+        List<String> manual = Files.readAllLines(Path.of("../../docs/internals/property-testing.md"));
         for (Method attribute : HegelTest.class.getDeclaredMethods()) {
             assertThat(manual)
                     .filteredOn(row -> row.startsWith("| `" + attribute.getName() + "` |"))

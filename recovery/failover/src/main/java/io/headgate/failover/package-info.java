@@ -14,7 +14,7 @@
  *
  * <p>This package has the {@code DataStore} interface, the {@code DataStoreSpec} that describes how to reach a data
  * store, and what all implementations share: {@code FailoverLedger} and the classes that run external programs.
- * docs/drills-databases.md describes what operators have to prepare.
+ * docs/guides/drill-databases.md describes what operators have to prepare.
  *
  * <ul>
  *   <li>{@code stores}: the factory {@code DataStores}, and the implementations for Headgate's store, etcd and

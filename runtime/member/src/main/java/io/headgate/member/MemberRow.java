@@ -17,7 +17,7 @@ import io.headgate.telemetry.Histogram;
 import io.headgate.telemetry.MetricDescriptor;
 import io.headgate.telemetry.Relation;
 
-/** A snapshot of a store member's metrics, which docs/store.md lists. */
+/** A snapshot of a store member's metrics, which docs/operations/store.md lists. */
 public record MemberRow(
         StoreMember member, MemberStatus status, Keyspace keyspace, MemberCounters counters, EtcdServer server) {
 

@@ -36,9 +36,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Checks the output of a scrape, and compares it with docs/metrics.md. */
+/** Checks the output of a scrape, and compares it with docs/reference/metrics.md. */
 final class MetricsTest {
-    private static final Path DOCUMENT = Path.of("../docs/metrics.md");
+    private static final Path DOCUMENT = Path.of("../docs/reference/metrics.md");
     private static final String TABLE = "| metric | type | labels | meaning |\n|---|---|---|---|\n";
 
     private static final String TWO_POOLS = """
@@ -103,7 +103,7 @@ final class MetricsTest {
         }
     }
 
-    /** All that a node has, but for those of its store, which docs/store.md lists. */
+    /** All that a node has, but for those of its store, which docs/operations/store.md lists. */
     private static Stream<MetricDescriptor> metrics() {
         return Stream.concat(NodeStatus.RELATION.metrics().stream(), JvmRow.RELATION.metrics().stream());
     }

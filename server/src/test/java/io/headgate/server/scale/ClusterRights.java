@@ -26,7 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
- * Checks Kubernetes authentication and RBAC authorization. The Role is the one in docs/scaling-sources.md: with it no
+ * Checks Kubernetes authentication and RBAC authorization. The Role is the one in docs/guides/autoscaling-sources.md: with it no
  * request is denied, and without any one of its rules the denied request is reported to the operator.
  */
 final class ClusterRights {
@@ -84,7 +84,7 @@ final class ClusterRights {
 
     private static ObjectNode documented() throws IOException {
         Path page =
-                Path.of(System.getProperty("headgate.launcher", "headgate")).resolveSibling("docs/scaling-sources.md");
+                Path.of(System.getProperty("headgate.launcher", "headgate")).resolveSibling("docs/guides/autoscaling-sources.md");
         Matcher shown = ROLE.matcher(Files.readString(page));
         if (!shown.find()) {
             throw new IOException(page + " (expected: a Role in YAML)");

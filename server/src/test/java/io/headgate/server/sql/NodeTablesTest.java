@@ -32,9 +32,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the SQL tables of a node, and compares them with docs/sql-tables.md. */
+/** Checks the SQL tables of a node, and compares them with docs/reference/system-tables.md. */
 final class NodeTablesTest {
-    private static final Path DOCUMENT = Path.of("../docs/sql-tables.md");
+    private static final Path DOCUMENT = Path.of("../docs/reference/system-tables.md");
     private static final String LIST = "## All tables\n\n";
 
     private static final String FRONT = """

@@ -42,7 +42,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Tests the store commands against an in-process member. Each test uses its own keys. */
 @Tag("system-store")
 final class StoreCommandsTest {
-    private static final Path DOCUMENT = Path.of("../docs/store.md");
+    private static final Path DOCUMENT = Path.of("../docs/operations/store.md");
 
     @TempDir
     private static Path folder = Path.of("");

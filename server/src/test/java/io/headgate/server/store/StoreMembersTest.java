@@ -150,7 +150,7 @@ final class StoreMembersTest {
         demandOneStore();
     }
 
-    /** The steps of docs/restoring.md. */
+    /** The steps of docs/operations/backup-restore.md. */
     @Test
     void whatTheOnlyMemberLeftHasIsTheBeginningOfANewCluster() throws Exception {
         List<Place> places = Place.free(3, "http");

@@ -112,13 +112,13 @@ class AccessLogTest {
     }
 
     /**
-     * Together the lines have every field of docs/access-log.md and no other, and each has those that are there always.
+     * Together the lines have every field of docs/reference/access-log.md and no other, and each has those that are there always.
      */
     private static void assertTheDocumentNames(List<JsonNode> lines) throws IOException {
         Set<String> documented = new TreeSet<>();
         Set<String> always = new TreeSet<>();
         Pattern row = Pattern.compile("\\| `([a-z_]+)` \\| (yes)? ?\\|.*");
-        for (String line : Files.readAllLines(Path.of("../docs/access-log.md"))) {
+        for (String line : Files.readAllLines(Path.of("../docs/reference/access-log.md"))) {
             var field = row.matcher(line);
             if (field.matches()) {
                 documented.add(field.group(1));

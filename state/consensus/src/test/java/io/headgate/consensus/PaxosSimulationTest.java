@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Simulates clusters under every kind of fault and checks that {@link PaxosSafetyChecker} finds no violation, that
  * client histories are linearizable, and that a healed cluster makes progress. For a longer search, run these scenarios
- * in a campaign; see docs/simulation.md.
+ * in a campaign; see docs/internals/simulation.md.
  */
 final class PaxosSimulationTest {
     @Test

@@ -37,7 +37,7 @@ final class TwoViewsSimulationTest {
     private static final long SEED = 0x5EED_0104;
     private static final int CONNECTIONS = 50_000;
     private static final int BALANCERS = 4;
-    private static final Path DOCUMENT = Path.of("../../docs/layer4-kernel.md");
+    private static final Path DOCUMENT = Path.of("../../docs/guides/kernel-load-balancing.md");
 
     /** What happens to a tenth of the endpoints. */
     private enum Fate {

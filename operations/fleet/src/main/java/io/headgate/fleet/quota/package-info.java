@@ -1,6 +1,6 @@
 /**
  * Global rate limits: divides each limit into leased shares, so that every node admits requests from its own buckets
- * without waiting for the store. docs/limits-shared.md describes the behaviour, and the TLA+ specification
+ * without waiting for the store. docs/guides/global-rate-limits.md describes the behaviour, and the TLA+ specification
  * {@code LeasedRates} the protocol.
  *
  * <ul>

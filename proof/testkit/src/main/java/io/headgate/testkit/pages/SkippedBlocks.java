@@ -7,7 +7,7 @@ import java.util.Set;
 
 /**
  * The list of documentation blocks that are not run, grouped by reason. A line that ends in a colon is a reason; each
- * indented line below it names a page and the block's first command: {@code docs/install.md: sudo apt install ...}.
+ * indented line below it names a page and the block's first command: {@code docs/operations/install.md: sudo apt install ...}.
  */
 record SkippedBlocks(Set<String> blocks) {
     static SkippedBlocks of(String text) {

@@ -77,7 +77,7 @@ final class PlanSchemaTest {
 
     @Test
     void theDocumentHasEveryKeyWithItsMeaning() throws IOException {
-        String document = Files.readString(Path.of("../../docs/drill-plans.md"));
+        String document = Files.readString(Path.of("../../docs/reference/drill-plan.md"));
         for (ObjectNode object : mappings(source)) {
             if (object.has("title") && object.path("properties") instanceof ObjectNode properties) {
                 assertThat(document).contains(object.path("title").asString().replace("top level", "The plan"));

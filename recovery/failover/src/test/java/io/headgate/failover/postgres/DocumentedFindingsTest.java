@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that docs/drills-databases.md lists exactly the finding ids that this module reports. */
+/** Checks that docs/guides/drill-databases.md lists exactly the finding ids that this module reports. */
 class DocumentedFindingsTest {
     private static final Pattern MADE = Pattern.compile("(?:add|list|finding)\\(\\s*\"([a-z][a-z-]*)\"");
     private static final Pattern SHOWN = Pattern.compile("(?m)^\\| `([a-z-]+)` \\| (?:critical|warning|note) \\|");
@@ -34,6 +34,6 @@ class DocumentedFindingsTest {
                 made.addAll(found(MADE, file));
             }
         }
-        assertThat(found(SHOWN, Path.of("../../docs/drills-databases.md"))).isEqualTo(made);
+        assertThat(found(SHOWN, Path.of("../../docs/guides/drill-databases.md"))).isEqualTo(made);
     }
 }

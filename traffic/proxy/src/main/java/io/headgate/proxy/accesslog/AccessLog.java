@@ -1,6 +1,6 @@
 package io.headgate.proxy.accesslog;
 
-/** Receives batches of rendered access log lines. docs/access-log.md describes their fields. */
+/** Receives batches of rendered access log lines. docs/reference/access-log.md describes their fields. */
 @FunctionalInterface
 public interface AccessLog {
     /**
