@@ -148,7 +148,7 @@ public final class PackageCommand implements Callable<Integer> {
                 .file("docs/CHANGELOG.md", release.source("CHANGELOG.md"))
                 .folder("docs", release.source("docs"))
                 .without("docs/try") // of a checkout, with all that it needs
-                .without("docs/tried")
+                .without("docs/try-setup")
                 .tree("licences", new Licences(release.root()).of(installation.jars()));
         CommandLine headgate = Main.commandLine();
         documents.tree("share/man/man1", ManualPages.of(headgate, release.version(), release.time()));

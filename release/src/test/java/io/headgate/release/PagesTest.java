@@ -23,12 +23,11 @@ final class PagesTest {
     private static final String JAVA_HOME = System.getProperty("java.home");
 
     @Test
-    void everyBlockOfCommandsIsTypedOrListedWithAReason() throws Exception {
+    void everyPageFollowsTheConventions() throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 JAVA_HOME + "/bin/java",
                 "proof/testkit/src/main/java/io/headgate/testkit/pages/TryPages.java",
                 "-",
-                "docs/tried/untried",
                 "",
                 "README.md"));
         command.addAll(pages());

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /**
  * The steps to run for one Markdown page, in page order. Line numbers start at 1.
  *
- * @param problems what nobody could try, as it breaks the rules of the package
+ * @param problems violations of the package's page conventions
  */
 record PageScript(List<Step> steps, List<String> problems) {
     sealed interface Step {
@@ -25,12 +25,7 @@ record PageScript(List<Step> steps, List<String> problems) {
          *
          * @param about whether every number may differ
          */
-        record Block(int line, List<Command> commands, boolean about) implements Step {
-            /** By this a list knows a block, wherever the page has it. */
-            String name() {
-                return commands.getFirst().text().lines().findFirst().orElse("");
-            }
-        }
+        record Block(int line, List<Command> commands, boolean about) implements Step {}
     }
 
     /**
@@ -41,6 +36,7 @@ record PageScript(List<Step> steps, List<String> problems) {
 
     private static final Pattern FENCE = Pattern.compile("( *)```(\\S*) *(.*)");
     private static final Pattern UNSEEN = Pattern.compile(" *<!-- try:? ?(.*?)(-->)?");
+    private static final Pattern SKIP = Pattern.compile(" *<!-- skip: \\S.* -->");
     private static final Pattern HERE_DOCUMENT = Pattern.compile("<<-?\\s*['\"]?(\\w+)['\"]?");
     private static final String PROMPT = "$ ";
 
@@ -69,9 +65,21 @@ record PageScript(List<Step> steps, List<String> problems) {
                     block(at, fence.group(2), fence.group(3), inside(fence.group(1)));
                 } else if (unseen.matches()) {
                     unseen(next, unseen);
+                } else if (SKIP.matcher(line).matches()) {
+                    skipBlock();
                 }
             }
             return new PageScript(List.copyOf(steps), List.copyOf(problems));
+        }
+
+        private void skipBlock() {
+            Matcher fence = FENCE.matcher(next < lines.size() ? lines.get(next) : "");
+            if (fence.matches()) {
+                next++;
+                inside(fence.group(1));
+            } else {
+                problems.add(next + ": <!-- skip --> is not followed by a block");
+            }
         }
 
         private List<String> inside(String indentation) {

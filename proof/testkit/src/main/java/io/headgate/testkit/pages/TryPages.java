@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Runs the commands that Markdown pages show: {@code TryPages SET-UP UNTRIED PROGRESS PAGE...}. If a program's output
+ * Runs the commands that Markdown pages show: {@code TryPages SET-UP PROGRESS PAGE...}. If a program's output
  * differs from the page, it reports the page and line and exits with 1. With {@code -} as {@code SET-UP}, it only
  * reports the blocks that cannot be run.
  */
@@ -21,25 +21,20 @@ public final class TryPages {
     private static final int MOST_LINES = 60;
 
     private final Path setUp;
-    private final SkippedBlocks untried;
 
     /** Lines that are there only where a program takes long, as it does on a busy machine. */
     private final Pattern progress;
 
     private int differences;
 
-    private TryPages(Path setUp, SkippedBlocks untried, Pattern progress) {
+    private TryPages(Path setUp, Pattern progress) {
         this.setUp = setUp;
-        this.untried = untried;
         this.progress = progress;
     }
 
     public static void main(String[] arguments) throws IOException {
-        var pages = new TryPages(
-                Path.of(arguments[0]),
-                SkippedBlocks.of(Files.readString(Path.of(arguments[1]))),
-                Pattern.compile(arguments[2]));
-        for (String page : List.of(arguments).subList(3, arguments.length)) {
+        var pages = new TryPages(Path.of(arguments[0]), Pattern.compile(arguments[1]));
+        for (String page : List.of(arguments).subList(2, arguments.length)) {
             pages.tryPage(page);
         }
         System.exit(pages.differences == 0 ? 0 : 1);
@@ -50,10 +45,7 @@ public final class TryPages {
         int before = differences;
         PageScript page = PageScript.of(Files.readString(Path.of(name)));
         page.problems().forEach(problem -> differ(name + ":" + problem));
-        untried.missing(name, page.steps()).forEach(block -> differ(block + ": listed as untried, and not there"));
-        List<Step> steps = page.steps().stream()
-                .filter(step -> !(step instanceof Step.Block block && untried.has(name, block)))
-                .toList();
+        List<Step> steps = page.steps();
         long blocks = steps.stream().filter(Step.Block.class::isInstance).count();
         if (blocks == 0 || setUp.toString().equals("-")) {
             return;

@@ -18,6 +18,7 @@
  *   <li>{@code <!-- try: COMMANDS -->}, on one or several lines, is run too. Use it for set-up that the next block
  *       needs and that the page does not have to mention. If the next block is a {@code console} block without a
  *       command, it is the expected output of these commands.
+ *   <li>{@code <!-- skip: REASON -->}, on the line before a block, keeps that block from being run.
  *   <li>{@code ...} matches any text within a line or, alone on a line, any number of lines. Times, ids, versions,
  *       sizes and column widths may differ. In a {@code console about} block every number may differ.
  * </ul>
