@@ -32,7 +32,8 @@ class ClassificationTest {
 
     @Test
     void theDocumentHasWhatIsFound() throws IOException {
-        assertThat(Files.readString(Path.of("../../docs/internals/coordination.md"))).contains(Classified.table());
+        assertThat(Files.readString(Path.of("../../docs/internals/coordination.md")))
+                .contains(Classified.table());
     }
 
     static List<Classified> wrongClaims() {

@@ -35,7 +35,10 @@ final class SearchChecks {
     private static String mistakeInCounts() {
         try {
             String table = Classified.table();
-            return Files.readString(Path.of("../../docs/internals/coordination.md")).contains(table) ? "" : table;
+            return Files.readString(Path.of("../../docs/internals/coordination.md"))
+                            .contains(table)
+                    ? ""
+                    : table;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -212,6 +212,7 @@ class CoordinationTableTest {
 
     @Test
     void theDocumentHasTheTable() throws Exception {
-        assertThat(Files.readString(Path.of("../docs/guides/shared-configuration.md"))).contains(CoordinationCommand.table());
+        assertThat(Files.readString(Path.of("../docs/guides/shared-configuration.md")))
+                .contains(CoordinationCommand.table());
     }
 }

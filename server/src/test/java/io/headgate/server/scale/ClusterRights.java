@@ -83,8 +83,8 @@ final class ClusterRights {
     }
 
     private static ObjectNode documented() throws IOException {
-        Path page =
-                Path.of(System.getProperty("headgate.launcher", "headgate")).resolveSibling("docs/guides/autoscaling-sources.md");
+        Path page = Path.of(System.getProperty("headgate.launcher", "headgate"))
+                .resolveSibling("docs/guides/autoscaling-sources.md");
         Matcher shown = ROLE.matcher(Files.readString(page));
         if (!shown.find()) {
             throw new IOException(page + " (expected: a Role in YAML)");

@@ -34,6 +34,7 @@ class DocumentedFindingsTest {
                 made.addAll(found(MADE, file));
             }
         }
-        assertThat(found(SHOWN, Path.of("../../docs/guides/drill-databases.md"))).isEqualTo(made);
+        assertThat(found(SHOWN, Path.of("../../docs/guides/drill-databases.md")))
+                .isEqualTo(made);
     }
 }
