@@ -87,8 +87,8 @@ public record CommandHost(List<String> by) {
 
         private static String checked(String variable) {
             if (variable.indexOf('\n') >= 0) {
-                throw new IllegalArgumentException(
-                        variable.substring(0, variable.indexOf('=')) + ": several lines (expected: one)");
+                throw new IllegalArgumentException("the value of " + variable.substring(0, variable.indexOf('='))
+                        + " contains a line break, which is not supported");
             }
             return variable;
         }

@@ -51,7 +51,10 @@ public record CopyDirectories(String name, Path folder) {
             return made;
         } catch (IOException e) {
             throw new DataStoreException(
-                    Kind.SETUP, folder + ": " + e.getMessage() + " (expected: a folder that can be written to)", e);
+                    Kind.SETUP,
+                    "cannot create a directory for the copy in " + folder + ": " + e.getMessage()
+                            + ". Check that the directory is writable.",
+                    e);
         }
     }
 
@@ -66,7 +69,7 @@ public record CopyDirectories(String name, Path folder) {
     }
 
     private static void giveTo(CommandHost machine, Path made) throws IOException {
-        String user = machine.program("asking for the user", new Script("id -un"), ANSWER)
+        String user = machine.program("checking the OS user", new Script("id -un"), ANSWER)
                 .succeed()
                 .output()
                 .strip();
@@ -74,12 +77,13 @@ public record CopyDirectories(String name, Path folder) {
             Files.setOwner(
                     made, made.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(user));
         }
-        String reach = "cd \"$1\" || { echo \"$(id -un) cannot reach $1\" >&2; exit 1; }";
-        ExternalProgram.Ended tried = machine.program("reaching it", new Script(reach, made.toString()), ANSWER)
+        String reach = "cd \"$1\" || { echo \"user $(id -un) cannot access $1\" >&2; exit 1; }";
+        ExternalProgram.Ended tried = machine.program(
+                        "checking access to the copy's directory", new Script(reach, made.toString()), ANSWER)
                 .run();
         if (tried.exitCode() != 0) {
             throw new DataStoreException(
-                    Kind.SETUP, tried.said() + " (expected: a folder whose parents are open to this user)");
+                    Kind.SETUP, tried.said() + ". Give this user execute permission on all parent directories.");
         }
     }
 
@@ -91,7 +95,7 @@ public record CopyDirectories(String name, Path folder) {
         try {
             Files.deleteIfExists(copy);
         } catch (IOException e) {
-            throw new DataStoreException(Kind.FAILED, copy + " cannot be removed: " + e.getMessage(), e);
+            throw new DataStoreException(Kind.FAILED, "cannot remove " + copy + ": " + e.getMessage(), e);
         }
     }
 

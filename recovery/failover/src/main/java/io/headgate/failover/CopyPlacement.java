@@ -23,8 +23,8 @@ public record CopyPlacement(Path folder, List<String> within, String address, in
         }
         InetAddress numeric = InetAddress.ofLiteral(address);
         if (within.isEmpty() && !numeric.isLoopbackAddress()) {
-            throw new IllegalArgumentException("address: " + address
-                    + " (expected: one of loopback, as the copy has no network namespace: it holds production's data)");
+            throw new IllegalArgumentException("the copy cannot listen on " + address
+                    + ": it holds production data, so outside a sandbox it must use a loopback address");
         }
     }
 

@@ -55,7 +55,7 @@ public sealed interface DataStoreSpec {
             for (Standby standby : standbys) {
                 if (!names.add(standby.name())) {
                     throw new IllegalArgumentException(
-                            "standbys: " + standby.name() + " (expected: a name that no site or other standby has)");
+                            "standbys: the name " + standby.name() + " is already used by a site or another standby");
                 }
             }
             if (guardLease != null && (guardLease.compareTo(LEAST_LEASE) < 0 || guardLease.compareTo(MOST_LEASE) > 0)) {
@@ -116,7 +116,8 @@ public sealed interface DataStoreSpec {
             var copy = new LinkedHashMap<String, SequencedMap<String, URI>>();
             members.forEach((site, its) -> {
                 if (its.isEmpty()) {
-                    throw new IllegalArgumentException(site + ": no member (expected: NAME: http://HOST:8008)");
+                    throw new IllegalArgumentException(
+                            "site " + site + " has no Patroni member (expected: NAME: http://HOST:8008)");
                 }
                 copy.put(site, ordered(its));
             });
@@ -151,7 +152,8 @@ public sealed interface DataStoreSpec {
             endpoints = ordered(endpoints);
             endpoints.forEach((site, there) -> {
                 if (there.isEmpty()) {
-                    throw new IllegalArgumentException(site + ": no endpoint (expected: http://HOST:PORT)");
+                    throw new IllegalArgumentException(
+                            "site " + site + " has no endpoint (expected: http://HOST:PORT)");
                 }
             });
         }
@@ -184,15 +186,16 @@ public sealed interface DataStoreSpec {
             commands = Map.copyOf(commands);
             limits = Map.copyOf(limits);
             if (sites.isEmpty()) {
-                throw new IllegalArgumentException("sites: none (expected: at least one)");
+                throw new IllegalArgumentException("sites: at least one site is required");
             }
             if (!commands.containsKey(StoreCommandAction.STANDING)) {
-                throw new IllegalArgumentException("commands: no " + StoreCommandAction.STANDING.word()
-                        + " (expected: at least the command that says how a site stands)");
+                throw new IllegalArgumentException("commands: the " + StoreCommandAction.STANDING.word()
+                        + " command is required. It reports the role of a site.");
             }
             commands.forEach((action, words) -> {
                 if (words.isEmpty()) {
-                    throw new IllegalArgumentException(action.word() + ": no words (expected: a program)");
+                    throw new IllegalArgumentException(
+                            "the " + action.word() + " command is empty (expected: a program and its arguments)");
                 }
             });
         }
@@ -200,13 +203,13 @@ public sealed interface DataStoreSpec {
 
     private static <V> SequencedMap<String, V> ordered(SequencedMap<String, V> bySite) {
         if (bySite.isEmpty()) {
-            throw new IllegalArgumentException("sites: none (expected: at least one)");
+            throw new IllegalArgumentException("sites: at least one site is required");
         }
         return Collections.unmodifiableSequencedMap(new LinkedHashMap<>(bySite));
     }
 
     /** Nobody is at this site. */
     static IllegalArgumentException unknown(String site, List<String> sites) {
-        return new IllegalArgumentException("site: " + site + " (expected: " + String.join(", ", sites) + ")");
+        return new IllegalArgumentException("unknown site " + site + " (expected: " + String.join(", ", sites) + ")");
     }
 }

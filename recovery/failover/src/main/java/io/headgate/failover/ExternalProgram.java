@@ -64,7 +64,7 @@ public record ExternalProgram(
             if (!process.waitFor(limit.toNanos(), TimeUnit.NANOSECONDS)) {
                 end(process);
                 throw new DataStoreException(
-                        Kind.TIME, what + " has not ended within " + limit.toMillis() + " ms" + after(errors.text()));
+                        Kind.TIME, what + " timed out after " + limit.toMillis() + " ms" + after(errors.text()));
             }
             return new Ended(process.exitValue(), output.lastWords(), errors.lastWords());
         } catch (InterruptedException _) {
@@ -79,7 +79,7 @@ public record ExternalProgram(
         Ended ended = run();
         if (ended.exitCode() != 0) {
             throw new DataStoreException(
-                    Kind.FAILED, what + " ended with exit code " + ended.exitCode() + after(ended.said()));
+                    Kind.FAILED, what + " failed with exit code " + ended.exitCode() + after(ended.said()));
         }
         return ended;
     }
@@ -104,8 +104,7 @@ public record ExternalProgram(
         try {
             return builder.start();
         } catch (IOException e) {
-            throw new DataStoreException(
-                    Kind.SETUP, what + ": " + e.getMessage() + " (expected: a program that can be started)", e);
+            throw new DataStoreException(Kind.SETUP, what + " could not be started: " + e.getMessage(), e);
         }
     }
 

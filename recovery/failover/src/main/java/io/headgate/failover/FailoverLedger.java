@@ -154,7 +154,7 @@ public final class FailoverLedger {
             return question.get();
         } catch (Unavailable | AbortedException | RefusedException e) {
             throw new DataStoreException(
-                    Kind.UNREACHABLE, "Headgate's store, which keeps who writes: " + e.getMessage(), e);
+                    Kind.UNREACHABLE, "cannot access the failover state in Headgate's store: " + e.getMessage(), e);
         }
     }
 }

@@ -23,10 +23,10 @@ public record PatroniAccess(
 
     public PatroniAccess {
         if ((user == null) != (password == null)) {
-            throw new IllegalArgumentException("only one of user and password is set (expected: both or neither)");
+            throw new IllegalArgumentException("user and password must be set together");
         }
         if (certificate == null && key != null) {
-            throw new IllegalArgumentException("key " + key + " (expected: a certificate with it)");
+            throw new IllegalArgumentException("key " + key + " is set without cert. Add the client certificate.");
         }
     }
 }

@@ -17,7 +17,8 @@ public record PgBouncerSpec(
         PostgresServerSpec.checkAddress(host, port);
         databases = List.copyOf(databases);
         if (databases.isEmpty()) {
-            throw new IllegalArgumentException("databases: none (expected: names in the [databases] section)");
+            throw new IllegalArgumentException(
+                    "databases is empty (expected: names from PgBouncer's [databases] section)");
         }
         if (!file.isAbsolute()) {
             throw new IllegalArgumentException(file + " (expected: an absolute path)");

@@ -22,10 +22,10 @@ public record PostgresLogin(
         @Nullable Path authority) {
     public PostgresLogin {
         if (user.isBlank()) {
-            throw new IllegalArgumentException("user: '" + user + "' (expected: a role)");
+            throw new IllegalArgumentException("user: '" + user + "' (expected: a role name)");
         }
         if (database.isBlank()) {
-            throw new IllegalArgumentException("database: '" + database + "' (expected: a database)");
+            throw new IllegalArgumentException("database: '" + database + "' (expected: a database name)");
         }
     }
 }

@@ -72,7 +72,7 @@ public record PostgresServerSpec(
 
     static void checkAddress(String host, int port) {
         if (host.isBlank()) {
-            throw new IllegalArgumentException("host: '" + host + "' (expected: a name or an address)");
+            throw new IllegalArgumentException("host: '" + host + "' (expected: a host name or IP address)");
         }
         if (port < 1 || port > MAX_PORT) {
             throw new IllegalArgumentException("port: " + port + " (expected: 1.." + MAX_PORT + ")");

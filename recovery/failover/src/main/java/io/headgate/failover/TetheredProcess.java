@@ -62,12 +62,14 @@ public final class TetheredProcess implements AutoCloseable {
                 String line = lines.poll(Math.max(0, left), TimeUnit.NANOSECONDS);
                 if (line == null) {
                     throw new DataStoreException(
-                            Kind.TIME, what + " has not said " + prefix + " within " + limit.toSeconds() + " s");
+                            Kind.TIME,
+                            what + " did not print a line starting with " + prefix + " within " + limit.toSeconds()
+                                    + " s");
                 }
                 if (line.equals(END)) {
                     throw new DataStoreException(
                             Kind.FAILED,
-                            what + " has ended (expected: that it serves)" + ExternalProgram.after(errors.lastWords()));
+                            what + " exited before it was ready" + ExternalProgram.after(errors.lastWords()));
                 }
                 if (line.startsWith(prefix)) {
                     return line.substring(prefix.length());

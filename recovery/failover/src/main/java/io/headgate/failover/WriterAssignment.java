@@ -25,7 +25,8 @@ public record WriterAssignment(
         }
         if (site != null && next == epoch) {
             throw new DataStoreException(
-                    Kind.REFUSED, from + " was promoted in epoch " + epoch + " (expected: a newer epoch to fence it)");
+                    Kind.REFUSED,
+                    "cannot fence " + from + " in epoch " + epoch + ", in which it was promoted. Start a new run.");
         }
         return new WriterAssignment(next, null, null);
     }
@@ -39,7 +40,7 @@ public record WriterAssignment(
         if (site != null && next == epoch) {
             throw new DataStoreException(
                     Kind.REFUSED,
-                    site + " was promoted in epoch " + epoch + " (expected: a newer epoch to promote " + to + ")");
+                    site + " was already promoted in epoch " + epoch + ". Start a new run to promote " + to + ".");
         }
         return new WriterAssignment(next, to, from);
     }
@@ -47,7 +48,9 @@ public record WriterAssignment(
     private void requireNotOlder(long next) {
         if (next < 1 || next < epoch) {
             throw new DataStoreException(
-                    Kind.REFUSED, "epoch " + next + " is over (expected: " + Math.max(1, epoch) + " or newer)");
+                    Kind.REFUSED,
+                    "epoch " + next + " has been superseded by a later run (expected: " + Math.max(1, epoch)
+                            + " or newer)");
         }
     }
 
@@ -60,7 +63,9 @@ public record WriterAssignment(
         String[] parts = text.split(" ", 3);
         if (parts.length < 3) {
             throw new DataStoreException(
-                    Kind.SETUP, "'" + text + "' in the store (expected: an epoch, a site and a position)");
+                    Kind.SETUP,
+                    "the failover state in Headgate's store is invalid: '" + text
+                            + "' (expected: EPOCH SITE POSITION)");
         }
         return new WriterAssignment(
                 Long.parseLong(parts[0]),

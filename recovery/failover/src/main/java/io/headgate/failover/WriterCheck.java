@@ -28,19 +28,22 @@ public final class WriterCheck {
             boolean isGuarded) {
         List<String> writers = named(roles, Role.PRIMARY);
         if (writers.isEmpty()) {
-            return new DataStoreCheck(store, ID, Result.FAILED, "No server answers as the primary.");
+            return new DataStoreCheck(store, ID, Result.FAILED, "No server responds as the primary.");
         }
         if (writers.size() > 1) {
             return new DataStoreCheck(
                     store,
                     ID,
                     Result.FAILED,
-                    String.join(" and ", writers) + " all take writes. Stop all but one now.");
+                    "Split brain: " + String.join(" and ", writers) + " accept writes. Stop all but one now.");
         }
         String writer = writers.getFirst();
         if (expected.writer() != null && !expected.writer().equals(writerSite.apply(writer))) {
             return new DataStoreCheck(
-                    store, ID, Result.FAILED, writer + " takes the writes, not " + expected.writer() + ".");
+                    store,
+                    ID,
+                    Result.FAILED,
+                    "The primary is " + writer + ", but should be " + expected.writer() + ".");
         }
         List<String> doubtful = new ArrayList<>(named(roles, Role.UNREACHABLE));
         doubtful.addAll(named(roles, Role.DOWN));
@@ -49,10 +52,10 @@ public final class WriterCheck {
                     store,
                     ID,
                     Result.UNKNOWN,
-                    writer + " takes the writes. Not fenced and not answering: " + String.join(", ", doubtful)
+                    writer + " accepts writes. Not fenced and not responding: " + String.join(", ", doubtful)
                             + ". Make sure that no second primary runs or starts there.");
         }
-        return new DataStoreCheck(store, ID, Result.PASSED, "Only " + writer + " takes writes.");
+        return new DataStoreCheck(store, ID, Result.PASSED, "Only " + writer + " accepts writes.");
     }
 
     private static List<String> named(Map<String, Role> roles, Role role) {

@@ -60,7 +60,7 @@ final class FencingWatchdog {
 
     /** Looked at again by who promotes: the guard may have slept since it decided to. */
     private static final String PROMOTING = LEFT + """
-            left "$@" && [ "$left" -gt 0 ] || { echo 'the right to write has ended' >&2; exit 1; }
+            left "$@" && [ "$left" -gt 0 ] || { echo 'the write lease has expired' >&2; exit 1; }
             exec "$3/pg_ctl" promote -D "$1" -w -t 60
             """;
 
@@ -169,12 +169,15 @@ final class FencingWatchdog {
                 if (ending == null || !ending.isAlive()) {
                     var script = new Script(ENDING, node.server().data().toString(), file.toString(), owner);
                     ending = new TetheredProcess(
-                            node.server().machine().program(node.site() + ": its deadline", script, PROMOTION));
+                            node.server().machine().program(node.site() + ": fencing watchdog", script, PROMOTION));
                 }
             }
         } catch (IOException e) {
             throw new DataStoreException(
-                    Kind.SETUP, file + ": " + e.getMessage() + " (expected: a file that the guard can write)", e);
+                    Kind.SETUP,
+                    "cannot write " + file + ": " + e.getMessage()
+                            + ". The fencing agent needs write access to that directory.",
+                    e);
         }
     }
 
@@ -191,7 +194,7 @@ final class FencingWatchdog {
                 server.data().toString(),
                 file.toString(),
                 server.programs().toString());
-        node.run("promoting it", script, PROMOTION);
+        node.run("promoting the server", script, PROMOTION);
     }
 
     /** The server has ended, or writes nothing: there is no deadline. */

@@ -122,12 +122,12 @@ public final class PostgresFencingAgent {
             case CLAIM -> claim(sight);
             case LEAD -> lead(control);
             case STOP -> {
-                say(site + " shall write no longer: stopping it");
+                say(site + " is being fenced: shutting down the server");
                 node.stop();
                 node.setSignal(/* isStandby= */ true);
             }
             case KILL -> {
-                say(site + " has no right to write: ending it");
+                say(site + " has no valid write lease: killing the server");
                 node.kill();
                 release();
             }
@@ -136,7 +136,7 @@ public final class PostgresFencingAgent {
                     node.setSignal(/* isStandby= */ true);
                 }
                 release();
-                say(site + " writes no longer");
+                say(site + " no longer accepts writes");
             }
         }
     }
@@ -181,14 +181,14 @@ public final class PostgresFencingAgent {
             boolean mustBeHeld = sight.right() != null && sight.server() == Server.PRIMARY;
             LeaseHold claimed = epochs.claim(site, lease, mustBeHeld);
             if (claimed == null) {
-                say(site + " is refused the right to write");
+                say(site + " could not acquire the write lease");
                 return;
             }
             hold = claimed;
         }
         epoch = known.writer().epoch();
         deadline.follow(epoch, hold);
-        say(site + " has the right to write, in epoch " + epoch);
+        say(site + " holds the write lease for epoch " + epoch);
     }
 
     private void lead(PostgresControl control) {
@@ -196,7 +196,7 @@ public final class PostgresFencingAgent {
         if (held != null) {
             deadline.follow(epoch, held);
         }
-        say(site + " becomes the primary of epoch " + epoch);
+        say(site + " is becoming the primary for epoch " + epoch);
         if (control.isRunning()) {
             isPromoted = true;
             deadline.promote();

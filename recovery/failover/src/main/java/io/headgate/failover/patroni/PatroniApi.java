@@ -80,7 +80,9 @@ final class PatroniApi implements AutoCloseable {
                 failure = new DataStoreException(Kind.UNREACHABLE, member + path + ": " + response.message());
             } catch (JacksonException e) {
                 failure = new DataStoreException(
-                        Kind.SETUP, member + path + " is not JSON (expected: Patroni's REST API)", e);
+                        Kind.SETUP,
+                        member + path + " did not return JSON. Check that the URL is that of Patroni's REST API.",
+                        e);
             } catch (DataStoreException e) {
                 failure = e;
             }
@@ -109,7 +111,7 @@ final class PatroniApi implements AutoCloseable {
         Response response = change(members, "PATCH", "/config", patch);
         if (!response.isOk()) {
             throw new DataStoreException(
-                    Kind.FAILED, "Patroni did not change its configuration: " + response.message());
+                    Kind.FAILED, "Patroni rejected the configuration change: " + response.message());
         }
     }
 
@@ -139,7 +141,7 @@ final class PatroniApi implements AutoCloseable {
             throw new DataStoreException(Kind.UNREACHABLE, member + path + ": " + e, e);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            throw new DataStoreException(Kind.TIME, member + path + " was interrupted");
+            throw new DataStoreException(Kind.TIME, "the request to " + member + path + " was interrupted");
         }
     }
 
@@ -165,7 +167,8 @@ final class PatroniApi implements AutoCloseable {
                             TrustedCas.read(Objects.requireNonNullElse(access.ca(), TrustedCas.SYSTEM)),
                             certificate == null ? null : CertifiedKey.read(certificate, access.key())));
                 } catch (IOException e) {
-                    throw new DataStoreException(Kind.SETUP, "TLS for Patroni's REST API: " + e.getMessage(), e);
+                    throw new DataStoreException(
+                            Kind.SETUP, "cannot load the TLS files for Patroni's REST API: " + e.getMessage(), e);
                 }
             }
             client = builder.build();

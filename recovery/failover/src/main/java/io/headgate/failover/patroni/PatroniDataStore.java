@@ -135,7 +135,7 @@ public final class PatroniDataStore implements PostgresBackedStore {
             return new ActionResult(
                     /* wasDone= */ true,
                     /* position= */ null,
-                    site + " is a standby and takes no writes",
+                    site + " is a standby and accepts no writes",
                     new LinkedHashMap<>());
         }
         for (String other : sites.others(site)) {
@@ -172,7 +172,7 @@ public final class PatroniDataStore implements PostgresBackedStore {
         return new ActionResult(
                 wasPrimary,
                 sites.sql().status(node(site)).position().position(),
-                site + " takes writes again",
+                site + " accepts writes again",
                 new LinkedHashMap<>());
     }
 
@@ -192,7 +192,8 @@ public final class PatroniDataStore implements PostgresBackedStore {
         if (spec.hasStandbyCluster()) {
             sites.others(site).stream().filter(sites::isPrimary).findFirst().ifPresent(other -> {
                 throw new DataStoreException(
-                        Kind.REFUSED, other + " takes writes. It must be fenced before " + site + " takes any.");
+                        Kind.REFUSED,
+                        other + " still accepts writes. Fence it before making " + site + " the primary.");
             });
         }
     }
@@ -240,7 +241,7 @@ public final class PatroniDataStore implements PostgresBackedStore {
         BooleanSupplier streams = () -> sites.sql().isStreaming(nodeOfLiveMember(site), upstream);
         boolean wasDone = streams.getAsBoolean();
         Waits.require(
-                REJOIN_TIMEOUT, streams, () -> site + " does not stream from " + primary + ". See Patroni's log.");
+                REJOIN_TIMEOUT, streams, () -> site + " is not streaming from " + primary + ". See Patroni's log.");
         return new ActionResult(
                 wasDone, /* position= */ null, site + " streams from " + primary, new LinkedHashMap<>());
     }

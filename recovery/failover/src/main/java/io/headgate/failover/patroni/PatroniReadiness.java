@@ -41,13 +41,15 @@ final class PatroniReadiness {
             DataStoreSpec.Postgres servers = sites.asPostgres(List.of(from, to));
             PostgresFacts primary = PostgresFacts.read(from, servers);
             if (primary.server().is("standby")) {
-                problem(from + " does not have the primary", "a run in the other direction");
+                problem("the primary is not at " + from, "run the drill in the other direction");
             }
             PostgresFindings.of(subject, primary, PostgresFacts.read(to, servers), List.of()).stream()
                     .filter(finding -> !MANAGED.contains(finding.id()))
                     .forEach(all::add);
         } catch (DataStoreException e) {
-            problem(String.valueOf(e.getMessage()), "members that answer Headgate, as the plan lists them");
+            problem(
+                    String.valueOf(e.getMessage()),
+                    "make the members in the plan reachable from Headgate, and check their URLs and" + " logins");
         }
         all.addAll(findings.toList());
         all.sort(Comparator.comparing(ReadinessFinding::severity).reversed());
@@ -63,9 +65,9 @@ final class PatroniReadiness {
                 Severity.WARNING,
                 "Patroni does not list these members of " + name,
                 List.copyOf(absent),
-                "the names that patronictl list shows");
+                "use the member names that patronictl list shows");
         if (site.isPaused()) {
-            problem("Patroni is paused at " + name, "patronictl resume");
+            problem("Patroni is paused at " + name, "run patronictl resume");
         }
         // Patroni authenticates this request, rejects its body with status 400, and changes nothing.
         sites.api()
@@ -81,7 +83,7 @@ final class PatroniReadiness {
                         "patroni-deletes-data",
                         Severity.WARNING,
                         "Patroni at " + name + " may delete a former primary's data directory",
-                        "postgresql." + setting + ": false in its dynamic configuration");
+                        "set postgresql." + setting + ": false in Patroni's dynamic configuration");
             }
         }
         return site;
@@ -93,7 +95,9 @@ final class PatroniReadiness {
         }
         PatroniSite.Member best = target.best();
         if (!best.mayLead()) {
-            problem("every member at " + target.site() + " has the tag nofailover", "nofailover: false on one of them");
+            problem(
+                    "every member at " + target.site() + " has the tag nofailover",
+                    "set nofailover: false on one of them");
         } else if (!target.hasLeader()
                 && !best.isSynchronous()
                 && !List.of("", "false", "off")
@@ -103,7 +107,7 @@ final class PatroniReadiness {
             problem(
                     "in synchronous_mode Patroni switches over only to a synchronous standby, and " + target.site()
                             + " has none",
-                    "a higher synchronous_node_count, or the tag nosync on the other members");
+                    "raise synchronous_node_count, or set the tag nosync on the other members");
         }
     }
 

@@ -19,7 +19,7 @@ record PatroniSingleCluster(PatroniSites sites) implements PatroniTopology {
 
     @Override
     public String demote(String site) {
-        return site + " takes writes until Patroni switches over";
+        return site + " accepts writes until Patroni switches over";
     }
 
     /** Patroni rejects a request while the candidate is restarting or the old leader's key has not expired. */

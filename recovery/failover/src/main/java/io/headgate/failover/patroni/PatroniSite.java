@@ -67,7 +67,7 @@ record PatroniSite(String site, List<Member> members, String leader, boolean isP
                         .thenComparing(member -> !member.isSynchronous())
                         .thenComparingLong(Member::lagBytes))
                 .orElseThrow(() -> new DataStoreException(
-                        Kind.UNREACHABLE, "Patroni lists none of the members that the plan has for " + site));
+                        Kind.UNREACHABLE, "Patroni lists none of the plan's members for " + site));
     }
 
     PostgresNode node() {

@@ -114,7 +114,8 @@ record PatroniSites(DataStoreSpec.Patroni spec, PatroniApi api) {
         });
         if (Set.copyOf(systems.values()).size() > 1) {
             throw new DataStoreException(
-                    Kind.SETUP, "the members are of different clusters, by their system identifiers: " + systems);
+                    Kind.SETUP,
+                    "the members belong to different PostgreSQL clusters; their system identifiers are " + systems);
         }
         for (String site : scopes.keySet()) {
             for (String other : scopes.tailMap(site, /* inclusive= */ false).keySet()) {
@@ -125,7 +126,7 @@ record PatroniSites(DataStoreSpec.Patroni spec, PatroniApi api) {
                             Kind.SETUP,
                             site + " and " + other + " are "
                                     + (isShared ? "one Patroni cluster" : "separate Patroni clusters")
-                                    + " (expected: standby-cluster: " + !isShared + " in the plan)");
+                                    + ". Set standby-cluster: " + !isShared + " in the plan.");
                 }
             }
         }

@@ -174,7 +174,7 @@ public record PgBouncerConsole(PgBouncerSpec pooler) {
             if (!leadsTo(database, server)) {
                 throw new DataStoreException(
                         Kind.FAILED,
-                        pooler.name() + " still sends " + database.text("name") + " to " + database.text("host")
+                        pooler.name() + " still routes " + database.text("name") + " to " + database.text("host")
                                 + " after a reload. Check that it reads " + pooler.file() + ".");
             }
         }
@@ -189,7 +189,7 @@ public record PgBouncerConsole(PgBouncerSpec pooler) {
                     databases().stream().map(row -> row.text("name")).collect(Collectors.toSet());
             for (String name : pooler.databases()) {
                 if (!entries.contains(name) || !(name.equals(FALLBACK) || loaded.contains(name))) {
-                    problems.add(pooler.name() + " has no database " + name + " from " + pooler.file());
+                    problems.add(pooler.name() + " has not loaded the database " + name + " from " + pooler.file());
                 }
             }
             boolean isAdmin = console("SHOW CONFIG").stream()
@@ -197,7 +197,7 @@ public record PgBouncerConsole(PgBouncerSpec pooler) {
                     .flatMap(row -> Stream.of(row.text("value").split(",", -1)))
                     .anyMatch(user -> user.strip().equals(pooler.login().user()));
             if (!isAdmin) {
-                problems.add(pooler.name() + " does not have " + pooler.login().user() + " in admin_users");
+                problems.add(pooler.name() + " does not list " + pooler.login().user() + " in admin_users");
             }
             return problems;
         } catch (DataStoreException e) {

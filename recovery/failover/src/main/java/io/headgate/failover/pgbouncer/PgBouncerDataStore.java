@@ -63,7 +63,8 @@ public record PgBouncerDataStore(PostgresBackedStore store, List<PgBouncerConsol
                 Severity.CRITICAL,
                 "stores." + name(),
                 message,
-                "psql on its machine, a login in admin_users, and a writable file with each of the databases",
+                "install psql on PgBouncer's machine, use a login in admin_users, and name a"
+                        + " writable file that lists every database",
                 new LinkedHashMap<>());
     }
 
@@ -103,7 +104,7 @@ public record PgBouncerDataStore(PostgresBackedStore store, List<PgBouncerConsol
 
     private List<String> resumeAt(String site) {
         PostgresServerSpec server = store.server(site);
-        return onEach(pooler -> pooler.resumeAt(server) ? " sends clients to " + site : "");
+        return onEach(pooler -> pooler.resumeAt(server) ? " routes clients to " + site : "");
     }
 
     /**
@@ -149,19 +150,22 @@ public record PgBouncerDataStore(PostgresBackedStore store, List<PgBouncerConsol
             List<String> wrong = pooler.notServing(store.server(site));
             return wrong.isEmpty()
                     ? new DataStoreCheck(
-                            name(), "pgbouncer", DataStoreCheck.Result.PASSED, name + " sends clients to " + site + ".")
+                            name(),
+                            "pgbouncer",
+                            DataStoreCheck.Result.PASSED,
+                            name + " routes clients to " + site + ".")
                     : new DataStoreCheck(
                             name(),
                             "pgbouncer",
                             DataStoreCheck.Result.FAILED,
-                            name + " has " + String.join(", ", wrong) + " paused or pointed at another server than "
-                                    + site + ". Run headgate drill rejoin.");
+                            name + " has databases that are paused or not routed to " + site + ": "
+                                    + String.join(", ", wrong) + ". Run headgate drill rejoin.");
         } catch (DataStoreException e) {
             return new DataStoreCheck(
                     name(),
                     "pgbouncer",
                     DataStoreCheck.Result.UNKNOWN,
-                    e.getMessage() + " Run headgate drill rejoin when it is back.");
+                    e.getMessage() + " Run headgate drill rejoin when PgBouncer is reachable again.");
         }
     }
 

@@ -39,7 +39,7 @@ record CopyHbaConf(String text, List<String> differences) {
     /** Reads the rules of {@code site} through a session with its server. */
     static CopyHbaConf read(PostgresConnection session, DataStoreSpec.Postgres spec, String site, CopyPlacement place) {
         if (place.within().isEmpty()) {
-            return passwordsOnly("it is not in a sandbox");
+            return passwordsOnly("the copy is not in a sandbox");
         }
         List<Row> rows;
         try {
@@ -80,7 +80,7 @@ record CopyHbaConf(String text, List<String> differences) {
         return new CopyHbaConf(
                 SOCKET + "host all all all md5\n",
                 List.of("the site's pg_hba.conf is not enforced (" + reason
-                        + "): every role with a password can log in, and no other"));
+                        + "): any role with a password can log in, and roles without one cannot"));
     }
 
     /**
@@ -99,7 +99,7 @@ record CopyHbaConf(String text, List<String> differences) {
                 continue;
             }
             if (rule.type().equals("hostgssenc")) {
-                differences.add(rule.location() + " is left out: the copy has no GSSAPI encryption");
+                differences.add(rule.location() + " is omitted: the copy does not support GSSAPI encryption");
                 continue;
             }
             if (!coversServer) {

@@ -87,7 +87,7 @@ record CopyPostgresqlConf(String text, List<String> differences) {
      */
     static CopyPostgresqlConf of(List<Row> site, CopyPlacement place, int port, String sockets) {
         var lines = new ArrayList<String>();
-        var differences = new ArrayList<>(List.of("it neither archives nor replicates, and subscriptions are off"));
+        var differences = new ArrayList<>(List.of("archiving, replication and subscriptions are disabled in the copy"));
         for (Row row : site) {
             String name = row.text("name");
             if (name.equals(LIBRARIES)) {
@@ -117,7 +117,7 @@ record CopyPostgresqlConf(String text, List<String> differences) {
                 .filter(library -> {
                     boolean isActing = ACTING.contains(libraryName(library));
                     if (isActing) {
-                        differences.add("it runs without " + library + ", which starts background work");
+                        differences.add("the copy does not load " + library + ", which starts background workers");
                     }
                     return !isActing;
                 })

@@ -37,7 +37,8 @@ public record LibpqConnection(Conninfo conninfo, String ca) {
         try {
             return new LibpqConnection(conninfo.with("sslmode", "verify-full"), Files.readString(ca));
         } catch (IOException e) {
-            throw new DataStoreException(Kind.SETUP, ca + " cannot be read (expected: CA certificates in PEM)", e);
+            throw new DataStoreException(
+                    Kind.SETUP, "cannot read the CA file " + ca + " (expected: certificates in PEM format)", e);
         }
     }
 

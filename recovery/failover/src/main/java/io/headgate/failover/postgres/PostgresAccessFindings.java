@@ -24,22 +24,22 @@ record PostgresAccessFindings(FindingList findings, PostgresFacts from, Postgres
         findings.list(
                 "access-differs",
                 Severity.WARNING,
-                "more rules of " + from.site() + " have no equivalent at " + to.site(),
+                "further pg_hba.conf rules of " + from.site() + " have no equivalent at " + to.site(),
                 differences.stream()
                         .skip(MOST_REPORTED)
                         .map(difference -> difference.admitting().location())
                         .distinct()
                         .toList(),
-                "an equivalent of each in pg_hba.conf at " + to.site());
+                "add an equivalent of each rule to pg_hba.conf at " + to.site());
     }
 
     private void checkSyntax(PostgresFacts at) {
         findings.list(
                 "access-differs",
                 Severity.WARNING,
-                at.site() + " can neither reload its pg_hba.conf nor restart with it, because of invalid lines",
+                at.site() + " cannot reload or restart because its pg_hba.conf has invalid lines",
                 HbaRule.errors(at.access().rules()),
-                "a pg_hba.conf for which pg_hba_file_rules shows no error");
+                "fix the lines for which pg_hba_file_rules shows an error");
     }
 
     private HbaComparison.Server server(PostgresFacts at) {
@@ -65,17 +65,17 @@ record PostgresAccessFindings(FindingList findings, PostgresFacts from, Postgres
         String problem = switch (difference.kind()) {
             case REJECTED -> to.site() + " rejects " + describe(difference.client()) + ": " + decision;
             case OTHER_SITE_ONLY ->
-                to.site() + " admits " + login(difference.client()) + " from the network of " + from.site()
+                to.site() + " accepts " + login(difference.client()) + " from the network of " + from.site()
                         + ", but not from its own: " + decision;
             case METHOD ->
-                to.site() + " requires another authentication method for " + login(difference.client()) + ": "
+                to.site() + " requires a different authentication method for " + login(difference.client()) + ": "
                         + decision;
         };
         findings.add(
                 "access-differs",
                 difference.locksOutApplication() ? Severity.CRITICAL : Severity.WARNING,
                 problem + "; the rule at " + from.site() + " is " + describe(rule),
-                advice(difference) + " in pg_hba.conf at " + to.site() + ", then SELECT pg_reload_conf()",
+                "in pg_hba.conf at " + to.site() + ", " + advice(difference) + ", then run SELECT pg_reload_conf()",
                 from.site(),
                 describe(rule),
                 to.site(),
@@ -87,22 +87,22 @@ record PostgresAccessFindings(FindingList findings, PostgresFacts from, Postgres
         HbaRule deciding = difference.deciding();
         HbaAddress client = difference.client().address();
         return switch (difference.kind()) {
-            case METHOD -> "the method " + rule.authentication() + " for these clients";
+            case METHOD -> "use the method " + rule.authentication() + " for these clients";
             case OTHER_SITE_ONLY -> forStandbySite(rule);
             case REJECTED -> {
                 boolean isMoved = rule.address().contains(from.address())
                         && !rule.address().contains(to.address());
                 HbaRule needed = rule.address().contains(client) ? rule : rule.withAddress(client);
                 if (deciding != null) {
-                    yield "no reject rule for these clients, or an earlier rule that admits them,";
+                    yield "remove the reject rule for these clients or accept them in an earlier rule";
                 }
-                yield isMoved ? forStandbySite(rule) : "'" + needed.text() + "'";
+                yield isMoved ? forStandbySite(rule) : "add '" + needed.text() + "'";
             }
         };
     }
 
     private String forStandbySite(HbaRule rule) {
-        return "'" + rule.withAddress(new HbaAddress.Named("NETWORK")).text() + "' for the clients at " + to.site();
+        return "add '" + rule.withAddress(new HbaAddress.Named("NETWORK")).text() + "' for the clients at " + to.site();
     }
 
     private static String describe(HbaRule rule) {

@@ -78,12 +78,12 @@ public record PostgresAudit(String store, PostgresCluster cluster, ExpectedState
             } catch (DataStoreException e) {
                 return e.kind() == Kind.UNREACHABLE
                         ? commitTimedOut(primary, backend)
-                        : new Verdict(Result.FAILED, "A commit failed: " + e.getMessage());
+                        : new Verdict(Result.FAILED, "A test commit failed: " + e.getMessage());
             }
             String suspended = SynchronousSuspension.suspended(session);
             return new Verdict(
                     Result.PASSED,
-                    "A commit on " + primary.name() + " returns."
+                    "A test commit on " + primary.name() + " succeeded."
                             + (suspended.isEmpty()
                                     ? ""
                                     : " Synchronous replication to '" + suspended
@@ -96,10 +96,10 @@ public record PostgresAudit(String store, PostgresCluster cluster, ExpectedState
         String names = backend.text("names");
         return new Verdict(
                 Result.FAILED,
-                "A commit on " + primary.name() + " did not return within " + COMMIT_TIMEOUT.toSeconds() + " s."
+                "A test commit on " + primary.name() + " did not complete within " + COMMIT_TIMEOUT.toSeconds() + " s."
                         + (names.isEmpty()
                                 ? ""
-                                : " It waits for synchronous_standby_names = '" + names
+                                : " It is waiting for synchronous_standby_names = '" + names
                                         + "'. Run headgate drill rejoin, or clear that setting."));
     }
 
@@ -148,7 +148,8 @@ public record PostgresAudit(String store, PostgresCluster cluster, ExpectedState
                 return archiver.is("failing")
                         ? new Verdict(
                                 Result.FAILED,
-                                primary.name() + " fails to archive " + archiver.text("failed") + ". See its log.")
+                                primary.name() + " cannot archive " + archiver.text("failed")
+                                        + ". See the PostgreSQL log.")
                         : new Verdict(Result.UNKNOWN, primary.name() + " has not archived " + segment + " yet.");
             }
         }
@@ -204,7 +205,7 @@ public record PostgresAudit(String store, PostgresCluster cluster, ExpectedState
     /** Reads the archive as a restore would. */
     private Verdict contents(WalArchive archive, PostgresNode primary, long timeline) {
         if (archive.contains(WalFiles.history(timeline + 1))) {
-            return abandoned(primary, timeline, "the archive has " + WalFiles.history(timeline + 1));
+            return abandoned(primary, timeline, "the archive contains " + WalFiles.history(timeline + 1));
         }
         List<String> needed = new ArrayList<>();
         if (timeline > 1) {

@@ -146,7 +146,7 @@ public record PostgresCluster(List<PostgresNode> nodes, PostgresLogin login) {
                         control.isClean() ? control.end().position() : null,
                         /* lag= */ null,
                         control.end().timeline(),
-                        node.name() + " has stopped: " + control.state());
+                        node.name() + " is stopped (cluster state: " + control.state() + ")");
             }
         } catch (DataStoreException e) {
             reason += "; " + e.getMessage();
@@ -184,8 +184,9 @@ public record PostgresCluster(List<PostgresNode> nodes, PostgresLogin login) {
             if (!isThere) {
                 throw new DataStoreException(
                         Kind.TIME,
-                        node.name() + " is at " + now.position() + " after " + timeout.toSeconds() + " s, "
-                                + Math.max(0, wanted.lsn() - now.lsn()) + " bytes behind (expected: " + position + ")");
+                        node.name() + " did not catch up within " + timeout.toSeconds() + " s: it is at "
+                                + now.position() + ", " + Math.max(0, wanted.lsn() - now.lsn()) + " bytes behind "
+                                + position);
             }
             var evidence = new LinkedHashMap<String, String>();
             evidence.put("replayed", WalPosition.shown(now.lsn()));

@@ -75,7 +75,7 @@ public final class PostgresConnection implements AutoCloseable {
                     + URLEncoder.encode(database, StandardCharsets.UTF_8);
             Connection connection = new Driver().connect(url, properties(site, login, answer));
             if (connection == null) {
-                throw new IllegalStateException("the driver does not know " + url);
+                throw new IllegalStateException("the PostgreSQL driver rejects the URL " + url);
             }
             return new PostgresConnection(site, connection);
         } catch (SQLException e) {
@@ -114,8 +114,7 @@ public final class PostgresConnection implements AutoCloseable {
         try {
             return Files.readString(file).strip();
         } catch (IOException e) {
-            throw new DataStoreException(
-                    Kind.SETUP, site + ": " + file + " cannot be read (expected: a file with the password)", e);
+            throw new DataStoreException(Kind.SETUP, site + ": cannot read the password file " + file, e);
         }
     }
 

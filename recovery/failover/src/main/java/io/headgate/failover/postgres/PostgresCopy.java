@@ -86,7 +86,7 @@ public final class PostgresCopy {
             for link in pg_wal pg_tblspc/*; do
               [ ! -e "$link" ] || case $(readlink -f "$link") in
                 "$own"/*) ;;
-                *) echo "$link of the copy leads to $(readlink -f "$link"), out of the copy" >&2; exit 1 ;;
+                *) echo "$link links to $(readlink -f "$link"), outside the copy" >&2; exit 1 ;;
               esac
             done
             chmod 700 . && rm -rf pg_replslot/* postmaster.pid postmaster.opts standby.signal recovery.signal \\
@@ -100,7 +100,7 @@ public final class PostgresCopy {
               if [ -r "$3" ] && [ -r "$4" ]; then
                 printf '%s\\n' 'ssl = on' "ssl_cert_file = '$3'" "ssl_key_file = '$4'" >> postgresql.conf
               else
-                echo 'it has no TLS, because the certificate of the site is not here: hostssl rules apply without it'
+                echo 'the copy has no TLS, because the certificate is not on this machine: hostssl rules act as host'
                 printf '%s' "$5" | sed -e 's/^hostssl /host /' -e '/^hostnossl .* reject$/d' > pg_hba.conf
               fi
             fi
@@ -200,8 +200,8 @@ public final class PostgresCopy {
             if (folder.toString().length() > MOST_SOCKET_FOLDER) {
                 throw new DataStoreException(
                         Kind.SETUP,
-                        folder + " (expected: a path of at most " + MOST_SOCKET_FOLDER
-                                + " characters, as a socket is in it)");
+                        "the path " + folder + " is too long for the copy's Unix socket (expected: at most "
+                                + MOST_SOCKET_FOLDER + " characters). Use a directory with a shorter path.");
             }
             copy(folder, tablespaces, estimate, progress);
             return serve(folder, place, settings, access, asked);
@@ -219,10 +219,10 @@ public final class PostgresCopy {
         if (!estimate.fits()) {
             throw new DataStoreException(
                     Kind.REFUSED,
-                    name + " at " + site + " has "
-                            + PostgresRejoin.mebibytes(estimate.bytes()) + ", and " + folder + " has room for "
+                    "not enough disk space to copy " + name + " at " + site + ": the data is "
+                            + PostgresRejoin.mebibytes(estimate.bytes()) + ", and " + folder + " has "
                             + PostgresRejoin.mebibytes(estimate.freeBytes())
-                            + " (expected: a fifth more than its size)");
+                            + " free. The copy needs 20% more than the size of the data.");
         }
     }
 
@@ -235,8 +235,9 @@ public final class PostgresCopy {
         if (!here.equals(String.valueOf(version))) {
             throw new DataStoreException(
                     Kind.SETUP,
-                    programs + " has PostgreSQL " + (here.isEmpty() ? "none" : here) + " (expected: " + version
-                            + ", as " + site + " has)");
+                    "the PostgreSQL version in " + programs + " is " + (here.isEmpty() ? "none" : here) + ", but "
+                            + site + " runs version " + version
+                            + ". Install that version on this machine, or set copies.programs.");
         }
     }
 
@@ -314,7 +315,7 @@ public final class PostgresCopy {
                     START,
                     () -> isReady(folder, server, new Script(READY, where)),
                     () -> "the copy of " + name + " is not ready after " + START.toMinutes() + " minutes");
-            String position = machine.program("cleaning the copy", new Script(CLEANING, where), ANSWER)
+            String position = machine.program("isolating the copy", new Script(CLEANING, where), ANSWER)
                     .succeed()
                     .output()
                     .strip();
@@ -328,12 +329,12 @@ public final class PostgresCopy {
     private boolean isReady(Path folder, TetheredProcess server, Script ready) {
         if (server.hasSaid("ended")) {
             String log = machine.program(
-                            "reading its log", new Script("tail -n 5 \"$1/log\"", folder.toString()), ANSWER)
+                            "reading the copy's log", new Script("tail -n 5 \"$1/log\"", folder.toString()), ANSWER)
                     .run()
                     .said();
-            throw new DataStoreException(Kind.FAILED, "the copy of " + name + " has ended: " + log);
+            throw new DataStoreException(Kind.FAILED, "the copy of " + name + " exited: " + log);
         }
-        return machine.program("asking the copy", ready, ANSWER).run().exitCode() == 0;
+        return machine.program("querying the copy", ready, ANSWER).run().exitCode() == 0;
     }
 
     private static int port(CopyPlacement place) {
@@ -355,7 +356,7 @@ public final class PostgresCopy {
         var ending =
                 new Script(PostgresNode.KILLING + "[ ! -d \"$1/data\" ] || kill_server \"$1/data\"", folder.toString());
         Waits.regardless(() -> {
-            machine.program("ending the copy", ending, ANSWER).succeed();
+            machine.program("stopping the copy", ending, ANSWER).succeed();
             if (!spec.copies().discard().isEmpty()) {
                 own("discarding a snapshot", spec.copies().discard(), folder);
             }

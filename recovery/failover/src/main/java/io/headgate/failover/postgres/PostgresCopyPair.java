@@ -87,7 +87,7 @@ record PostgresCopyPair(
         PostgresCluster cluster = PostgresCluster.of(spec);
         cluster.nodes().forEach(PostgresNode::start);
         if (!cluster.awaitStreaming(cluster.node(to), cluster.node(from))) {
-            throw new DataStoreException(Kind.FAILED, "the copy's standby does not stream from the copy's primary");
+            throw new DataStoreException(Kind.FAILED, "the standby in the rehearsal is not streaming from its primary");
         }
         return spec;
     }

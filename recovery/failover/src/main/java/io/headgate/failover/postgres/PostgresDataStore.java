@@ -126,14 +126,14 @@ public final class PostgresDataStore implements PostgresBackedStore {
             }
             revoke(site, epoch);
             if (isGuarded()) {
-                return ActionResult.of(site + " is unreachable, and its lease to write has expired");
+                return ActionResult.of(site + " is unreachable, and its write lease has expired");
             }
             throw e;
         }
         revoke(site, epoch);
         PostgresControl before = node.look();
         if (before.isRunning() && before.isStandby() && !before.isFenced()) {
-            return done(/* wasDone= */ true, null, site + " is a standby and takes no writes", before);
+            return done(/* wasDone= */ true, null, site + " is a standby and accepts no writes", before);
         }
         if (before.isRunning() && before.isStandby()) {
             // It was started after an earlier fence, and has replayed its own WAL.
@@ -149,8 +149,12 @@ public final class PostgresDataStore implements PostgresBackedStore {
         }
         node.markFenced();
         return after.isClean()
-                ? done(before.hasSignal(), after.end(), site + " has stopped cleanly", after)
-                : done(before.hasSignal(), null, site + " has crashed (" + after.state() + ")", after);
+                ? done(before.hasSignal(), after.end(), site + " was shut down cleanly", after)
+                : done(
+                        before.hasSignal(),
+                        null,
+                        site + " was not shut down cleanly (cluster state: " + after.state() + ")",
+                        after);
     }
 
     /** Records that a site must not write, and waits until its guard has given up or lost its lease. */
@@ -165,7 +169,7 @@ public final class PostgresDataStore implements PostgresBackedStore {
             Waits.require(
                     PostgresNode.STOP.plus(lease.multipliedBy(2)),
                     () -> !epochs.known().guards().contains(site),
-                    () -> site + ": its guard still holds the lease to write");
+                    () -> site + ": its fencing agent still holds the write lease");
         }
     }
 
@@ -200,14 +204,15 @@ public final class PostgresDataStore implements PostgresBackedStore {
             return new ActionResult(
                     /* wasDone= */ true,
                     awaitPrimary(node).position(),
-                    site + " takes writes again",
+                    site + " accepts writes again",
                     new LinkedHashMap<>());
         }
         WriterAssignment _ = epochs.known().writer().promoted(site, epoch, /* from= */ null); // Rejects an old epoch.
         var timeline = new PostgresTimeline(cluster, node, safety.verifyCluster(node));
         PostgresControl control = new PostgresShutdown(cluster, node).awaitEnd();
         if (control.isStandby() && !control.isFenced()) {
-            throw new DataStoreException(Kind.REFUSED, site + " is a standby (expected: a fenced primary)");
+            throw new DataStoreException(
+                    Kind.REFUSED, "cannot unfence " + site + ": it is a standby, not a fenced primary");
         }
         boolean needsPromotion = !isServing(control)
                 && (timeline.adoptAbandonedTimelines(control.end().timeline()) || control.isStandby());
@@ -223,7 +228,7 @@ public final class PostgresDataStore implements PostgresBackedStore {
         }
         WalPosition position = awaitPrimary(node);
         timeline.finish();
-        String said = site + " takes writes again" + (needsPromotion ? ", on timeline " + position.timeline() : "");
+        String said = site + " accepts writes again" + (needsPromotion ? ", on timeline " + position.timeline() : "");
         return done(/* wasDone= */ false, position, said, control);
     }
 
@@ -243,7 +248,9 @@ public final class PostgresDataStore implements PostgresBackedStore {
     private void requireOwnGuard(String site) {
         if (hasGuards() && !epochs.guarded().contains(site)) {
             throw new DataStoreException(
-                    Kind.REFUSED, "no guard was ever started beside " + site + " (expected: one, which promotes it)");
+                    Kind.REFUSED,
+                    "no fencing agent was ever started at " + site
+                            + ", so it cannot become the primary. Run headgate drill guard there.");
         }
     }
 
@@ -251,7 +258,8 @@ public final class PostgresDataStore implements PostgresBackedStore {
         cluster.primary(cluster.others(node)).ifPresent(other -> {
             throw new DataStoreException(
                     Kind.REFUSED,
-                    other.getKey().name() + " takes writes. It must be fenced before " + node.name() + " takes any.");
+                    other.getKey().name() + " still accepts writes. Fence it before making " + node.name()
+                            + " the primary.");
         });
     }
 
@@ -266,9 +274,9 @@ public final class PostgresDataStore implements PostgresBackedStore {
         Waits.require(
                 PROMOTION_TIMEOUT,
                 () -> cluster.isPrimary(node),
-                () -> node.name() + " does not take writes: "
+                () -> node.name() + " does not accept writes: "
                         + cluster.standingAlone(node).said()
-                        + (hasGuards() ? ". Check that its guard is running." : ""));
+                        + (hasGuards() ? ". Check that its fencing agent is running." : ""));
         return cluster.status(node).position();
     }
 
@@ -282,7 +290,7 @@ public final class PostgresDataStore implements PostgresBackedStore {
         PostgresNode node = node(site);
         ReplicationStatus before = cluster.standingAlone(node);
         if (before.role() != Role.PRIMARY && before.role() != Role.STANDBY) {
-            throw new DataStoreException(Kind.REFUSED, before.said() + " (expected: a running standby)");
+            throw new DataStoreException(Kind.REFUSED, "only a running standby can be promoted: " + before.said());
         }
         safety.verifyServer(node);
         requireOwnGuard(site);
@@ -301,7 +309,7 @@ public final class PostgresDataStore implements PostgresBackedStore {
         awaitPrimary(node);
         try (PostgresConnection session = cluster.open(node)) {
             if (spec.relaxesSynchronous() && SynchronousSuspension.suspendIfBlocked(session)) {
-                remarks.add("synchronous replication is suspended until its standbys are back");
+                remarks.add("synchronous replication is suspended until the standbys have rejoined");
             }
             return PromotionEvidence.describe(session, site, decided.since(), before.role() == Role.PRIMARY)
                     .and(remarks);
@@ -343,7 +351,7 @@ public final class PostgresDataStore implements PostgresBackedStore {
             revoke(site, epoch);
         }
         PostgresControl control = node.stopIfRunning();
-        node.run("withdrawing the promotion", node.script("rm -f \"$data/promote\""), PostgresNode.SHORT);
+        node.run("cancelling the promotion", node.script("rm -f \"$data/promote\""), PostgresNode.SHORT);
         if (control.isStandby()) {
             node.setSignal(/* isStandby= */ true);
         } else {

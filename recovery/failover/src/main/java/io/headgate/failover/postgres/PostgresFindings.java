@@ -90,10 +90,11 @@ public final class PostgresFindings {
         findings.list(
                 "not-looked-at",
                 Severity.NOTE,
-                "not checked",
+                "checks that were skipped",
                 Stream.concat(from.unseen().stream(), to.unseen().stream()).toList(),
-                "a superuser as login, or pg_monitor with SELECT and EXECUTE on pg_hba_file_rules, pg_file_settings and"
-                        + " pg_show_all_file_settings; a run-by that reaches each server's machine");
+                "log in as a superuser, or as a member of pg_monitor with SELECT and EXECUTE on"
+                        + " pg_hba_file_rules, pg_file_settings and pg_show_all_file_settings; set run-by"
+                        + " for each server");
         return findings.toList();
     }
 
@@ -103,7 +104,7 @@ public final class PostgresFindings {
                     "not-a-standby",
                     Severity.CRITICAL,
                     to.site() + " is not a standby",
-                    "standby.signal, and a primary_conninfo that points to " + from.site());
+                    "create standby.signal, and point primary_conninfo at " + from.site());
             return;
         }
         if (!from.server().text("system").equals(to.server().text("system"))) {
@@ -111,7 +112,7 @@ public final class PostgresFindings {
                     "different-cluster",
                     Severity.CRITICAL,
                     to.site() + " and " + from.site() + " have different system identifiers",
-                    "a host and port in the plan that lead to a standby of " + from.site(),
+                    "set host and port in the plan to a standby of " + from.site(),
                     from.site(),
                     from.server().text("system"),
                     to.site(),
@@ -127,15 +128,15 @@ public final class PostgresFindings {
                     "replication-stopped",
                     Severity.CRITICAL,
                     to.site() + " is not streaming from " + from.site(),
-                    "a working primary_conninfo and primary_slot_name at " + to.site() + "; its log has the error",
+                    "see the PostgreSQL log at " + to.site() + ", and check primary_conninfo and primary_slot_name",
                     seen);
         } else if (behind > BEHIND_BYTES || (behind > MEBIBYTE && age > BEHIND_SECONDS)) {
             findings.add(
                     "replication-behind",
                     Severity.WARNING,
                     to.site() + " is " + PostgresRejoin.mebibytes(behind) + " behind",
-                    "less than " + PostgresRejoin.mebibytes(BEHIND_BYTES)
-                            + "; if queries delay replay, a lower max_standby_streaming_delay",
+                    "bring the lag below " + PostgresRejoin.mebibytes(BEHIND_BYTES)
+                            + "; if queries delay replay, lower max_standby_streaming_delay",
                     seen);
         }
         if (to.server().is("paused")) {
@@ -143,7 +144,7 @@ public final class PostgresFindings {
                     "replay-paused",
                     Severity.CRITICAL,
                     "WAL replay is paused at " + to.site(),
-                    "SELECT pg_wal_replay_resume(), after fixing any smaller-setting finding",
+                    "fix any smaller-setting finding, then run SELECT pg_wal_replay_resume()",
                     seen);
         }
         if (to.number("recovery_min_apply_delay") > 0) {
@@ -152,7 +153,7 @@ public final class PostgresFindings {
                     Severity.WARNING,
                     to.site() + " delays replay by " + to.setting("recovery_min_apply_delay")
                             + " ms, and a failover waits that long",
-                    "recovery_min_apply_delay = 0");
+                    "set recovery_min_apply_delay = 0");
         }
     }
 
@@ -164,7 +165,7 @@ public final class PostgresFindings {
                         Severity.CRITICAL,
                         name + " is " + to.setting(name) + " at " + to.site() + " and " + from.setting(name) + " at "
                                 + from.site(),
-                        name + " = " + from.setting(name) + " or more at " + to.site() + ", and a restart");
+                        "set " + name + " = " + from.setting(name) + " or more at " + to.site() + ", and restart it");
             }
         }
         String different = NOT_DIFFERENT.stream()
@@ -176,7 +177,7 @@ public final class PostgresFindings {
                     "different-setting",
                     Severity.WARNING,
                     from.site() + " and " + to.site() + " have different settings: " + different,
-                    "the same values at both sites");
+                    "use the same values at both sites");
         }
         List<String> loaded = libraries(to);
         for (String library : libraries(from)) {
@@ -185,7 +186,7 @@ public final class PostgresFindings {
                         "library-missing",
                         Severity.CRITICAL,
                         from.site() + " preloads " + library + ", and " + to.site() + " does not",
-                        library + " in shared_preload_libraries at " + to.site());
+                        "add " + library + " to shared_preload_libraries at " + to.site());
             }
         }
     }
@@ -202,14 +203,14 @@ public final class PostgresFindings {
                     "read-only-afterwards",
                     Severity.CRITICAL,
                     to.site() + " would reject writes even as the primary",
-                    "default_transaction_read_only = off");
+                    "set default_transaction_read_only = off");
         }
         if (listensLocally(to) && !listensLocally(from)) {
             findings.add(
                     "listens-locally",
                     Severity.CRITICAL,
                     to.site() + " listens on '" + to.setting("listen_addresses") + "' only",
-                    "listen_addresses with an address that clients reach; " + from.site() + " has '"
+                    "add an address that clients can reach to listen_addresses; " + from.site() + " uses '"
                             + from.setting("listen_addresses") + "'");
         }
         if (from.isOn("ssl") && !to.isOn("ssl")) {
@@ -217,14 +218,14 @@ public final class PostgresFindings {
                     "no-tls",
                     Severity.CRITICAL,
                     to.site() + " does not offer TLS, which applications may require",
-                    "ssl = on, with ssl_cert_file and ssl_key_file");
+                    "set ssl = on, ssl_cert_file and ssl_key_file");
         }
         if (!to.server().is("promotes")) {
             findings.add(
                     "may-not-promote",
                     Severity.CRITICAL,
-                    "Headgate's role may not promote " + to.site(),
-                    "a superuser as login, or GRANT EXECUTE ON FUNCTION pg_promote");
+                    "Headgate's role lacks the privilege to promote " + to.site(),
+                    "log in as a superuser, or GRANT EXECUTE ON FUNCTION pg_promote to the role");
         }
     }
 
@@ -249,9 +250,11 @@ public final class PostgresFindings {
                     waits ? Severity.CRITICAL : Severity.WARNING,
                     "after a failover, " + (waits ? "every commit" : "commits that turn synchronous_commit on") + " at "
                             + to.site() + " would wait for '" + setting + "', and "
-                            + (names.isEmpty() ? "no standby" : "only " + String.join(", ", names)) + " would follow",
-                    "synchronous: relax in the plan, which suspends the setting until a standby follows again, or a"
-                            + " synchronous_standby_names at " + to.site() + " that the remaining standbys satisfy");
+                            + (names.isEmpty() ? "no standby" : "only " + String.join(", ", names))
+                            + " would be connected",
+                    "set synchronous: relax in the plan, which suspends the setting until a standby"
+                            + " rejoins, or set synchronous_standby_names at " + to.site()
+                            + " to a value that the remaining standbys satisfy");
         }
     }
 
@@ -262,15 +265,15 @@ public final class PostgresFindings {
             findings.add(
                     "no-archive-afterwards",
                     Severity.WARNING,
-                    to.site() + " would not archive WAL, so backups would end with the failover",
-                    "archive_mode and " + archiver + " as at " + from.site());
+                    to.site() + " would not archive WAL, so backups would stop after a failover",
+                    "configure archive_mode and " + archiver + " as at " + from.site());
         }
         if (from.server().is("failing")) {
             findings.add(
                     "archive-failing",
                     Severity.WARNING,
                     from.site() + " cannot archive " + from.server().text("failed") + ", and retains WAL until it can",
-                    "an " + archiver + " that succeeds",
+                    "fix the " + archiver + "; the PostgreSQL log shows the error",
                     archiver,
                     from.setting(archiver));
         }
@@ -291,8 +294,8 @@ public final class PostgresFindings {
                     Severity.WARNING,
                     "pg_rewind cannot rewind " + from.site() + ": after a disaster it needs a base backup of " + size,
                     logsHints
-                            ? "full_page_writes = on at " + to.site()
-                            : "wal_log_hints = on at " + from.site() + ", or pg_checksums --enable");
+                            ? "set full_page_writes = on at " + to.site()
+                            : "set wal_log_hints = on at " + from.site() + ", or run pg_checksums --enable");
         }
         if (to.number("wal_keep_size") == 0 && from.setting("primary_slot_name").isEmpty()) {
             findings.add(
@@ -300,8 +303,8 @@ public final class PostgresFindings {
                     Severity.WARNING,
                     to.site() + " would retain no WAL for " + from.site()
                             + ", which after a long outage needs a base backup of " + size,
-                    "a wal_keep_size at " + to.site() + " that covers an outage, or primary_slot_name at "
-                            + from.site());
+                    "set wal_keep_size at " + to.site()
+                            + " high enough to cover an outage, or set primary_slot_name at " + from.site());
         }
         long needed = (long) (from.server().number("bytes") * ROOM);
         if (from.freeBytes() >= 0 && from.freeBytes() < needed) {
@@ -310,7 +313,7 @@ public final class PostgresFindings {
                     Severity.WARNING,
                     from.site() + " has " + PostgresRejoin.mebibytes(from.freeBytes())
                             + " free: a base backup does not fit beside its old data",
-                    PostgresRejoin.mebibytes(needed) + " free on the volume of its data directory");
+                    "make " + PostgresRejoin.mebibytes(needed) + " available on the volume of its data directory");
         }
     }
 
@@ -320,26 +323,26 @@ public final class PostgresFindings {
                 Severity.WARNING,
                 "unlogged tables are empty after a failover",
                 from.tables(),
-                "ALTER TABLE ... SET LOGGED for those that must survive");
+                "run ALTER TABLE ... SET LOGGED on those that must survive");
         findings.list(
                 "extension-missing",
                 Severity.CRITICAL,
                 "extensions are in use but not installed at " + to.site(),
                 to.missing(),
-                "the same packages at both sites");
+                "install the same packages at both sites");
         if (from.server().number("sequences") > 0) {
             findings.add(
                     "sequences-skip",
                     Severity.NOTE,
                     "after a disaster, " + from.server().text("sequences") + " sequences may skip up to 32 values",
-                    "applications that tolerate gaps in ids");
+                    "make sure that applications tolerate gaps in ids");
         }
         if (from.server().number("prepared") > 0) {
             findings.add(
                     "prepared-transactions",
                     Severity.WARNING,
                     from.server().text("prepared") + " prepared transactions keep their locks through a failover",
-                    "COMMIT PREPARED or ROLLBACK PREPARED by their transaction manager");
+                    "have their transaction manager run COMMIT PREPARED or ROLLBACK PREPARED");
         }
     }
 
@@ -356,7 +359,7 @@ public final class PostgresFindings {
                     Severity.NOTE,
                     "PostgreSQL is " + from.setting("server_version") + " at " + from.site() + " and "
                             + to.setting("server_version") + " at " + to.site(),
-                    "the same release");
+                    "run the same release at both sites");
         }
         long apart = Math.abs(from.clockMillis() - to.clockMillis());
         if (apart > CLOCK_MILLIS + from.clockDoubtMillis() + to.clockDoubtMillis()) {
@@ -364,7 +367,7 @@ public final class PostgresFindings {
                     "clocks-differ",
                     Severity.WARNING,
                     "the clocks of " + from.site() + " and " + to.site() + " are " + apart + " ms apart",
-                    "less than " + CLOCK_MILLIS + " ms, with NTP at both sites");
+                    "run NTP at both sites to keep the skew below " + CLOCK_MILLIS + " ms");
         }
     }
 
@@ -378,9 +381,9 @@ public final class PostgresFindings {
                     "collation-differs",
                     Severity.CRITICAL,
                     both + ", so indexes on text may return wrong results",
-                    "the same libc and ICU packages at both sites, or REINDEX after the failover");
+                    "install the same libc and ICU packages at both sites, or REINDEX after the" + " failover");
         } else {
-            findings.add("extension-differs", Severity.WARNING, both, "the same packages at both sites");
+            findings.add("extension-differs", Severity.WARNING, both, "install the same packages at both sites");
         }
     }
 }

@@ -60,7 +60,7 @@ public record PostgresNode(String name, String site, PostgresServerSpec server) 
               read -r version < "$data/PG_VERSION"
               set -- $("$bin/postgres" -V)
               [ "${3%%[!0-9]*}" = "$version" ] || {
-                echo "$data is of PostgreSQL $version, and $bin of ${3:-none} (expected: the same version)" >&2
+                echo "$data is from PostgreSQL $version, but $bin has ${3:-none}. Check programs in the plan." >&2
                 exit 9
               }
             fi

@@ -42,8 +42,9 @@ final class PostgresReadiness {
             findings.add(
                     "two-primaries",
                     Severity.CRITICAL,
-                    from + " and " + to + " both take writes",
-                    "headgate drill rejoin --force, which stops the one that Headgate did not promote last");
+                    "split brain: " + from + " and " + to + " both accept writes",
+                    "run headgate drill rejoin --force, which stops the server that Headgate did not"
+                            + " promote last");
         } else if (standby != null && primary != null) {
             PostgresFindings.of(subject, primary, standby, followers()).stream()
                     .filter(finding ->
@@ -70,7 +71,10 @@ final class PostgresReadiness {
             return PostgresFacts.read(site, spec);
         } catch (DataStoreException e) {
             findings.add(
-                    "unreachable", Severity.CRITICAL, String.valueOf(e.getMessage()), "a server that answers Headgate");
+                    "unreachable",
+                    Severity.CRITICAL,
+                    String.valueOf(e.getMessage()),
+                    "check that the server is running and reachable, and that it accepts the plan's" + " login");
             return null;
         }
     }
@@ -100,7 +104,7 @@ final class PostgresReadiness {
                         "cannot-restart",
                         severity,
                         node.name() + " may not start again after a stop: " + problem,
-                        "a server that Headgate can start, as a rollback does");
+                        "fix this first, because a rollback has to start the server");
             }
             if (!node.equals(target)) {
                 new PostgresUpstream(cluster, spec.replication(), node, files, target)
@@ -110,27 +114,31 @@ final class PostgresReadiness {
                                 Severity.WARNING,
                                 node.name() + " cannot open a replication connection to " + target.name()
                                         + ", so it could not rejoin: " + problem,
-                                "a replication rule for " + node.name() + " in pg_hba.conf at " + target.name()
-                                        + ", and max_wal_senders above 0"));
+                                "add a replication rule for " + node.name() + " to pg_hba.conf at " + target.name()
+                                        + ", and set max_wal_senders above 0"));
             }
         } catch (DataStoreException e) {
             String message = String.valueOf(e.getMessage());
             switch (e.kind()) {
                 case REFUSED ->
                     findings.add(
-                            "managed-server", Severity.CRITICAL, message, "a store that works through the manager");
+                            "managed-server",
+                            Severity.CRITICAL,
+                            message,
+                            "use a patroni or commands store in the plan");
                 case SETUP ->
                     findings.add(
                             "wrong-server",
                             severity,
                             message,
-                            "the plan's host, port, data, configuration and run-by for one server");
+                            "make host, port, data, configuration and run-by in the plan refer to the same"
+                                    + " server");
                 case UNREACHABLE, TIME, FAILED ->
                     findings.add(
                             "cannot-restart",
                             severity,
-                            "whether " + node.name() + " can start again could not be checked: " + message,
-                            "run-by that reaches its machine as the server's user");
+                            "could not check whether " + node.name() + " can restart: " + message,
+                            "set run-by to a command that reaches the machine as PostgreSQL's OS user");
             }
         }
     }
@@ -147,7 +155,7 @@ final class PostgresReadiness {
                         primary.name() + " has " + files
                                 + " WAL files that have waited more than 10 s to be archived, so a"
                                 + " failover would leave a gap in the archive",
-                        "an archive_command that keeps up"));
+                        "check why archive_command is slow or hangs"));
     }
 
     /** Logical and backup clients are WAL senders too, so this is a note. */
@@ -162,7 +170,7 @@ final class PostgresReadiness {
                     "the servers have " + unlisted
                             + " more replication connections than the plan has standbys,"
                             + " and those will not be repointed",
-                    "every standby under servers.SITE.standbys");
+                    "list every standby under servers.SITE.standbys");
         }
     }
 
@@ -171,28 +179,32 @@ final class PostgresReadiness {
             findings.add(
                     "no-guard",
                     Severity.NOTE,
-                    "nothing stops " + from + " when it is cut off: an operator must confirm that it is down before "
-                            + to + " takes over",
-                    "headgate drill guard beside each server");
+                    "no fencing agent stops " + from
+                            + " in a network partition: an operator must confirm that it is down before " + to
+                            + " takes over",
+                    "run headgate drill guard on each database server, and set guard in the plan");
             return;
         }
         try {
             SortedSet<String> guarded = epochs.guarded();
             for (String site : List.of(from, to)) {
                 if (!guarded.contains(site)) {
-                    missing("no guard was ever started beside " + site);
+                    missing("no fencing agent was ever started at " + site);
                 }
             }
             if (guarded.contains(from) && !epochs.known().guards().contains(from)) {
-                missing("the guard beside " + from + " has no right to write for it");
+                missing("the fencing agent at " + from + " does not hold the write lease");
             }
         } catch (DataStoreException e) {
             findings.add(
-                    "guard-unknown", Severity.CRITICAL, String.valueOf(e.getMessage()), "access to Headgate's store");
+                    "guard-unknown",
+                    Severity.CRITICAL,
+                    String.valueOf(e.getMessage()),
+                    "restore access to Headgate's store");
         }
     }
 
     private void missing(String message) {
-        findings.add("guard-missing", Severity.CRITICAL, message, "headgate drill guard, running beside each server");
+        findings.add("guard-missing", Severity.CRITICAL, message, "run headgate drill guard on each database server");
     }
 }

@@ -41,10 +41,12 @@ final class PostgresRejoin {
         this.primary = primary;
         this.replication = replication;
         if (node.equals(primary)) {
-            throw new DataStoreException(Kind.REFUSED, node.name() + " cannot follow itself (expected: another site)");
+            throw new DataStoreException(
+                    Kind.REFUSED, node.name() + " cannot replicate from itself. Name a different site.");
         }
         if (cluster.status(primary).isStandby()) {
-            throw new DataStoreException(Kind.REFUSED, primary.name() + " is a standby (expected: the primary)");
+            throw new DataStoreException(
+                    Kind.REFUSED, "cannot rejoin to " + primary.name() + ": it is a standby, not the primary");
         }
         PostgresControl _ = node.look(); // An unreachable machine fails here, where the timeout is short.
         remarkOldData(PostgresDirectory.resume(node));
@@ -142,13 +144,13 @@ final class PostgresRejoin {
             if (needed > free) {
                 throw new DataStoreException(
                         Kind.REFUSED,
-                        needs + ", which takes " + mebibytes(needed) + " beside its old data, and " + mebibytes(free)
-                                + " are free. Make room, or empty the data directory yourself.");
+                        needs + ", which needs " + mebibytes(needed) + " in addition to the old data, but only "
+                                + mebibytes(free) + " is free. Free up space, or empty the data directory yourself.");
             }
             if (!session.rows("SELECT 1 FROM pg_tablespace WHERE pg_tablespace_location(oid) LIKE '/%'")
                     .isEmpty()) {
                 throw new DataStoreException(
-                        Kind.REFUSED, needs + ". Take it by hand: there are tablespaces outside the data directory.");
+                        Kind.REFUSED, needs + ". Take it manually: there are tablespaces outside the data directory.");
             }
         }
         remarkOldData(new PostgresDirectory(node, files).replace(connection));
@@ -157,7 +159,8 @@ final class PostgresRejoin {
         if (!starts(connection)) {
             throw new DataStoreException(
                     Kind.FAILED,
-                    node.name() + " does not stream from " + primary.name() + " after a new base backup. See its log"
+                    node.name() + " is not streaming from " + primary.name()
+                            + " after a new base backup. See the PostgreSQL log"
                             + (node.server().start().isEmpty() ? ", or " + files.log() : "") + remarks());
         }
         return done(/* wasDone= */ false, " after a new base backup (" + reason + ")");

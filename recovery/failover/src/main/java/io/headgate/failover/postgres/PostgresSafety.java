@@ -132,7 +132,7 @@ record PostgresSafety(PostgresCluster cluster) {
         }
         try {
             Script script = node.script(STARTABLE, start.isEmpty() ? "pg_ctl" : "command");
-            node.run("checking that it can start", script, PostgresNode.SHORT)
+            node.run("checking that the server can start", script, PostgresNode.SHORT)
                     .lines()
                     .forEach(problems::add);
             for (Row rule : cluster.query(node, session -> session.rows(HBA_ERRORS))) {
@@ -141,7 +141,7 @@ record PostgresSafety(PostgresCluster cluster) {
         } catch (DataStoreException e) {
             // A role that may not read pg_hba.conf cannot fail over either, which has its own finding.
             if (e.kind() != Kind.SETUP) {
-                problems.add("this could not be checked: " + e.getMessage());
+                problems.add("the check failed: " + e.getMessage());
             }
         }
         return problems;

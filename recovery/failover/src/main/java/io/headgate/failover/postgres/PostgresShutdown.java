@@ -55,7 +55,7 @@ record PostgresShutdown(PostgresCluster cluster, PostgresNode node) {
     }
 
     private void abort() {
-        node.run("ending the shutdown", node.script(IMMEDIATE), PostgresNode.SHORT);
+        node.run("forcing the shutdown", node.script(IMMEDIATE), PostgresNode.SHORT);
     }
 
     /** Waits until a server that an interrupted fence may have left shutting down has exited, or serves clients. */

@@ -40,17 +40,19 @@ record PostgresSlotFindings(FindingList findings, PostgresFacts from, PostgresFa
     private void checkSurvival(Row slot) {
         Optional<Row> copy = atStandby(slot.text("name"));
         List<String> missing = missingSettings();
-        String settings = String.join(", ", missing) + " at " + to.site();
+        String settings = "set " + String.join(", ", missing) + " at " + to.site();
         if (from.server().number("version") < SLOT_SYNC_VERSION) {
             lost(
                     slot,
                     "PostgreSQL before 17 does not synchronize slots",
-                    "PostgreSQL 17 with sync_replication_slots = on, or a consumer that resynchronizes afterwards");
+                    "upgrade to PostgreSQL 17 and set sync_replication_slots = on, or resynchronize"
+                            + " the consumer after a failover");
         } else if (!slot.is("failover")) {
             lost(
                     slot,
                     "it is not a failover slot",
-                    "failover = true on the subscription or the slot" + (missing.isEmpty() ? "" : ", and " + settings));
+                    "set failover = true on the subscription or the slot"
+                            + (missing.isEmpty() ? "" : ", and " + settings));
         } else if (!missing.isEmpty()) {
             // A copy that exists without these settings is stale, or is about to be invalidated.
             lost(slot, to.site() + " does not synchronize slots", settings);
@@ -58,18 +60,18 @@ record PostgresSlotFindings(FindingList findings, PostgresFacts from, PostgresFa
             lost(
                     slot,
                     "its first synchronization has not finished",
-                    "synced = true and temporary = false in pg_replication_slots at " + to.site()
-                            + ", which requires a consumer that advances the slot");
+                    "let a consumer advance the slot until pg_replication_slots at " + to.site()
+                            + " shows synced = true and temporary = false");
         } else if (!copy.orElseThrow().is("synced")) {
             lost(
                     slot,
                     to.site() + " has an unrelated slot with that name",
-                    drop(slot) + " at " + to.site() + ", so that sync_replication_slots can create it");
+                    "run " + drop(slot) + " at " + to.site() + ", so that sync_replication_slots can create it");
         } else if (!copy.orElseThrow().text("invalidation").isEmpty()) {
             lost(
                     slot,
                     "its copy is invalidated (" + copy.orElseThrow().text("invalidation") + ")",
-                    "hot_standby_feedback = on and a sufficient max_slot_wal_keep_size at " + to.site());
+                    "set hot_standby_feedback = on and raise max_slot_wal_keep_size at " + to.site());
         }
     }
 
@@ -85,11 +87,11 @@ record PostgresSlotFindings(FindingList findings, PostgresFacts from, PostgresFa
             missing.add("wal_level = logical");
         }
         if (to.setting("primary_slot_name").isEmpty()) {
-            missing.add("a physical slot in primary_slot_name");
+            missing.add("primary_slot_name = <a physical slot>");
         }
         if (to.settings().containsKey("primary_conninfo")
                 && !DATABASE.matcher(to.setting("primary_conninfo")).find()) {
-            missing.add("dbname in primary_conninfo");
+            missing.add("a dbname in primary_conninfo");
         }
         return missing;
     }
@@ -113,8 +115,8 @@ record PostgresSlotFindings(FindingList findings, PostgresFacts from, PostgresFa
                     Severity.WARNING,
                     "consumers of logical slots can get ahead of " + to.site()
                             + ", and would then have changes that a disaster loses",
-                    (physical.isEmpty() ? "the physical slot of " + to.site() : physical)
-                            + " in synchronized_standby_slots at " + from.site());
+                    "add " + (physical.isEmpty() ? "the physical slot of " + to.site() : physical)
+                            + " to synchronized_standby_slots at " + from.site());
         }
         findings.list(
                 "logical-slot-lost",
@@ -123,7 +125,7 @@ record PostgresSlotFindings(FindingList findings, PostgresFacts from, PostgresFa
                 to.list("synchronized_standby_slots").stream()
                         .filter(name -> atStandby(name).isEmpty())
                         .toList(),
-                "only existing slots in synchronized_standby_slots at " + to.site());
+                "remove those slots from synchronized_standby_slots at " + to.site());
     }
 
     private void checkRetention(PostgresFacts at) {
@@ -142,16 +144,16 @@ record PostgresSlotFindings(FindingList findings, PostgresFacts from, PostgresFa
 
     private void invalidated(PostgresFacts at, Row slot) {
         String setting = switch (slot.text("invalidation")) {
-            case "idle_timeout" -> "a longer idle_replication_slot_timeout";
-            case "rows_removed" -> "hot_standby_feedback = on";
-            case "wal_level_insufficient" -> "wal_level = logical";
-            default -> "a larger max_slot_wal_keep_size";
+            case "idle_timeout" -> "raise idle_replication_slot_timeout";
+            case "rows_removed" -> "set hot_standby_feedback = on";
+            case "wal_level_insufficient" -> "set wal_level = logical";
+            default -> "raise max_slot_wal_keep_size";
         };
         findings.add(
                 "slot-lost",
                 Severity.WARNING,
                 "the slot " + slot.text("name") + " at " + at.site() + " is invalidated",
-                drop(slot) + ", a resynchronized consumer, and " + setting);
+                "run " + drop(slot) + ", resynchronize the consumer, and " + setting);
     }
 
     private void inactive(PostgresFacts at, Row slot) {
@@ -163,7 +165,8 @@ record PostgresSlotFindings(FindingList findings, PostgresFacts from, PostgresFa
                 isNearlyFull ? Severity.CRITICAL : Severity.WARNING,
                 "the inactive slot " + slot.text("name") + " at " + at.site() + " retains "
                         + PostgresRejoin.mebibytes(kept) + " of WAL" + (isBounded ? "" : ", without a limit"),
-                "a connected consumer, or " + drop(slot) + (isBounded ? "" : "; max_slot_wal_keep_size sets a limit"),
+                "reconnect the consumer, or run " + drop(slot)
+                        + (isBounded ? "" : "; max_slot_wal_keep_size sets a limit"),
                 "free",
                 at.freeBytes() < 0 ? "unknown" : PostgresRejoin.mebibytes(at.freeBytes()),
                 "max_slot_wal_keep_size",

@@ -45,7 +45,7 @@ record PostgresStandbys(PostgresCluster cluster, PostgresLogin replication) {
         try {
             PostgresUpstream upstream = upstream(target, ahead);
             upstream.configure(upstream.chooseDirect());
-            Waits.require(TIMEOUT, () -> cluster.status(target).receivedLsn() >= lsn, () -> "it took too long");
+            Waits.require(TIMEOUT, () -> cluster.status(target).receivedLsn() >= lsn, () -> "timed out");
             return "it first fetched the WAL up to " + position + " from " + ahead.name();
         } catch (DataStoreException e) {
             return ahead.name() + " has WAL up to " + position + " that could not be fetched: " + e.getMessage();
@@ -77,9 +77,9 @@ record PostgresStandbys(PostgresCluster cluster, PostgresLogin replication) {
             }
             PostgresUpstream upstream = upstream(node, primary);
             upstream.configure(upstream.choose());
-            return node.name() + " is pointed at " + primary.name();
+            return node.name() + " now points to " + primary.name();
         } catch (DataStoreException e) {
-            return node.name() + " could not be pointed at " + primary.name() + ": " + e.getMessage();
+            return node.name() + " could not be repointed to " + primary.name() + ": " + e.getMessage();
         }
     }
 

@@ -102,7 +102,7 @@ record PostgresTimeline(PostgresCluster cluster, PostgresNode node, PostgresFile
         Waits.require(
                 START_TIMEOUT,
                 () -> cluster.tryStatus(node).isPresent(),
-                () -> node.name() + " does not accept connections after its start. See its log.");
+                () -> node.name() + " was started, but does not accept connections. See the PostgreSQL log.");
         // A promotion archives the last segment as .partial. The other site has archived a file of that name already,
         // and the first segment of the new timeline has the same WAL.
         WalPosition end = cluster.status(node).position();

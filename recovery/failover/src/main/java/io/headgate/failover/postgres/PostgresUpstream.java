@@ -162,7 +162,7 @@ final class PostgresUpstream {
                 && identified[0].equals(settings.text("system"))
                 && Long.parseLong(identified[1]) >= position.timeline()
                 && WalPosition.lsn(identified[2]) >= position.lsn();
-        return isUpstream ? "" : connection.conninfo() + " leads to another server than " + upstream.name();
+        return isUpstream ? "" : connection.conninfo() + " connects to a server other than " + upstream.name();
     }
 
     private ExternalProgram.Ended probe(LibpqConnection connection, String command) {

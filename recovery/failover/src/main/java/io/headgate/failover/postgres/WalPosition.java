@@ -19,8 +19,8 @@ public record WalPosition(long timeline, long lsn, long nextTransaction) {
     static WalPosition of(ReplicationPosition position) {
         Matcher parts = FORM.matcher(position.text());
         if (!parts.matches()) {
-            throw new IllegalArgumentException(
-                    "position: " + position + " (expected: one of PostgreSQL, such as 1:0/3000148:757)");
+            throw new IllegalArgumentException("invalid PostgreSQL position " + position
+                    + " (expected: TIMELINE:LSN:XID, such as 1:0/3000148:757)");
         }
         return new WalPosition(Long.parseLong(parts.group(1)), lsn(parts.group(2)), Long.parseLong(parts.group(3)));
     }

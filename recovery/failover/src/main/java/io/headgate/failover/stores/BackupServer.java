@@ -50,7 +50,8 @@ final class BackupServer {
             return switch (EtcdSnapshot.read(backup, Runtime.getRuntime().maxMemory() / 2, _ -> {})) {
                 case EtcdSnapshot.Contents.Whole whole -> whole.keyspace();
                 case EtcdSnapshot.Contents.TooLarge(var bytes) ->
-                    throw new IOException(bytes + " bytes do not fit the heap");
+                    throw new IOException(
+                            "the backup (" + bytes + " bytes) does not fit in the heap. Raise the heap size.");
             };
         }
         try (InputStream from = new BufferedInputStream(Files.newInputStream(backup))) {

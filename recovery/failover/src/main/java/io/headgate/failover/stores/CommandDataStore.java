@@ -65,7 +65,8 @@ final class CommandDataStore implements DataStore {
             try {
                 return value.isEmpty() ? otherwise : Long.parseLong(value);
             } catch (NumberFormatException _) {
-                throw new DataStoreException(Kind.SETUP, of + "=" + value + " (expected: a whole number)");
+                throw new DataStoreException(
+                        Kind.SETUP, "the command printed " + of + "=" + value + " (expected: an integer)");
             }
         }
 
@@ -103,7 +104,8 @@ final class CommandDataStore implements DataStore {
         List<String> words = spec.commands().get(action);
         if (words == null) {
             throw new DataStoreException(
-                    Kind.SETUP, name + ": no command for " + action.word() + " (expected: one, to do that)");
+                    Kind.SETUP,
+                    name + ": no " + action.word() + " command is configured. Add one under commands in the plan.");
         }
         var environment = new LinkedHashMap<>(more);
         environment.put("HEADGATE_STORE", name);
@@ -123,7 +125,7 @@ final class CommandDataStore implements DataStore {
         return new ActionResult(
                 answer.value("was-done").equals("true"),
                 answer.position(),
-                said.isEmpty() ? site + ": " + action.word() + " is done" : said,
+                said.isEmpty() ? site + ": " + action.word() + " succeeded" : said,
                 new LinkedHashMap<>());
     }
 
@@ -161,7 +163,8 @@ final class CommandDataStore implements DataStore {
         String known = Arrays.stream(Role.values())
                 .map(role -> role.name().toLowerCase(Locale.ROOT))
                 .collect(Collectors.joining(", "));
-        throw new DataStoreException(Kind.SETUP, name + ": role=" + word + " (expected: " + known + ")");
+        throw new DataStoreException(
+                Kind.SETUP, name + ": the standing command printed role=" + word + " (expected: " + known + ")");
     }
 
     @Override
@@ -194,7 +197,7 @@ final class CommandDataStore implements DataStore {
                 severity,
                 "stores." + name,
                 parts.length > 1 ? parts[1] : parts[0],
-                "as the command says",
+                "see the message from the store's command",
                 new LinkedHashMap<>());
     }
 

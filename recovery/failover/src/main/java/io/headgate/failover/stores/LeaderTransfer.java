@@ -77,7 +77,7 @@ final class LeaderTransfer {
                         .filter(voter -> voter.getValue().getLeader() != 0)
                         .findFirst()
                         .map(this::request)
-                        .orElse("its members know no leader. An election needs a majority of the voting members");
+                        .orElse("its members have no leader. An election needs a majority of the voting members");
         return false;
     }
 

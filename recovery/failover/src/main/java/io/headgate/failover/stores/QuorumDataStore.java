@@ -178,7 +178,7 @@ final class QuorumDataStore implements DataStore {
                 position(newest.revision()),
                 /* lag= */ null,
                 newest.status().getRaftTerm(),
-                site + (leads ? " leads" : " follows") + " at revision " + newest.revision());
+                site + (leads ? " has the leader" : " has only followers") + ", at revision " + newest.revision());
     }
 
     private static ReplicationPosition position(long revision) {
@@ -191,12 +191,18 @@ final class QuorumDataStore implements DataStore {
         var unanswered = new ArrayList<String>();
         List<Answered> there = members(to, unanswered);
         List<Answered> here = members(from, unanswered);
-        unanswered.forEach(problem ->
-                findings.add(finding("member-unreachable", Severity.CRITICAL, problem, "a member that answers")));
+        unanswered.forEach(problem -> findings.add(finding(
+                "member-unreachable",
+                Severity.CRITICAL,
+                problem,
+                "check that the member is running and reachable from this machine")));
         there.forEach(member -> member.status()
                 .getErrorsList()
-                .forEach(problem -> findings.add(
-                        finding("member-problem", Severity.WARNING, member.endpoint() + ": " + problem, "none"))));
+                .forEach(problem -> findings.add(finding(
+                        "member-problem",
+                        Severity.WARNING,
+                        member.endpoint() + ": " + problem,
+                        "fix what the member reports; its log has details"))));
         versions(from, here, to, there, findings);
         if (!there.isEmpty()) {
             majority(from, here, there.getFirst(), findings);
@@ -213,8 +219,8 @@ final class QuorumDataStore implements DataStore {
             findings.add(finding(
                     "member-version-differs",
                     Severity.NOTE,
-                    "members are of version " + ours + " at " + from + " and " + theirs + " at " + to,
-                    "the same release"));
+                    "members run version " + ours + " at " + from + " and " + theirs + " at " + to,
+                    "run the same release at both sites"));
         }
     }
 
@@ -241,8 +247,10 @@ final class QuorumDataStore implements DataStore {
             findings.add(finding(
                     "no-majority",
                     Severity.CRITICAL,
-                    "without " + from + " there are " + voters.size() + " of " + all + " members: nobody can write",
-                    "more than half of the members elsewhere, such as one at a third site"));
+                    "without " + from + ", only " + voters.size() + " of " + all
+                            + " voting members remain: the store would lose quorum and reject writes",
+                    "place a majority of the members outside that site, for example by adding one at a"
+                            + " third site"));
         }
     }
 
@@ -260,13 +268,13 @@ final class QuorumDataStore implements DataStore {
                 .map(Answered::revision)
                 .max(Comparator.naturalOrder())
                 .map(QuorumDataStore::position)
-                .orElseThrow(() -> new DataStoreException(Kind.UNREACHABLE, name + ": no member answers"));
+                .orElseThrow(() -> new DataStoreException(Kind.UNREACHABLE, name + ": no member responds"));
     }
 
     @Override
     public ActionResult fence(String site, long epoch) {
         endpoints(site);
-        return done(true, newest(), name + " needs no fence: its members agree on each write");
+        return done(true, newest(), name + " needs no fencing: every write requires a quorum");
     }
 
     @Override
@@ -281,22 +289,23 @@ final class QuorumDataStore implements DataStore {
         Waits.require(
                 patience,
                 () -> members(site, new ArrayList<>()).stream().anyMatch(member -> member.revision() >= wanted),
-                () -> standing(site).said() + " (expected: revision " + wanted + ")");
-        return done(false, position, site + " has revision " + wanted);
+                () -> "timed out waiting for revision " + wanted + ": "
+                        + standing(site).said());
+        return done(false, position, site + " has reached revision " + wanted);
     }
 
     @Override
     public ActionResult promote(String site, long epoch) {
         endpoints(site);
         if (standing(site).role() == Role.PRIMARY) {
-            return done(true, newest(), site + " leads");
+            return done(true, newest(), "the leader is at " + site);
         }
         LeaderTransfer transfer = transferTo(site);
         Waits.require(
                 ELECTION,
                 transfer::attempt,
                 () -> "could not move the leader of " + name + " to " + site + ": " + transfer.obstacle());
-        return done(false, newest(), site + " leads");
+        return done(false, newest(), "the leader is at " + site);
     }
 
     LeaderTransfer transferTo(String site) {
@@ -317,7 +326,7 @@ final class QuorumDataStore implements DataStore {
     public ActionResult rejoin(String site, String primary) {
         endpoints(site);
         endpoints(primary);
-        return done(true, newest(), name + ": members find one another by themselves");
+        return done(true, newest(), name + ": members rejoin automatically");
     }
 
     @Override
@@ -415,7 +424,7 @@ final class QuorumDataStore implements DataStore {
 
         @Override
         public List<String> differences() {
-            return List.of("it has one member, in memory", "it speaks plain text");
+            return List.of("the copy is a single in-memory member", "the copy does not use TLS");
         }
 
         @Override

@@ -85,8 +85,8 @@ class PostgresFencingAgentTest {
             DataStore store = DataStores.open("orders", pair.spec(LEASE), everybody);
             Waits.require(
                     PATIENCE,
-                    () -> store.isGuarded() && said.contains("east: east has the right to write, in epoch 0"),
-                    () -> "no guard has the right to write: " + said);
+                    () -> store.isGuarded() && said.contains("east: east holds the write lease for epoch 0"),
+                    () -> "no fencing agent holds the write lease: " + said);
 
             assertThat(started(pair)).as("nobody has noticed that a guard died").isEqualTo(started);
 
@@ -130,8 +130,8 @@ class PostgresFencingAgentTest {
                 DataStore store = DataStores.open("orders", pair.spec(LEASE), everybody);
                 Waits.require(
                         PATIENCE,
-                        () -> store.isGuarded() && said.contains("east: east has the right to write, in epoch 0"),
-                        () -> "no guard has the right to write: " + said);
+                        () -> store.isGuarded() && said.contains("east: east holds the write lease for epoch 0"),
+                        () -> "no fencing agent holds the write lease: " + said);
                 store.await("west", requireNonNull(store.fence("east", 1).position()), PATIENCE);
                 store.promote("west", 1);
 
@@ -162,8 +162,8 @@ class PostgresFencingAgentTest {
             DataStore store = DataStores.open("orders", pair.spec(LEASE), everybody);
             Waits.require(
                     PATIENCE,
-                    () -> said.contains("east: east has the right to write, in epoch 0"),
-                    () -> "no guard has the right to write: " + said);
+                    () -> said.contains("east: east holds the write lease for epoch 0"),
+                    () -> "no fencing agent holds the write lease: " + said);
             Path data = pair.server("east").data();
             Set<PosixFilePermission> usual = Files.getPosixFilePermissions(data);
             try (var client = new WritingClient(pair.connect("east"), 1).writesMany()) {

@@ -170,18 +170,19 @@ class PostgresCopyTest {
                 null);
         DataStore store = DataStores.open("orders", outdated, epochs);
         assertThatThrownBy(() -> store.fork("west", CopyPlacement.onLoopback(pair.copies()), _ -> {}))
-                .hasMessageContaining("has PostgreSQL 9 (expected: ");
-        assertThatThrownBy(() -> store.fence("east", 1)).hasMessageContaining("of 9.6.24 (expected: the same version)");
+                .hasMessageContaining(" is 9, but west runs version ");
+        assertThatThrownBy(() -> store.fence("east", 1))
+                .hasMessageContaining("has 9.6.24. Check programs in the plan.");
         assertThat(store.standing("east").role()).isEqualTo(Role.PRIMARY);
         assertThat(store.epoch()).as("nothing was decided").isZero();
         var unguarded = DataStores.open("orders", pair.spec(Duration.ofSeconds(10)), epochs);
         assertThatThrownBy(() -> unguarded.promote("west", 1))
-                .hasMessageContaining("no guard was ever started beside west");
+                .hasMessageContaining("no fencing agent was ever started at west");
 
         var large = new CopyEstimate(100L << 20, 110L << 20, Duration.ZERO, false);
         assertThatThrownBy(() -> PostgresCopy.requireRoom("orders", "west", large, Path.of("/srv")))
-                .hasMessageContaining("orders at west has 100 MiB, and /srv has room for 110 MiB");
+                .hasMessageContaining("orders at west: the data is 100 MiB, and /srv has 110 MiB free");
         assertThatThrownBy(() -> new CopyPlacement(Path.of("/srv"), List.of(), "0.0.0.0", 0))
-                .hasMessageContaining("expected: one of loopback");
+                .hasMessageContaining("must use a loopback address");
     }
 }

@@ -94,7 +94,7 @@ class PostgresFailoverTest {
             var service = new Service(pair, store, new ArrayList<>());
             assertThat(store.standing("east").role()).isEqualTo(Role.PRIMARY);
             assertThat(store.standing("west").role()).isEqualTo(Role.STANDBY);
-            assertThatThrownBy(() -> store.promote("west", 1)).hasMessageContaining("east takes writes");
+            assertThatThrownBy(() -> store.promote("west", 1)).hasMessageContaining("east still accepts writes");
 
             ReplicationPosition since = service.failOver("east", "west", 1);
             assertThat(store.standing("east").role()).isEqualTo(Role.FENCED);
@@ -102,7 +102,7 @@ class PostgresFailoverTest {
                     .matches(ActionResult::wasDone)
                     .matches(done -> since.equals(done.position()));
             assertThat(store.fence("east", 1)).matches(ActionResult::wasDone);
-            assertThatThrownBy(() -> store.promote("east", 1)).hasMessageContaining("east has stopped");
+            assertThatThrownBy(() -> store.promote("east", 1)).hasMessageContaining("east is stopped");
 
             // It was a mistake, and nobody has written yet: everything is put back.
             assertThat(store.promote("west", 2).position()).as("asked again").isEqualTo(since);

@@ -210,7 +210,7 @@ class PostgresSafetyTest {
             pair.crash("east");
 
             assertThat(store.promote("west", 1).said()).contains("from east-2");
-            assertThat(store.repointStandbys("west")).containsExactly("east-2 is pointed at west");
+            assertThat(store.repointStandbys("west")).containsExactly("east-2 now points to west");
 
             assertThat(query(pair, "west", "SELECT id FROM orders")).containsExactly("1");
             assertThat(store.audit(new ExpectedState("west", Set.of(), null)))
@@ -267,7 +267,7 @@ class PostgresSafetyTest {
             assertThat(store.standing("west").role())
                     .as("stopped, so no request can still take effect")
                     .isEqualTo(Role.FENCED);
-            assertThat(store.unfence("east", 3).said()).isEqualTo("east takes writes again");
+            assertThat(store.unfence("east", 3).said()).isEqualTo("east accepts writes again");
             assertThat(store.rejoin("west", "east").said()).isEqualTo("west streams from east");
         }
     }

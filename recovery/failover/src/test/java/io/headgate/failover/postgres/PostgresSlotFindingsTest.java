@@ -95,8 +95,8 @@ class PostgresSlotFindingsTest {
     @Test
     void consumersMustWaitForTheStandbyButNotForSlotsThatItLacks() {
         east.put("synchronized_standby_slots", "north");
-        assertLost(Severity.WARNING, "west in synchronized_standby_slots at east");
+        assertLost(Severity.WARNING, "west to synchronized_standby_slots at east");
         west.put("synchronized_standby_slots", "west");
-        assertLost(Severity.WARNING, "only existing slots in synchronized_standby_slots at west");
+        assertLost(Severity.WARNING, "remove those slots from synchronized_standby_slots at west");
     }
 }

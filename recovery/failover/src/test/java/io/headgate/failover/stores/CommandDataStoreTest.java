@@ -84,26 +84,26 @@ class CommandDataStoreTest {
         assertThat(store.standing("west").role()).isEqualTo(Role.PRIMARY);
         assertThat(store.hasTakenWrites("west", last)).as("as nobody knows").isTrue();
         assertThatThrownBy(() -> store.promote("east", 3))
-                .hasMessageContaining("epoch 3 is over (expected: 4 or newer)");
+                .hasMessageContaining("epoch 3 has been superseded by a later run (expected: 4 or newer)");
         assertThat(store.standing("east").role()).isEqualTo(Role.FENCED);
     }
 
     @Test
     void aCommandThatFailsOrHangsIsNamedWithWhatItSaid() throws IOException {
         assertThatThrownBy(() -> open(Map.of()).rejoin("east", "west"))
-                .hasMessage("files: rejoin east ended with exit code 3: the disk is gone");
+                .hasMessage("files: rejoin east failed with exit code 3: the disk is gone");
         List<String> hanging = List.of("sh", "-c", "echo waiting >&2; sleep 1000");
         assertThatThrownBy(
                         () -> open(Map.of(StoreCommandAction.REJOIN, hanging)).rejoin("east", "west"))
-                .hasMessageContaining("files: rejoin east has not ended within")
+                .hasMessageContaining("files: rejoin east timed out after")
                 .hasMessageContaining("waiting");
         assertThatThrownBy(() -> open(Map.of(StoreCommandAction.REJOIN, List.of("/no/program")))
                         .rejoin("east", "west"))
-                .hasMessageContaining("expected: a program that can be started");
+                .hasMessageContaining("could not be started: ");
         List<String> failing = List.of("sh", "-c", "echo 'no license' >&2; exit 1");
         assertThatThrownBy(() -> open(Map.of(StoreCommandAction.FORK, failing))
                         .fork("west", CopyPlacement.onLoopback(folder.resolve("copies")), _ -> {}))
-                .hasMessage("files: fork west has ended (expected: that it serves): no license");
+                .hasMessage("files: fork west exited before it was ready: no license");
         assertThat(folder.resolve("copies")).isEmptyDirectory();
     }
 
