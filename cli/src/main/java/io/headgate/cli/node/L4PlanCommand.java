@@ -22,8 +22,8 @@ import picocli.CommandLine.Spec;
 /** {@code headgate l4 plan FILE}: prints the nftables rules that a configuration would install. */
 @Command(
         name = "plan",
-        description = "Print the rules that run would install for a configuration file, all endpoints being healthy."
-                + " Needs no rights, and installs nothing.",
+        description = "Print the nftables rules that run would install for a configuration file,"
+                + " assuming all endpoints are healthy. Installs nothing and needs no privileges.",
         mixinStandardHelpOptions = true)
 final class L4PlanCommand implements Callable<Integer> {
     @Spec
@@ -34,8 +34,8 @@ final class L4PlanCommand implements Callable<Integer> {
 
     @Option(
             names = "--slots",
-            description =
-                    "With the endpoint of each slot, as nft takes it; otherwise with the number of slots of each.")
+            description = "Print the complete ruleset with the endpoint of every hash slot, as input for nft"
+                    + " -f (default: omit the slots).")
     private boolean slots;
 
     @Override

@@ -123,7 +123,7 @@ final class KernelListenersTest {
         Await.until(() -> "the listener answers: " + log(), () -> answers(9000));
         Await.until(
                 () -> "the rules are looked for: " + log(),
-                () -> log().contains("rules that an earlier run may have left in the kernel stay"));
+                () -> log().contains("could not remove nftables rules that an earlier run may have left"));
     }
 
     @Test

@@ -27,10 +27,10 @@ final class IpForwardingCheck {
             // All of loopback is here, though the interface lists one address of it.
             if (!endpoint.getAddress().isLoopbackAddress()
                     && NetworkInterface.getByInetAddress(endpoint.getAddress()) == null) {
-                throw new IOException("listeners." + listener.name() + ": " + setting.replace('/', '.')
-                        + " is 0 (expected: 1, as endpoint "
-                        + AddressText.of(endpoint.getAddress())
-                        + " is on another machine: sysctl -w " + setting.replace('/', '.') + "=1)");
+                throw new IOException(
+                        "listeners." + listener.name() + ": endpoint " + AddressText.of(endpoint.getAddress())
+                                + " is on another machine, but " + setting.replace('/', '.')
+                                + " is 0. Enable IP forwarding with sysctl -w " + setting.replace('/', '.') + "=1");
             }
         }
     }

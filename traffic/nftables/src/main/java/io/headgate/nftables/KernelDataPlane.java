@@ -255,7 +255,8 @@ public final class KernelDataPlane implements AutoCloseable {
                 NftCommand.apply(commands);
             }
         } catch (IOException failed) {
-            throw new UncheckedIOException("table " + name + " is left behind: " + failed.getMessage(), failed);
+            throw new UncheckedIOException(
+                    "could not remove the nftables table " + name + ": " + failed.getMessage(), failed);
         }
         installed = NftRuleset.EMPTY;
         listeners = List.of();

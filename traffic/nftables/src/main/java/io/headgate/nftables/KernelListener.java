@@ -64,7 +64,8 @@ public record KernelListener(
         }
         if (forwarding instanceof ForwardingMode.Direct && bind.getAddress().isAnyLocalAddress()) {
             throw new IllegalArgumentException("listeners." + name + ".bind: " + shown(bind)
-                    + " (expected: the one address that endpoints have too, data-plane: direct)");
+                    + " is a wildcard address. With data-plane: direct, bind the virtual IP address that"
+                    + " the endpoints also have.");
         }
         for (InetSocketAddress endpoint : endpoints) {
             String expected = misfit(bind, forwarding instanceof ForwardingMode.Direct, endpoint);
@@ -86,11 +87,11 @@ public record KernelListener(
             return "an IPv" + (isFour ? 4 : 6) + " address like the listener's";
         }
         if (endpoint.getAddress().isLoopbackAddress() != bind.getAddress().isLoopbackAddress()) {
-            return "loopback endpoints behind a loopback address, others behind others: the kernel routes nothing between"
-                    + " them";
+            return "a loopback address if and only if the listener binds one; the kernel does not"
+                    + " route between loopback and other addresses";
         }
         if (direct && endpoint.getPort() != bind.getPort()) {
-            return "port " + bind.getPort() + ": endpoints get packets as clients sent them, data-plane: direct";
+            return "port " + bind.getPort() + ", because data-plane: direct does not rewrite ports";
         }
         return null;
     }

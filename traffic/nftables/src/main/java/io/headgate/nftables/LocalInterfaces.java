@@ -26,7 +26,8 @@ final class LocalInterfaces {
         NetworkInterface own = NetworkInterface.getByInetAddress(bind);
         if (own == null) {
             throw new IOException("listeners." + listener + ".bind: " + AddressText.of(bind)
-                    + " (expected: an address of this machine, on loopback if a router sends it here)");
+                    + " is not an address of this machine. Add it to an interface, or to loopback if a"
+                    + " router sends its traffic here.");
         }
         if (!own.isLoopback()) {
             incoming.add(own.getName());
@@ -43,7 +44,7 @@ final class LocalInterfaces {
             }
         }
         throw new IOException("listeners." + listener + ": endpoint " + AddressText.of(endpoint)
-                + " (expected: an address on a link of this machine, data-plane: direct)");
+                + " is not on a directly connected network, which data-plane: direct requires");
     }
 
     private static boolean contains(InterfaceAddress network, InetAddress address) {

@@ -40,7 +40,7 @@ record NetfilterTool(String name, String from) {
         } catch (InterruptedException _) {
             process.destroyForcibly();
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while " + name + " ran");
+            throw new InterruptedIOException("interrupted while waiting for " + name);
         }
     }
 
@@ -53,6 +53,6 @@ record NetfilterTool(String name, String from) {
                 return program.toString();
             }
         }
-        throw new IOException(name + ": not found in " + path + " (expected: a program, Debian package " + from + ")");
+        throw new IOException(name + " was not found in " + path + ". Install it (Debian package: " + from + ").");
     }
 }

@@ -25,20 +25,19 @@ final class NftCommand {
 
     private static SequencedMap<String, String> needs() {
         SequencedMap<String, String> needs = new LinkedHashMap<>();
-        needs.put("tables of family inet (NF_TABLES_INET)", "table inet headgate-check { }");
+        needs.put("inet tables (NF_TABLES_INET)", "table inet headgate-check { }");
         needs.put(
                 "jhash (NFT_HASH)",
                 "table inet headgate-check { chain c { jhash ip saddr mod 2 seed 1 vmap { 0 : accept } } }");
         needs.put(
-                "translation of addresses (NFT_NAT, NFT_MASQ, NF_NAT)",
+                "NAT (NFT_NAT, NFT_MASQ, NF_NAT)",
                 "table inet headgate-check { chain c { type nat hook postrouting priority 0; masquerade\n } }");
-        needs.put("state of connections (NFT_CT)", "table inet headgate-check { chain c { ct status dnat accept } }");
+        needs.put("connection tracking (NFT_CT)", "table inet headgate-check { chain c { ct status dnat accept } }");
         needs.put(
-                "the kind of an address (NFT_FIB_INET)",
-                "table inet headgate-check { chain c { fib daddr type local accept } }");
-        needs.put("tables of family netdev (NF_TABLES_NETDEV)", "table netdev headgate-check { }");
+                "FIB lookups (NFT_FIB_INET)", "table inet headgate-check { chain c { fib daddr type local accept } }");
+        needs.put("netdev tables (NF_TABLES_NETDEV)", "table netdev headgate-check { }");
         needs.put(
-                "forwarding at an interface (NFT_FWD_NETDEV)",
+                "netdev forwarding (NFT_FWD_NETDEV)",
                 "table netdev headgate-check { chain c { fwd ip to 192.0.2.1 device \"lo\" } }");
         return needs;
     }
@@ -55,7 +54,8 @@ final class NftCommand {
         }
         String said = outcome.said();
         if (isForbidden(said)) {
-            throw new IOException("nft: not permitted (expected: the capability CAP_NET_ADMIN, which root has)");
+            throw new IOException(
+                    "nft: operation not permitted. Run Headgate as root or with the capability" + " CAP_NET_ADMIN.");
         }
         List<String> missing = new ArrayList<>();
         for (var need : NEEDS.entrySet()) {
@@ -66,9 +66,9 @@ final class NftCommand {
         String shown = said.length() <= MOST_SAID ? said : said.substring(0, MOST_SAID) + "...";
         throw new IOException(
                 missing.isEmpty()
-                        ? "nft refuses our rules: " + shown
-                        : "the kernel lacks " + String.join(", ", missing)
-                                + " (expected: built in, or modules that it may load)");
+                        ? "nft rejected the generated rules: " + shown
+                        : "the kernel lacks support for " + String.join(", ", missing)
+                                + ". Load the modules, or use a kernel that has them built in.");
     }
 
     /** What nft says to a question. */
@@ -77,7 +77,7 @@ final class NftCommand {
         if (outcome.exitCode() != 0) {
             throw new IOException("nft " + String.join(" ", arguments) + ": "
                     + (isForbidden(outcome.said())
-                            ? "not permitted (expected: the capability CAP_NET_ADMIN, which root has)"
+                            ? "operation not permitted. Run Headgate as root or with the capability" + " CAP_NET_ADMIN."
                             : outcome.said()));
         }
         return outcome.said();

@@ -107,7 +107,7 @@ final class UdpFlowEvictor {
                 "--reply-port-src",
                 Integer.toString(endpoint.getPort()));
         if (outcome.exitCode() != 0 && !outcome.said().contains(DONE)) {
-            throw new IOException("conntrack: " + outcome.said());
+            throw new IOException("conntrack could not delete the UDP flows of an endpoint: " + outcome.said());
         }
     }
 }

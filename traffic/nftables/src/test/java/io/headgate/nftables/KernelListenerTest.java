@@ -12,10 +12,10 @@ final class KernelListenerTest {
     @CsvSource({
         "192.0.2.1, 2001:db8::1, false, an IPv4 address like the listener's",
         "2001:db8::1, 192.0.2.1, false, an IPv6 address like the listener's",
-        "192.0.2.1, 127.0.0.1, false, loopback endpoints behind a loopback address",
-        "127.0.0.1, 192.0.2.1, false, loopback endpoints behind a loopback address",
+        "192.0.2.1, 127.0.0.1, false, a loopback address if and only if the listener binds one",
+        "127.0.0.1, 192.0.2.1, false, a loopback address if and only if the listener binds one",
         "192.0.2.1, 192.0.2.2, true, port 80",
-        "0.0.0.0, 192.0.2.2, true, the one address that endpoints have",
+        "0.0.0.0, 192.0.2.2, true, the virtual IP address that the endpoints also have",
     })
     void whatTheKernelCouldNotForwardIsRefused(String bind, String endpoint, boolean direct, String expected) {
         ForwardingMode forwarding = direct

@@ -411,7 +411,7 @@ final class KernelTrafficTest {
         var plane = new KernelDataPlane("headgate-test");
         assertThatThrownBy(() -> serve(plane, translated(Protocol.TCP, false, "east")))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("net.ipv4.ip_forward is 0 (expected: 1");
+                .hasMessageContaining("net.ipv4.ip_forward is 0. Enable IP forwarding");
         assertThat(network.exec("balancer", "nft", "list", "ruleset")).isEmpty();
     }
 }

@@ -37,14 +37,14 @@ final class TwoViewsSimulationTest {
     private static final long SEED = 0x5EED_0104;
     private static final int CONNECTIONS = 50_000;
     private static final int BALANCERS = 4;
-    private static final Path DOCUMENT = Path.of("../../docs/guides/kernel-load-balancing.md");
+    private static final Path DOCUMENT = Path.of("../../docs/internals/kernel-forwarding.md");
 
     /** What happens to a tenth of the endpoints. */
     private enum Fate {
-        NOTHING("no endpoint"),
-        FAIL("a tenth fails its health checks"),
-        DRAIN("a tenth is drained"),
-        REMOVED("a tenth is removed from the pool");
+        NOTHING("no change"),
+        FAIL("10% fail health checks"),
+        DRAIN("10% drained"),
+        REMOVED("10% removed");
 
         private final String words;
 
@@ -55,9 +55,9 @@ final class TwoViewsSimulationTest {
 
     /** What a balancer's loss does to the connections of the others. */
     private enum Router {
-        NO_LOSS("no balancer"),
-        STEADY("one of 4 balancers; the others keep their connections"),
-        RESHUFFLING("one of 4 balancers; connections are dealt anew");
+        NO_LOSS("none"),
+        STEADY("one, resilient hashing"),
+        RESHUFFLING("one, full rehash");
 
         private final String words;
 
@@ -176,7 +176,7 @@ final class TwoViewsSimulationTest {
     }
 
     private static String table() {
-        var table = new StringBuilder("| endpoints | lost | 10 | 100 | 500 |\n|---|---|---|---|---|\n");
+        var table = new StringBuilder("| endpoints | balancers lost | 10 | 100 | 500 |\n|---|---|---|---|---|\n");
         List<Map<Fate, View>> pools = List.of(View.all(10), View.all(100), View.all(500));
         for (Fate fate : Fate.values()) {
             for (Router router : Router.values()) {

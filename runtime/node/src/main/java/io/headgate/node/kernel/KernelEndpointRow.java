@@ -29,26 +29,34 @@ public record KernelEndpointRow(
             .labelled("listener", KernelEndpointRow::listener)
             .labelled("endpoint", KernelEndpointRow::endpoint)
             .with(
-                    text("listener", "The name of the listener.", KernelEndpointRow::listener, shown("NAME")),
-                    text("bind", "Where it listens.", KernelEndpointRow::bind, shown("BIND")),
-                    text("protocol", "tcp or udp.", KernelEndpointRow::protocol, shown("PROTOCOL")),
-                    text("endpoint", "The address that it is forwarded to.", KernelEndpointRow::endpoint, shown("TO")),
+                    text("listener", "The listener's name.", KernelEndpointRow::listener, shown("NAME")),
+                    text("bind", "The address that the listener is bound to.", KernelEndpointRow::bind, shown("BIND")),
+                    text(
+                            "protocol",
+                            "The listener's protocol: tcp or udp.",
+                            KernelEndpointRow::protocol,
+                            shown("PROTOCOL")),
+                    text(
+                            "endpoint",
+                            "The address of the endpoint that traffic is forwarded to.",
+                            KernelEndpointRow::endpoint,
+                            shown("TO")),
                     optionalCount(
                             "connections",
-                            "Connections and UDP clients that the kernel sent to an endpoint, with data-plane nat"
-                                    + " and transparent-nat.",
+                            "TCP connections and UDP sessions that the kernel forwarded to the endpoint"
+                                    + " (data-plane nat and transparent-nat).",
                             KernelEndpointRow::connections,
                             counter("headgate_kernel_connections_total"),
                             shown("CONNECTIONS")),
                     optionalCount(
                             "packets",
-                            "Packets that the kernel sent to an endpoint, with data-plane direct.",
+                            "Packets that the kernel forwarded to the endpoint (data-plane direct).",
                             KernelEndpointRow::packets,
                             counter("headgate_kernel_packets_total"),
                             shown("PACKETS")),
                     optionalBytes(
                             "bytes",
-                            "Bytes of these packets.",
+                            "Bytes that the kernel forwarded to the endpoint (data-plane direct).",
                             KernelEndpointRow::bytes,
                             counter("headgate_kernel_bytes_total"),
                             shown("")));

@@ -156,7 +156,9 @@ public final class KernelListeners implements NodeComponent {
         try {
             follow();
         } catch (IOException failed) {
-            events.publish(NodeEvent.Kind.PROBLEM, "the kernel is not told of health: " + failed.getMessage());
+            events.publish(
+                    NodeEvent.Kind.PROBLEM,
+                    "could not update the nftables rules for changed endpoints; retrying: " + failed.getMessage());
         }
     }
 
@@ -176,7 +178,9 @@ public final class KernelListeners implements NodeComponent {
         try {
             serve(configured);
         } catch (IOException failed) {
-            log.warn("the kernel forwards as the process before has told it: {}", failed.getMessage());
+            log.warn(
+                    "could not replace the nftables rules of the previous process, which remain" + " active: {}",
+                    failed.getMessage());
         }
     }
 
@@ -206,7 +210,7 @@ public final class KernelListeners implements NodeComponent {
                 throw refused;
             }
             // All that was asked for is to remove what a killed process may have left.
-            log.warn("rules that an earlier run may have left in the kernel stay: {}", refused.getMessage());
+            log.warn("could not remove nftables rules that an earlier run may have left: {}", refused.getMessage());
         }
         configured = next;
         health = known;
@@ -305,7 +309,10 @@ public final class KernelListeners implements NodeComponent {
         try {
             return configured.listeners().isEmpty() || plane.drain(timeout);
         } catch (IOException failed) {
-            events.publish(NodeEvent.Kind.PROBLEM, "the kernel goes on until the end: " + failed.getMessage());
+            events.publish(
+                    NodeEvent.Kind.PROBLEM,
+                    "could not drain the kernel listeners, which accept new connections until the" + " process exits: "
+                            + failed.getMessage());
             return true;
         }
     }
